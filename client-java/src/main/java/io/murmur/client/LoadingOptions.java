@@ -88,6 +88,21 @@ public interface LoadingOptions {
     LoadingOptions failWhenUnavailable();
 
     /**
+     * Sets the consistency level of lookups. The default is the cache's level.
+     *
+     * @throws IllegalArgumentException if the level is {@code ANY}
+     */
+    LoadingOptions readConsistency(ConsistencyLevel level);
+
+    /**
+     * Sets the consistency level of {@code put} and {@code delete}. The default is the cache's level. Loaded values are
+     * stored atomically, which always needs a majority of the replicas.
+     *
+     * @throws IllegalArgumentException if the level is {@code SERIAL}
+     */
+    LoadingOptions writeConsistency(ConsistencyLevel level);
+
+    /**
      * Returns the options with which a loading cache would store one value, for writes that bypass it. Their TTL is the
      * jittered TTL plus the stale-while-revalidate period.
      */

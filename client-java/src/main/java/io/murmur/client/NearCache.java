@@ -51,6 +51,9 @@ public interface NearCache<K, V> {
      */
     void evictLocal(K key);
 
+    /** Discards all local copies, without changing the cluster. Never blocks. */
+    void evictAllLocal();
+
     /**
      * Clears the cluster's cache, as {@link Cache#clear} does, and discards all local copies.
      *

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.murmur.client.Codec;
+import io.murmur.client.CredentialsProvider;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.RequestObserver;
 import io.murmur.client.telemetry.MicrometerObserver;
@@ -23,6 +24,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.cache.CacheManager;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -52,6 +54,8 @@ public class MurmurAutoConfiguration {
     MurmurClient murmurClient(
             MurmurProperties properties,
             ObjectProvider<RequestObserver> observers,
+            ObjectProvider<CredentialsProvider> credentials,
+            ObjectProvider<SslBundles> sslBundles,
             ObjectProvider<MurmurClientBuilderCustomizer> customizers) {
         MurmurClient.Builder builder = MurmurClient.builder()
                 .clientName("spring")
@@ -65,7 +69,11 @@ public class MurmurAutoConfiguration {
             String password = properties.getPassword();
             builder.credentials(user, password == null ? "" : password);
         }
-        if (properties.isTls()) {
+        credentials.ifAvailable(builder::credentials);
+        String bundle = properties.getSslBundle();
+        if (bundle != null) {
+            builder.tls(sslBundles.getObject().getBundle(bundle).createSslContext());
+        } else if (properties.isTls()) {
             builder.tls();
         }
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));

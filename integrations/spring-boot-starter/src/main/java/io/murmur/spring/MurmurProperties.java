@@ -1,11 +1,14 @@
 package io.murmur.spring;
 
 import io.murmur.client.CacheOptions;
+import io.murmur.client.ConsistencyLevel;
+import io.murmur.client.LoadingOptions;
 import io.murmur.client.RequestOptions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.util.unit.DataSize;
@@ -39,6 +42,9 @@ public class MurmurProperties {
 
     /** Whether to connect with TLS. */
     private boolean tls;
+
+    /** Name of the SSL bundle with the trusted CAs and the client certificate. Enables TLS. */
+    private @Nullable String sslBundle;
 
     /** Timeout of each cache operation. */
     private Duration timeout = Duration.ofSeconds(1);
@@ -108,6 +114,14 @@ public class MurmurProperties {
         this.tls = tls;
     }
 
+    public @Nullable String getSslBundle() {
+        return sslBundle;
+    }
+
+    public void setSslBundle(@Nullable String sslBundle) {
+        this.sslBundle = sslBundle;
+    }
+
     public Duration getTimeout() {
         return timeout;
     }
@@ -172,6 +186,9 @@ public class MurmurProperties {
             Duration staleWhileRevalidate,
             double jitter,
             String serializer,
+            String keyPrefix,
+            Optional<ConsistencyLevel> readConsistency,
+            Optional<ConsistencyLevel> writeConsistency,
             @Nullable DataSize maxBytes,
             @Nullable Long maxEntries,
             long nearBytes,
@@ -193,15 +210,23 @@ public class MurmurProperties {
     /** Resolves each setting from the cache's properties, then the configured defaults, then the built-in default. */
     CacheSettings of(String cache) {
         CacheProperties own = caches.getOrDefault(cache, defaults);
+        String prefix = first(own.keyPrefix, defaults.keyPrefix, "");
         return new CacheSettings(
                 own.timeToLive != null ? own.timeToLive : defaults.timeToLive,
                 first(own.staleWhileRevalidate, defaults.staleWhileRevalidate, Duration.ZERO),
                 first(own.jitter, defaults.jitter, 0.0),
                 first(own.serializer, defaults.serializer, "json"),
+                prefix.isEmpty() || prefix.endsWith(":") ? prefix : prefix + ":",
+                level(own.readConsistency, defaults.readConsistency),
+                level(own.writeConsistency, defaults.writeConsistency),
                 own.maxBytes != null ? own.maxBytes : defaults.maxBytes,
                 own.maxEntries != null ? own.maxEntries : defaults.maxEntries,
                 first(own.nearBytes, defaults.nearBytes, DataSize.ofBytes(0)).toBytes(),
                 first(own.nearStaleness, defaults.nearStaleness, Duration.ofSeconds(1)));
+    }
+
+    private static Optional<ConsistencyLevel> level(@Nullable String own, @Nullable String ofDefaults) {
+        return Optional.ofNullable(own != null ? own : ofDefaults).map(ConsistencyLevel::parse);
     }
 
     private static <T> T first(@Nullable T own, @Nullable T ofDefaults, T builtIn) {
@@ -225,6 +250,15 @@ public class MurmurProperties {
 
         /** Format of stored values: json, java or the name of a Codec bean. */
         private @Nullable String serializer;
+
+        /** Prefix of all keys. A colon is appended if it is missing. Clearing the cache then deletes only these keys. */
+        private @Nullable String keyPrefix;
+
+        /** Consistency level of lookups. Defaults to the level of the cache in the cluster. */
+        private @Nullable String readConsistency;
+
+        /** Consistency level of puts and evictions. Defaults to the level of the cache in the cluster. */
+        private @Nullable String writeConsistency;
 
         /** Size limit on each node. Defaults to the limit of the cache in the cluster. */
         private @Nullable DataSize maxBytes;
@@ -268,6 +302,36 @@ public class MurmurProperties {
 
         public void setSerializer(@Nullable String serializer) {
             this.serializer = serializer;
+        }
+
+        public @Nullable String getKeyPrefix() {
+            return keyPrefix;
+        }
+
+        public void setKeyPrefix(@Nullable String keyPrefix) {
+            this.keyPrefix = keyPrefix;
+        }
+
+        public @Nullable String getReadConsistency() {
+            return readConsistency;
+        }
+
+        public void setReadConsistency(@Nullable String readConsistency) { // Reject an invalid level at startup.
+            Optional.ofNullable(readConsistency)
+                    .map(ConsistencyLevel::parse)
+                    .ifPresent(LoadingOptions.defaults()::readConsistency);
+            this.readConsistency = readConsistency;
+        }
+
+        public @Nullable String getWriteConsistency() {
+            return writeConsistency;
+        }
+
+        public void setWriteConsistency(@Nullable String writeConsistency) { // Reject an invalid level at startup.
+            Optional.ofNullable(writeConsistency)
+                    .map(ConsistencyLevel::parse)
+                    .ifPresent(LoadingOptions.defaults()::writeConsistency);
+            this.writeConsistency = writeConsistency;
         }
 
         public @Nullable DataSize getMaxBytes() {

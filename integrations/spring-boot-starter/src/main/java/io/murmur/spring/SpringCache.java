@@ -4,6 +4,7 @@ import io.murmur.client.Cache;
 import io.murmur.client.CacheLoader;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.Codec;
+import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.InvalidRequestException;
 import io.murmur.client.LoadingCache;
 import io.murmur.client.LoadingOptions;
@@ -11,11 +12,13 @@ import io.murmur.client.LoadingStats;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
 import io.murmur.client.NearCache;
+import io.murmur.client.RequestOptions;
 import io.murmur.spring.MurmurProperties.CacheSettings;
 import io.murmur.spring.MurmurProperties.OnFailure;
 import io.murmur.spring.serializer.Serializers;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -39,8 +42,12 @@ final class SpringCache extends AbstractValueAdaptingCache {
 
     private static final long WARNING_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    private static final Set<ConsistencyLevel> SINGLE_REPLICA = Set.of(
+            ConsistencyLevel.ANY, ConsistencyLevel.ONE, ConsistencyLevel.LOCAL_ONE, ConsistencyLevel.replicas(1));
+
     private final String name;
     private final MurmurClient client;
+    private final CacheSettings settings;
     private final LoadingOptions options;
     private final Codec<Object> values;
     private final @Nullable CacheOptions sizeLimits;
@@ -63,7 +70,7 @@ final class SpringCache extends AbstractValueAdaptingCache {
             Serializers serializers,
             SpringThreads threads) {
         super(true);
-        CacheSettings settings = properties.of(name);
+        this.settings = properties.of(name);
         this.name = name;
         this.client = client;
         this.threads = threads;
@@ -71,7 +78,8 @@ final class SpringCache extends AbstractValueAdaptingCache {
         this.options = options(settings);
         this.values = new NullValueCodec(serializers.get(settings.serializer()));
         this.sizeLimits = settings.sizeLimits();
-        Cache<Object, Object> stored = client.cache(MurmurClient.sanitizeCacheName(name), SpringKeys.CODEC, values);
+        Cache<Object, Object> stored =
+                client.cache(MurmurClient.sanitizeCacheName(name), SpringKeys.withPrefix(settings.keyPrefix()), values);
         this.atomic = stored;
         this.cache = stored.loading(options);
         this.near = settings.nearBytes() > 0 ? cache.near(settings.nearBytes(), settings.nearStaleness()) : null;
@@ -81,6 +89,8 @@ final class SpringCache extends AbstractValueAdaptingCache {
 
     private LoadingOptions options(CacheSettings settings) {
         LoadingOptions chosen = LoadingOptions.defaults();
+        chosen = settings.readConsistency().map(chosen::readConsistency).orElse(chosen);
+        chosen = settings.writeConsistency().map(chosen::writeConsistency).orElse(chosen);
         Duration timeToLive = settings.timeToLive();
         if (timeToLive != null) {
             chosen = chosen.ttl(timeToLive)
@@ -349,11 +359,26 @@ final class SpringCache extends AbstractValueAdaptingCache {
     }
 
     private void deleteAll() {
-        if (near == null) {
-            cache.clear();
-        } else {
-            near.clear();
+        try {
+            if (settings.keyPrefix().isEmpty()) {
+                cache.clear();
+            } else {
+                deleteByPrefix();
+            }
+        } finally {
+            if (near != null) {
+                near.evictAllLocal();
+            }
         }
+    }
+
+    private void deleteByPrefix() {
+        // The level also applies to the scan, which could miss keys if it read a single replica.
+        RequestOptions level = settings.writeConsistency()
+                .filter(write -> !SINGLE_REPLICA.contains(write))
+                .map(RequestOptions.defaults()::consistency)
+                .orElse(RequestOptions.defaults());
+        client.cache(atomic.name(), Codec.string(), Codec.raw()).deleteByPrefix(settings.keyPrefix(), level);
     }
 
     /** Retries the failed evictions one last time. */

@@ -28,6 +28,12 @@ final class SpringKeys {
 
     private SpringKeys() {}
 
+    /** Returns a codec that starts each key with a prefix, which may be empty. */
+    static Codec<Object> withPrefix(String prefix) {
+        byte[] head = prefix.getBytes(StandardCharsets.UTF_8);
+        return head.length == 0 ? CODEC : Codec.of(key -> concat(head, encode(key)), CODEC::decode);
+    }
+
     private static byte[] encode(Object key) {
         if (TEXTS.contains(key.getClass())) {
             return key.toString().getBytes(StandardCharsets.UTF_8);

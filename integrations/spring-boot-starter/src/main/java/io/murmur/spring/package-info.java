@@ -5,6 +5,7 @@
  *   <li>{@link io.murmur.spring.MurmurProperties}: the configuration properties.
  *   <li>{@link io.murmur.spring.MurmurAutoConfiguration}: the auto-configured beans.
  *   <li>{@link io.murmur.spring.MurmurCacheManager} and {@code SpringCache}: the cache manager and its caches.
+ *   <li>{@code SpringKeys} and {@link io.murmur.spring.serializer}: the formats of keys and values.
  *   <li>{@code FailedEvictions}: retries evictions that failed during an outage.
  * </ul>
  */

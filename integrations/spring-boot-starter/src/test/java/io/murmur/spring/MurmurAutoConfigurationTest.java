@@ -487,7 +487,14 @@ class MurmurAutoConfigurationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"typo=1", "defaults.typo=1", "caches.people.typo=1", "defaults.serializer=typo"})
+    @ValueSource(
+            strings = {
+                "typo=1",
+                "defaults.typo=1",
+                "caches.people.typo=1",
+                "defaults.serializer=typo",
+                "defaults.read-consistency=typo"
+            })
     void reportsMisspeltProperty(String property) {
         connected("spring.murmur." + property)
                 .run(context -> assertThat(context).getFailure().rootCause().hasMessageContaining("typo"));
@@ -520,5 +527,50 @@ class MurmurAutoConfigurationTest {
                                 builder.seed(requireNonNull(murmur).address()).requestTimeout(Duration.ofSeconds(10)))
                 .run(context ->
                         assertThat(stored(context, "default").get("absent")).isEmpty());
+    }
+
+    @Test
+    void clearDeletesOnlyKeysWithThePrefix() {
+        connected(
+                        "spring.murmur.defaults.key-prefix=v1",
+                        "spring.murmur.defaults.near-bytes=1MB",
+                        "spring.murmur.defaults.near-staleness=10m",
+                        "spring.murmur.defaults.write-consistency=any",
+                        "spring.murmur.on-failure=fail")
+                .run(context -> {
+                    Cache cache = cache(context, "prefixed");
+                    var stored = stored(context, "prefixed");
+                    stored.put("v10:1", "another application");
+                    cache.put(1, "one");
+                    cache.put(new Person("Ada"), "composite");
+                    assertThat(stored.get("v1:1")).contains("\"one\"");
+
+                    cache.get("loading", () -> {
+                        cache.clear();
+                        return "loaded before the clear";
+                    });
+
+                    assertThat(cache.get(1)).isNull();
+                    assertThat(cache.get("loading")).isNull();
+                    assertThat(stored.keys()).containsExactly("v10:1");
+                });
+    }
+
+    /** The single node cannot satisfy these levels, so the errors show which level each request used. */
+    @Test
+    void appliesConsistencyLevels() {
+        connected(
+                        "spring.murmur.defaults.read-consistency=two",
+                        "spring.murmur.caches.people.write-consistency=three",
+                        "spring.murmur.caches.default.read-consistency=local-one",
+                        "spring.murmur.on-failure=fail")
+                .run(context -> {
+                    Cache people = cache(context, "people");
+
+                    assertThatThrownBy(() -> people.get(1)).hasMessageContaining("TWO");
+                    assertThatThrownBy(() -> people.put(1, "one")).hasMessageContaining("THREE");
+                    assertThatThrownBy(() -> people.evict(1)).hasMessageContaining("THREE");
+                    assertThat(cache(context, "default").get("absent")).isNull();
+                });
     }
 }

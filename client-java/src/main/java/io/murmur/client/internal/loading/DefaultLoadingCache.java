@@ -7,7 +7,6 @@ import io.murmur.client.LoadingStats;
 import io.murmur.client.MurmurException;
 import io.murmur.client.NearCache;
 import io.murmur.client.ReadResult;
-import io.murmur.client.RequestOptions;
 import io.murmur.client.WriteResult;
 import io.murmur.client.internal.cache.CacheRequests;
 import io.murmur.client.internal.cache.InternalCache;
@@ -95,7 +94,8 @@ public final class DefaultLoadingCache<K, V> implements LoadingCache<K, V> {
             List<EncodedKey<K>> keys =
                     before.keySet().stream().map(cache::encode).toList();
             Map<byte[], ReadResult<byte[]>> reads = entries.readAll(
-                            keys.stream().map(EncodedKey::bytes).toList(), RequestOptions.defaults())
+                            keys.stream().map(EncodedKey::bytes).toList(),
+                            cache.store().options().readOptions())
                     .join()
                     .succeeded();
             Map<K, Found<V>> now = new HashMap<>();
@@ -218,7 +218,7 @@ public final class DefaultLoadingCache<K, V> implements LoadingCache<K, V> {
 
     private void invalidate(EncodedKey<K> key, Exception cause) {
         try {
-            Futures.await(entries.delete(key.bytes()));
+            Futures.await(entries.delete(key.bytes(), cache.store().options().deleteOptions()));
         } catch (MurmurException deleteFailure) {
             cause.addSuppressed(deleteFailure);
         }

@@ -69,7 +69,7 @@ final class EntryStore<V> {
     ReadResult<byte[]> read(byte[] key) {
         circuitBreaker.throwIfOpen(nowNanos());
         try {
-            ReadResult<byte[]> read = blocking.read(key);
+            ReadResult<byte[]> read = blocking.read(key, options.readOptions());
             circuitBreaker.recordSuccess();
             return read;
         } catch (MurmurException e) {
@@ -83,7 +83,7 @@ final class EntryStore<V> {
         if (keys.size() <= 1) {
             // A single read fails over to another node sooner than a batch.
             return keys.stream()
-                    .map(key -> guarded(key, () -> entries.read(key)))
+                    .map(key -> guarded(key, () -> entries.read(key, options.readOptions())))
                     .toList();
         }
         try {
@@ -91,8 +91,7 @@ final class EntryStore<V> {
         } catch (MurmurException e) {
             return Collections.nCopies(keys.size(), CompletableFuture.failedFuture(e));
         }
-        CompletableFuture<BatchResult<byte[], ReadResult<byte[]>>> batch = entries.readAll(
-                        keys, RequestOptions.defaults())
+        CompletableFuture<BatchResult<byte[], ReadResult<byte[]>>> batch = entries.readAll(keys, options.readOptions())
                 .thenApply(result -> {
                     if (result.succeeded().isEmpty()) {
                         result.failed().forEach((key, e) -> circuitBreaker.recordFailure(e, key, nowNanos()));

@@ -166,7 +166,7 @@ final class ReadThrough<K, V> {
         return store.guarded(
                         key.bytes(),
                         () -> store.entries()
-                                .put(key.bytes(), entry, store.options().writeOptions()))
+                                .put(key.bytes(), entry, store.options().putOptions()))
                 .whenComplete((result, failure) -> inFlight.remove(key))
                 .thenApply(result -> {
                     stats.recordPut();
@@ -175,7 +175,10 @@ final class ReadThrough<K, V> {
     }
 
     CompletableFuture<Void> delete(EncodedKey<K> key) {
-        return store.guarded(key.bytes(), () -> store.entries().delete(key.bytes()))
+        return store.guarded(
+                        key.bytes(),
+                        () -> store.entries()
+                                .delete(key.bytes(), store.options().deleteOptions()))
                 .whenComplete((result, failure) -> inFlight.remove(key))
                 .thenRun(stats::recordDelete);
     }

@@ -326,9 +326,14 @@ public final class DefaultNearCache<K, V> implements NearCache<K, V> {
         try {
             source.clear();
         } finally {
-            copies.invalidateAll();
-            entries.values().forEach(this::discard);
+            evictAllLocal();
         }
+    }
+
+    @Override
+    public void evictAllLocal() {
+        copies.invalidateAll();
+        entries.values().forEach(this::discard);
     }
 
     @Override

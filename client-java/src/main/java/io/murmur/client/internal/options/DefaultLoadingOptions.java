@@ -1,5 +1,6 @@
 package io.murmur.client.internal.options;
 
+import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.LoadingOptions;
 import io.murmur.client.RequestOptions;
 import java.time.Duration;
@@ -35,6 +36,8 @@ public final class DefaultLoadingOptions implements LoadingOptions {
         private Duration loadTimeout = Duration.ofMinutes(1);
         private @Nullable Executor executor;
         private boolean loadsWhenUnavailable = true;
+        private RequestOptions readOptions = RequestOptions.defaults();
+        private @Nullable ConsistencyLevel writeConsistency;
     }
 
     private DefaultLoadingOptions(Settings settings) {
@@ -64,6 +67,8 @@ public final class DefaultLoadingOptions implements LoadingOptions {
         copy.loadTimeout = settings.loadTimeout;
         copy.executor = settings.executor;
         copy.loadsWhenUnavailable = settings.loadsWhenUnavailable;
+        copy.readOptions = settings.readOptions;
+        copy.writeConsistency = settings.writeConsistency;
         change.accept(copy);
         return new DefaultLoadingOptions(copy);
     }
@@ -162,6 +167,39 @@ public final class DefaultLoadingOptions implements LoadingOptions {
 
     public boolean loadsWhenUnavailable() {
         return settings.loadsWhenUnavailable;
+    }
+
+    @Override
+    public LoadingOptions readConsistency(ConsistencyLevel level) {
+        if (level.equals(ConsistencyLevel.ANY)) {
+            throw new IllegalArgumentException("consistency level ANY applies only to writes; read at ONE instead");
+        }
+        return with(copy -> copy.readOptions = RequestOptions.defaults().consistency(level));
+    }
+
+    public RequestOptions readOptions() {
+        return settings.readOptions;
+    }
+
+    @Override
+    public LoadingOptions writeConsistency(ConsistencyLevel level) {
+        if (level.equals(ConsistencyLevel.SERIAL)) {
+            throw new IllegalArgumentException(
+                    "consistency level SERIAL does not apply to plain writes; use QUORUM instead");
+        }
+        return with(copy -> copy.writeConsistency = level);
+    }
+
+    public RequestOptions putOptions() {
+        return withWriteConsistency(writeOptions());
+    }
+
+    public RequestOptions deleteOptions() {
+        return withWriteConsistency(RequestOptions.defaults());
+    }
+
+    private RequestOptions withWriteConsistency(RequestOptions options) {
+        return settings.writeConsistency == null ? options : options.consistency(settings.writeConsistency);
     }
 
     @Override
