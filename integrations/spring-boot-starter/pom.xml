@@ -93,6 +93,12 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- The compiler needs the annotations on Spring Boot's Health classes. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-annotations</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
