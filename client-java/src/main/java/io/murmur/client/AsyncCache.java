@@ -129,6 +129,18 @@ public interface AsyncCache<K, V> {
      */
     CompletableFuture<WriteResult> clear(RequestOptions options);
 
+    /** Invalidates all entries of this cache that have a tag. Uses the default options. */
+    default CompletableFuture<WriteResult> invalidateTag(String tag) {
+        return invalidateTag(tag, RequestOptions.defaults());
+    }
+
+    /**
+     * Invalidates all entries of this cache that have a tag, in a time that does not depend on their number.
+     *
+     * @see Cache#invalidateTag(String, RequestOptions)
+     */
+    CompletableFuture<WriteResult> invalidateTag(String tag, RequestOptions options);
+
     /** Atomically stores a value if the key has none. Uses the default options. */
     default CompletableFuture<ConditionalResult<V>> putIfAbsent(K key, V value) {
         return putIfAbsent(key, value, RequestOptions.defaults());

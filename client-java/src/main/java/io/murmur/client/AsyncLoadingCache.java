@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * A read-through cache with the guarantees of {@link LoadingCache}, whose methods never block. No thread is held while
@@ -50,6 +51,17 @@ public interface AsyncLoadingCache<K, V> {
 
     /** Clears the cache. The future fails with a {@link MurmurException} if the request fails. */
     CompletableFuture<Void> clear();
+
+    /** Returns a loading cache that adds tags to its entries; see {@link LoadingCache#tagged}. */
+    AsyncLoadingCache<K, V> tagged(Function<? super K, ? extends Collection<String>> tags);
+
+    /**
+     * Invalidates a tag as {@link Cache#invalidateTag} does. The future fails with a {@link MurmurException} if the
+     * request fails.
+     *
+     * @throws IllegalArgumentException if the tag is invalid
+     */
+    CompletableFuture<Void> invalidateTag(String tag);
 
     /** Returns a snapshot of the statistics of this instance and its blocking views. */
     LoadingStats stats();

@@ -127,7 +127,7 @@ public interface Cache<K, V> {
      * Stores a value, replacing any previous value and its TTL. Succeeds once the write is durable on as many replicas
      * as the consistency level requires.
      *
-     * @param options may set a consistency level, a TTL, a sloppy quorum, tracing and a timeout
+     * @param options may set a consistency level, a TTL, tags, a sloppy quorum, tracing and a timeout
      * @throws IllegalArgumentException if any other option is set
      * @throws MurmurException if the request fails
      */
@@ -185,6 +185,30 @@ public interface Cache<K, V> {
     WriteResult clear(RequestOptions options);
 
     /**
+     * Invalidates all entries of this cache that have a tag. Uses the default options.
+     *
+     * @throws IllegalArgumentException if the tag is invalid
+     * @throws MurmurException if the request fails
+     * @see #invalidateTag(String, RequestOptions)
+     */
+    default WriteResult invalidateTag(String tag) {
+        return invalidateTag(tag, RequestOptions.defaults());
+    }
+
+    /**
+     * Invalidates all entries of this cache that have a {@linkplain RequestOptions#tags tag}, in a time that does not
+     * depend on their number. Needs a majority of the tag's replicas. No read at QUORUM and no atomic operation that
+     * starts afterwards finds such an entry. Writes that start afterwards are unaffected. After a failure, either all
+     * of the entries or none are invalidated.
+     *
+     * @param tag 1 to 255 bytes in UTF-8; it need not be in use
+     * @param options may set a timeout and tracing
+     * @throws IllegalArgumentException if the tag is invalid or any other option is set
+     * @throws MurmurException if the request fails
+     */
+    WriteResult invalidateTag(String tag, RequestOptions options);
+
+    /**
      * Atomically stores a value if the key has none. Uses the default options.
      *
      * @throws MurmurException if the request fails
@@ -210,7 +234,7 @@ public interface Cache<K, V> {
      * Atomically stores a value if the key has none. Otherwise the result has the
      * {@linkplain ConditionalResult#currentValue current value}.
      *
-     * @param options may set level SERIAL, a TTL, tracing and a timeout
+     * @param options may set level SERIAL, a TTL, tags, tracing and a timeout
      * @throws IllegalArgumentException if any other option is set
      * @throws MurmurException if the request fails
      */
@@ -230,7 +254,7 @@ public interface Cache<K, V> {
      * Atomically stores a value if the key already has one.
      * Keeps the expiry time unless the options set a TTL.
      *
-     * @param options may set level SERIAL, a TTL, tracing and a timeout
+     * @param options may set level SERIAL, a TTL, tags, tracing and a timeout
      * @throws IllegalArgumentException if any other option is set
      * @throws MurmurException if the request fails
      */
@@ -252,7 +276,7 @@ public interface Cache<K, V> {
      * {@link #MAX_COMPARE_AND_SET_BYTES}.
      * Keeps the expiry time unless the options set a TTL.
      *
-     * @param options may set level SERIAL, a TTL, tracing and a timeout
+     * @param options may set level SERIAL, a TTL, tags, tracing and a timeout
      * @throws IllegalArgumentException if any other option is set
      * @throws MurmurException if the request fails
      */
@@ -292,7 +316,7 @@ public interface Cache<K, V> {
      * Atomically stores a value and returns the previous one, if any.
      * Keeps the expiry time unless the options set a TTL.
      *
-     * @param options may set level SERIAL, a TTL, tracing and a timeout
+     * @param options may set level SERIAL, a TTL, tags, tracing and a timeout
      * @throws IllegalArgumentException if any other option is set
      * @throws MurmurException if the request fails
      */
@@ -336,7 +360,7 @@ public interface Cache<K, V> {
      * Read it with {@link Codec#decimal}. If the current value is not such a number, or the sum overflows a
      * {@code long}, the operation fails with {@link InvalidRequestException} and changes nothing.
      *
-     * @param options may set level SERIAL, a TTL, tracing and a timeout
+     * @param options may set level SERIAL, a TTL, tags, tracing and a timeout
      * @throws IllegalArgumentException if any other option is set
      * @throws MurmurException if the request fails
      */
@@ -440,7 +464,7 @@ public interface Cache<K, V> {
      * <p>If conflicts use up the timeout, the operation fails with a {@link RequestTimeoutException}. The old and the
      * new encoded value together must not exceed {@link #MAX_COMPARE_AND_SET_BYTES}.
      *
-     * @param options may set level SERIAL, a TTL, tracing and a timeout, which covers all attempts
+     * @param options may set level SERIAL, a TTL, tags, tracing and a timeout, which covers all attempts
      * @throws IllegalArgumentException if any other option is set
      * @throws MurmurException if the request fails
      */
@@ -463,7 +487,7 @@ public interface Cache<K, V> {
      * {@link Map#merge}, the function receives the current and the given value, and returns null to delete the key. The
      * rules of {@link #compute(Object, BiFunction, RequestOptions)} apply.
      *
-     * @param options may set level SERIAL, a TTL, tracing and a timeout, which covers all attempts
+     * @param options may set level SERIAL, a TTL, tags, tracing and a timeout, which covers all attempts
      * @throws IllegalArgumentException if any other option is set
      * @throws MurmurException if the request fails
      */
@@ -546,7 +570,7 @@ public interface Cache<K, V> {
      * Stores several entries, and reports failures per key in {@link BatchResult#failed}. Each entry succeeds or fails
      * independently.
      *
-     * @param options may set a consistency level, a TTL, a sloppy quorum and a timeout
+     * @param options may set a consistency level, a TTL, tags, a sloppy quorum and a timeout
      * @throws IllegalArgumentException if any other option is set
      */
     BatchResult<K, WriteResult> putAll(Map<? extends K, ? extends V> entries, RequestOptions options);

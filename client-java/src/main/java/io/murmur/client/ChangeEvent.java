@@ -2,6 +2,7 @@ package io.murmur.client;
 
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** An event from a {@link ChangeFeed}. It carries an entry's latest state; intermediate states may be skipped. */
@@ -21,6 +22,9 @@ public sealed interface ChangeEvent<K, V> {
 
         /** Returns the expiry time; empty if the value does not expire. */
         Optional<Instant> expiresAt();
+
+        /** Returns the value's {@linkplain RequestOptions#tags tags}; empty if it has none. */
+        Set<String> tags();
     }
 
     /** An entry no longer exists: it was deleted, has expired, or was evicted after a change. Immutable. */

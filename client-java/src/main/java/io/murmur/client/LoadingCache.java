@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * A read-through cache, which loads missing values. Thread-safe. Operations block, so they must not run on the client's
@@ -86,4 +87,21 @@ public interface LoadingCache<K, V> {
      * @throws MurmurException if the request fails
      */
     void clear();
+
+    /**
+     * Returns a loading cache that adds {@linkplain RequestOptions#tags tags} to loaded values, cached misses and puts.
+     * If one of a key's tags is invalidated while the key is being loaded, the result is returned but not cached. The
+     * new instance has its own statistics. Create one instance and share it.
+     *
+     * @param tags returns the tags of a key; must be thread-safe and must not block
+     */
+    LoadingCache<K, V> tagged(Function<? super K, ? extends Collection<String>> tags);
+
+    /**
+     * Invalidates a tag as {@link Cache#invalidateTag} does, without calling the writer.
+     *
+     * @throws IllegalArgumentException if the tag is invalid
+     * @throws MurmurException if the request fails
+     */
+    void invalidateTag(String tag);
 }

@@ -61,6 +61,14 @@ public interface NearCache<K, V> {
      */
     void clear();
 
+    /**
+     * Invalidates a tag in the cluster, as {@link Cache#invalidateTag} does, and the local copies that have it.
+     *
+     * @throws IllegalArgumentException if the tag is invalid
+     * @throws MurmurException if the request fails
+     */
+    void invalidateTag(String tag);
+
     /** Returns a snapshot of this instance's statistics. Never blocks. */
     NearCacheStats stats();
 }

@@ -34,6 +34,18 @@ public interface RequestOptions {
     RequestOptions noExpiry();
 
     /**
+     * Sets the tags of stored values, for {@link Cache#invalidateTag}. Replaces any tags set earlier. Without tags, a
+     * put removes the entry's previous tags, and an atomic operation keeps them.
+     *
+     * <p>A write with tags first reads each tag at QUORUM, whatever its own level. A later asynchronous request can
+     * therefore overtake it. Tags count towards the size limit of the value.
+     *
+     * @param tags at most 16 distinct tags, each of 1 to 255 bytes in UTF-8
+     * @throws IllegalArgumentException if a tag is invalid or there are too many
+     */
+    RequestOptions tags(String... tags);
+
+    /**
      * Gives stored values the cache's default TTL, or no expiry if it has none. Use it with atomic operations, which
      * otherwise keep the current expiry time. Replaces an earlier {@link #ttl}.
      */

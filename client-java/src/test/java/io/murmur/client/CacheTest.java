@@ -14,6 +14,7 @@ import io.murmur.protocol.Failure;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -44,7 +45,7 @@ class CacheTest {
         assertThat(cache.get("nothing")).isEmpty();
         assertThat(cache.read("nothing"))
                 .isEqualTo(new DefaultReadResult<>(
-                        Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()));
+                        Optional.empty(), Optional.empty(), Optional.empty(), Set.of(), Optional.empty()));
     }
 
     @Test

@@ -311,6 +311,8 @@ public final class FakeNode implements AutoCloseable {
                                 epoch(),
                                 all.keys().stream().map(this::delete).toList());
                     case ClientRequest.Change change -> one(change, change(change.key(), change.operation()));
+                    case ClientRequest.AcquireTag tag ->
+                        one(tag, new ClientReply.Failed(new Failure.BadRequest("no tags")));
                     case ClientRequest.Clear clear -> one(clear, clear(clear.cache()));
                     case ClientRequest.ManageCache manage -> one(manage, new ClientReply.Changed(true, null, null));
                     case ClientRequest.GetKeys keys -> one(keys, keys());
@@ -344,6 +346,7 @@ public final class FakeNode implements AutoCloseable {
             case ClientRequest.PutAll ignored -> null;
             case ClientRequest.DeleteAll ignored -> null;
             case ClientRequest.Clear ignored -> null;
+            case ClientRequest.AcquireTag ignored -> null;
             case ClientRequest.ManageCache ignored -> null;
             case ClientRequest.GetKeys ignored -> null;
             case ClientRequest.GetChanges ignored -> null;

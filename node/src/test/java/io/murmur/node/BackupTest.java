@@ -8,6 +8,7 @@ import io.murmur.client.ChangeEvent;
 import io.murmur.client.ChangeFeed;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
+import io.murmur.client.RequestOptions;
 import io.murmur.engine.EngineShard;
 import io.murmur.fixtures.RespClient;
 import io.murmur.model.Key;
@@ -124,6 +125,9 @@ class BackupTest {
                 feed.commit();
             }
             Cache<String, String> cache = TestCluster.strings(client);
+            cache.put("tagged", "1", RequestOptions.defaults().tags("valid"));
+            cache.put("invalidated", "1", RequestOptions.defaults().tags("valid", "invalid"));
+            cache.invalidateTag("invalid");
             AtomicBoolean isStopped = new AtomicBoolean();
             Thread writer = Thread.ofPlatform().start(() -> {
                 while (!isStopped.get()) {
@@ -159,6 +163,10 @@ class BackupTest {
             }
             assertThat(redis.run("HGETALL hash")).isEqualTo("[\"a\", \"1\", \"b\", \"2\"]");
             assertThat(redis.run("EXISTS removed")).isEqualTo("0");
+            assertThat(cache.get("invalidated")).isEmpty();
+            assertThat(cache.get("tagged")).contains("1");
+            cache.invalidateTag("valid");
+            assertThat(cache.get("tagged")).isEmpty();
             assertThat(redis.run("EXISTS cleared")).isEqualTo("1");
             redis.run("MURMUR CACHE orders");
             assertThat(redis.run("KEYS *")).isEqualTo("[\"set\"]");
@@ -446,14 +454,18 @@ class BackupTest {
         Instant afterTheMistake;
         String script;
         try (TestCluster cluster = TestCluster.started(folder.resolve("first"), "a");
+                MurmurClient client = cluster.client();
                 RespClient redis = new RespClient(cluster.node("a").respPort())) {
             redis.run("MSET kept 1 changed 1 deleted 1");
+            Cache<String, String> cache = TestCluster.strings(client);
+            cache.put("saved", "1", RequestOptions.defaults().tags("tag"));
             script = redis.execute("SCRIPT", "LOAD", "return 7").replace("\"", "");
             archiveChanges(cluster.node("a"));
             assertThat(createBackup(cluster.node("a"))).isZero();
             redis.run("SET changed 2 EX 1000");
             redis.run("DEL deleted");
             redis.run("HSET hash a 1");
+            cache.put("archived", "1", RequestOptions.defaults().tags("tag"));
             beforeTheMistake = archiveChanges(cluster.node("a"));
             redis.run("FLUSHDB");
             redis.run("SET changed 3");
@@ -473,7 +485,7 @@ class BackupTest {
             assertThat(restore.applyAsInt(beforeTheMistake)).as(err.toString()).isZero();
             assertThat(redis.run("MGET kept changed")).isEqualTo("[\"1\", \"2\"]");
             assertThat(redis.run("TTL changed")).matches("9\\d\\d");
-            assertThat(redis.run("EXISTS deleted")).isEqualTo("0");
+            assertThat(redis.run("EXISTS deleted saved archived")).isEqualTo("0");
             assertThat(redis.run("HGET hash a")).isEqualTo("\"1\"");
 
             assertThat(restore.applyAsInt(afterTheMistake.plusSeconds(3600))).isEqualTo(1);

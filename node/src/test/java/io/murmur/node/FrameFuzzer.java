@@ -12,6 +12,7 @@ import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.Level;
 import io.murmur.model.NodeId;
+import io.murmur.model.TagGeneration;
 import io.murmur.model.Version;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
@@ -70,6 +71,9 @@ final class FrameFuzzer {
                 new ClientRequest.GetKeys(41, 1, deadline, key.cache(), 0, null, 10, null, 0, new byte[] {'k'}),
                 new ClientRequest.Change(42, 1, deadline, key, new AtomicOperation.GetAndTouch(1000)),
                 new ClientRequest.GetRing(6, 1, deadline),
+                new ClientRequest.AcquireTag(27, 1, deadline, key.cache(), "tag", 1000),
+                new ClientRequest.PutAll(
+                        27, 1, deadline, List.of(entry), 1000, null, false, null, List.of(new TagGeneration("tag", 1))),
                 new ClientRequest.Change(22, 1, deadline, key, new AtomicOperation.Increment(-3, 1000)),
                 new ClientRequest.Change(
                         60, 1, deadline, Permits.lockKey("a"), new AtomicOperation.AcquireLease(1, 1, 1, 1000, 0)),

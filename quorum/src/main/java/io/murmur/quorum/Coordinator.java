@@ -29,6 +29,7 @@ final class Coordinator {
     private final WriteCoordinator writes;
     private final CasCoordinator atomics;
     private final PermitCoordinator permits;
+    private final TagCoordinator tags;
 
     Coordinator(CallContext context, ReadCoordinator reads, WriteCoordinator writes, CasCoordinator atomics) {
         this.context = context;
@@ -36,6 +37,7 @@ final class Coordinator {
         this.writes = writes;
         this.atomics = atomics;
         this.permits = new PermitCoordinator(context, atomics);
+        this.tags = new TagCoordinator(context, reads, atomics);
     }
 
     void coordinate(ClientRequest request, long sinceNanos, Consumer<ClientReply> reply) {
@@ -48,6 +50,7 @@ final class Coordinator {
                         sinceNanos,
                         put.key(),
                         put.value(),
+                        put.tags(),
                         put.timeToLiveMillis(),
                         put.level(),
                         put.sloppy(),
@@ -61,6 +64,7 @@ final class Coordinator {
             when change.operation() instanceof PermitOperation operation ->
                 permits.coordinate(change, operation, caller(id, change.traced(), reply));
             case ClientRequest.Change change -> atomics.change(change, caller(id, change.traced(), reply));
+            case ClientRequest.AcquireTag acquire -> tags.acquire(acquire, caller(id, false, reply));
             case ClientRequest.Clear clear ->
                 writes.clear(
                         clear,
@@ -105,6 +109,7 @@ final class Coordinator {
                     sinceNanos,
                     entry.key(),
                     entry.value(),
+                    all.tags(),
                     all.timeToLiveMillis(),
                     all.level(),
                     all.sloppy(),

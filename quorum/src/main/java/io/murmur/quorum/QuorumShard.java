@@ -23,6 +23,7 @@ import io.murmur.quorum.call.AccessListener;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.ClockGate;
 import io.murmur.quorum.call.PendingOperation;
+import io.murmur.quorum.call.RequestRouter;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.common.QuorumCounters;
 import io.murmur.quorum.common.QuorumEnvironment;
@@ -59,6 +60,7 @@ public final class QuorumShard {
     private final WriteCoordinator writes;
     private final Coordinator coordinator;
     private final KeyScanner keyScanner;
+    private RequestRouter router = (key, request, callback) -> coordinate(request, callback);
     private int backgroundChanges;
 
     /**
@@ -76,7 +78,13 @@ public final class QuorumShard {
         HybridClock hybridClock = new HybridClock(environment.self(), environment.clock(), settings.maxClockDrift());
         hybridClock.observe(new Version(greatestTimestamp, environment.self()));
         this.replica = new Replica(environment, settings, hybridClock, counters, greatestTimestamp, greatestPromise);
-        this.context = new CallContext(environment, settings, hybridClock, replica, counters);
+        this.context = new CallContext(
+                environment,
+                settings,
+                hybridClock,
+                replica,
+                counters,
+                (key, request, callback) -> router.route(key, request, callback));
         this.clockGate = context.clockGate();
         this.atomics = new CasCoordinator(context, this::sendBatches, this::resolveLock);
         this.transactions = new TransactionCoordinator(context, atomics);
@@ -84,6 +92,11 @@ public final class QuorumShard {
         this.writes = new WriteCoordinator(context, replica, atomics, reads::sendBatches);
         this.coordinator = new Coordinator(context, reads, writes, atomics);
         this.keyScanner = new KeyScanner(context, this::coordinate);
+    }
+
+    /** Sets the route to the tag records of other shards. A node with a single shard does not need one. */
+    public void setRouter(RequestRouter router) {
+        this.router = router;
     }
 
     private void sendBatches() {

@@ -94,6 +94,11 @@ final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
     }
 
     @Override
+    public CompletableFuture<WriteResult> invalidateTag(String tag, RequestOptions options) {
+        return plain.invalidateTag(DefaultRequestOptions.checkTag(tag), Operation.INVALIDATE_TAG.check(options));
+    }
+
+    @Override
     public CompletableFuture<WriteResult> clear(RequestOptions options) {
         return plain.clear(Operation.CLEAR.check(options));
     }

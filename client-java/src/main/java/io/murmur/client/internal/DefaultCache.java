@@ -78,6 +78,11 @@ final class DefaultCache<K, V> implements Cache<K, V> {
     }
 
     @Override
+    public WriteResult invalidateTag(String tag, RequestOptions options) {
+        return await(() -> async.invalidateTag(tag, options));
+    }
+
+    @Override
     public WriteResult clear(RequestOptions options) {
         return await(() -> async.clear(options));
     }

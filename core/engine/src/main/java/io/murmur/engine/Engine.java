@@ -145,6 +145,7 @@ public final class Engine implements Receiver {
         for (int index = 0; index < environment.shards().size(); index++) {
             shards.add(new EngineShard(index, settings, environment, testHooks, rings, clocks, shares, store));
         }
+        shards.forEach(shard -> shard.quorum().setRouter(testHooks.tagRouter(router.from(shard))));
         this.membership = environment.control().ring() == null ? membership(environment, testHooks, ringStore) : null;
 
         if (storedRing != null) {

@@ -6,6 +6,7 @@ import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
 import io.murmur.membership.PartitionSyncs;
 import io.murmur.model.Clock;
+import io.murmur.quorum.call.RequestRouter;
 
 /**
  * Test hooks that wrap the components of an {@link Engine}, to observe them or to inject mutants. The default methods
@@ -29,6 +30,11 @@ public interface EngineTestHooks {
     /** Wraps the ring source of coordinators and replicas. */
     default RingSource rings(RingSource rings) {
         return rings;
+    }
+
+    /** Wraps the router through which a shard reads and extends tag records. */
+    default RequestRouter tagRouter(RequestRouter router) {
+        return router;
     }
 
     /** Wraps the hint store. */

@@ -149,6 +149,7 @@ public final class Latencies {
             case ClientRequest.PutAll ignored -> Operation.PUT_ALL;
             case ClientRequest.DeleteAll ignored -> Operation.DELETE_ALL;
             case ClientRequest.Change ignored -> Operation.CHANGE;
+            case ClientRequest.AcquireTag ignored -> Operation.GET;
             case ClientRequest.Clear ignored -> Operation.CLEAR;
             case ClientRequest.ManageCache ignored ->
                 throw new IllegalStateException("request type has no latency histogram");

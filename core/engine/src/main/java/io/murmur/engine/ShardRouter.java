@@ -12,6 +12,7 @@ import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.wire.MessageCodec;
+import io.murmur.quorum.call.RequestRouter;
 import io.murmur.quorum.read.KeysCall;
 import io.murmur.quorum.read.KeysOutcome;
 import io.murmur.quorum.write.ClearResult;
@@ -60,6 +61,7 @@ final class ShardRouter {
             case ClientRequest.Put put -> toShard(shardOf(put.key()), put, sinceNanos, callerLoop, reply);
             case ClientRequest.Delete delete -> toShard(shardOf(delete.key()), delete, sinceNanos, callerLoop, reply);
             case ClientRequest.Change change -> toShard(shardOf(change.key()), change, sinceNanos, callerLoop, reply);
+            case ClientRequest.AcquireTag tag -> toShard(shardOf(tag.key()), tag, sinceNanos, callerLoop, reply);
             case ClientRequest.Clear clear -> clear(clear, sinceNanos, callerLoop, reply);
             case ClientRequest.ManageCache manage ->
                 throw new IllegalStateException("request cannot be routed to a shard: " + manage);
@@ -73,6 +75,16 @@ final class ShardRouter {
             case ClientRequest.DeleteAll all -> split(all, all.keys(), sinceNanos, callerLoop, reply, all::subset);
             case ClientRequest.PutAll all -> split(all, all.keys(), sinceNanos, callerLoop, reply, all::subset);
         }
+    }
+
+    /** Returns the router for a shard's internal requests, which are excluded from the latency metrics. */
+    RequestRouter from(EngineShard caller) {
+        return (key, request, callback) -> {
+            EngineShard shard = shardOf(key);
+            shard.loop()
+                    .run(() -> shard.quorum()
+                            .coordinate(request, reply -> caller.loop().run(() -> callback.accept(reply))));
+        };
     }
 
     /** Sends a clear request to every shard that has partitions, and combines the results. */

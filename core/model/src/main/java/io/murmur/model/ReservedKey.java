@@ -12,9 +12,9 @@ public final class ReservedKey {
 
     private ReservedKey() {}
 
-    /** Returns a reserved key with the given ASCII name that hashes to {@code slot}. */
+    /** Returns a reserved key with the given name that hashes to {@code slot}. */
     public static Key of(String cache, int slot, String name) {
-        byte[] text = name.getBytes(StandardCharsets.US_ASCII);
+        byte[] text = name.getBytes(StandardCharsets.UTF_8);
         byte[] bytes = new byte[TAG_BYTES + 1 + text.length];
         char tag = Slots.tag(slot);
         bytes[0] = '{';
@@ -34,6 +34,6 @@ public final class ReservedKey {
     /** Returns the name part of a reserved key. */
     public static String name(Key key) {
         byte[] bytes = key.bytes();
-        return new String(bytes, TAG_BYTES + 1, bytes.length - TAG_BYTES - 1, StandardCharsets.US_ASCII);
+        return new String(bytes, TAG_BYTES + 1, bytes.length - TAG_BYTES - 1, StandardCharsets.UTF_8);
     }
 }

@@ -22,7 +22,9 @@ public final class TaggedValue {
         SORTED_SET(4),
         LIST(5),
         /** A set whose members can expire. */
-        EXPIRING_SET(6);
+        EXPIRING_SET(6),
+        /** A string together with its invalidation tags. */
+        TAG_ENVELOPE(7);
 
         private static final Map<Byte, Kind> BY_CODE =
                 Arrays.stream(values()).collect(Collectors.toMap(kind -> kind.code, kind -> kind));
@@ -53,7 +55,15 @@ public final class TaggedValue {
     /** Returns whether the value is a Redis collection. A backup restore may write these unmodified. */
     public static boolean isCollection(byte[] value) {
         Kind kind = kindOf(value);
-        return kind != null && kind != Kind.LOCK && kind != Kind.DECISION;
+        return kind != null && kind != Kind.LOCK && kind != Kind.DECISION && kind != Kind.TAG_ENVELOPE;
+    }
+
+    /**
+     * Returns whether the cell is a transaction's lock or has tags. Other keys then determine whether it has a value.
+     */
+    public static boolean dependsOnOtherKeys(@Nullable Cell cell) {
+        Kind kind = cell instanceof Cell.Live live ? kindOf(live.value()) : null;
+        return kind == Kind.LOCK || kind == Kind.TAG_ENVELOPE;
     }
 
     /** Returns whether the value starts with the reserved prefix, so that clients may not write it as a string. */

@@ -3,6 +3,7 @@ package io.murmur.protocol;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.TagGeneration;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import java.util.Collections;
@@ -51,8 +52,16 @@ public sealed interface ClientReply extends Message.Reply {
      * @param seen the version of the value or tombstone, or null if no queried replica had a cell. It never decreases
      *     between successive QUORUM reads (invariant 3).
      * @param responses the number of replicas that returned this cell or were repaired with it
+     * @param tags the value's tags; empty if there is no value
      */
-    record Value(Cell.@Nullable Live cell, @Nullable Version seen, int responses) implements Result {}
+    record Value(Cell.@Nullable Live cell, @Nullable Version seen, int responses, List<TagGeneration> tags)
+            implements Result {
+
+        /** Creates a result without tags. */
+        public Value(Cell.@Nullable Live cell, @Nullable Version seen, int responses) {
+            this(cell, seen, responses, List.of());
+        }
+    }
 
     /**
      * The result of a successful write.

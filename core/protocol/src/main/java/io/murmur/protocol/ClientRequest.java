@@ -2,6 +2,8 @@ package io.murmur.protocol;
 
 import io.murmur.model.Key;
 import io.murmur.model.Level;
+import io.murmur.model.TagGeneration;
+import io.murmur.model.TagRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +57,7 @@ public sealed interface ClientRequest extends Message.Request {
      * @param traced see {@link Get}
      * @param origin makes retries idempotent; if null, the request must be sent only once, and the coordinator assigns
      *     the version
+     * @param tags the entry's tags, each with the result of an {@link AcquireTag}
      */
     record Put(
             long id,
@@ -66,8 +69,24 @@ public sealed interface ClientRequest extends Message.Request {
             @Nullable Level level,
             boolean sloppy,
             boolean traced,
-            @Nullable Origin origin)
+            @Nullable Origin origin,
+            List<TagGeneration> tags)
             implements ClientRequest {
+
+        /** Creates a request without tags. */
+        public Put(
+                long id,
+                long epoch,
+                long deadlineNanos,
+                Key key,
+                byte[] value,
+                long timeToLiveMillis,
+                @Nullable Level level,
+                boolean sloppy,
+                boolean traced,
+                @Nullable Origin origin) {
+            this(id, epoch, deadlineNanos, key, value, timeToLiveMillis, level, sloppy, traced, origin, List.of());
+        }
 
         /** Creates an untraced write with a strict quorum. */
         public Put(
@@ -146,6 +165,7 @@ public sealed interface ClientRequest extends Message.Request {
      *
      * @param sloppy see {@link Put}
      * @param origin see {@link Put}; all entries share it, because their keys differ
+     * @param tags see {@link Put}
      */
     record PutAll(
             long id,
@@ -155,8 +175,22 @@ public sealed interface ClientRequest extends Message.Request {
             long timeToLiveMillis,
             @Nullable Level level,
             boolean sloppy,
-            @Nullable Origin origin)
+            @Nullable Origin origin,
+            List<TagGeneration> tags)
             implements ClientRequest {
+
+        /** Creates a request without tags. */
+        public PutAll(
+                long id,
+                long epoch,
+                long deadlineNanos,
+                List<Entry> entries,
+                long timeToLiveMillis,
+                @Nullable Level level,
+                boolean sloppy,
+                @Nullable Origin origin) {
+            this(id, epoch, deadlineNanos, entries, timeToLiveMillis, level, sloppy, origin, List.of());
+        }
 
         /** Creates a request with a strict quorum. */
         public PutAll(
@@ -184,7 +218,8 @@ public sealed interface ClientRequest extends Message.Request {
                     timeToLiveMillis,
                     level,
                     sloppy,
-                    origin);
+                    origin,
+                    tags);
         }
 
         @Override
@@ -227,6 +262,7 @@ public sealed interface ClientRequest extends Message.Request {
      *
      * @param traced see {@link Get}
      * @param origin see {@link Put}; if null, each retry applies the operation again
+     * @param tags see {@link Put}; if empty, an operation that modifies an entry keeps its tags
      */
     record Change(
             long id,
@@ -235,8 +271,21 @@ public sealed interface ClientRequest extends Message.Request {
             Key key,
             AtomicOperation operation,
             boolean traced,
-            @Nullable Origin origin)
+            @Nullable Origin origin,
+            List<TagGeneration> tags)
             implements ClientRequest {
+
+        /** Creates a request without tags. */
+        public Change(
+                long id,
+                long epoch,
+                long deadlineNanos,
+                Key key,
+                AtomicOperation operation,
+                boolean traced,
+                @Nullable Origin origin) {
+            this(id, epoch, deadlineNanos, key, operation, traced, origin, List.of());
+        }
 
         /** Creates an untraced request that must not be retried. */
         public Change(long id, long epoch, long deadlineNanos, Key key, AtomicOperation operation) {
@@ -366,6 +415,22 @@ public sealed interface ClientRequest extends Message.Request {
 
     /** Maximum number of settings in one {@link ManageCache} request. */
     int MAX_SETTINGS = 32;
+
+    /**
+     * Returns a tag's current generation, and creates or extends its {@link TagRecord} if necessary. Idempotent. The
+     * result is a {@link ClientReply.Changed} with the record's value, or a failure. A {@link Delete} of the record at
+     * SERIAL invalidates the tag.
+     *
+     * @param timeToLiveMillis the TTL of an entry that the record must outlive, as in {@link Put}
+     */
+    record AcquireTag(long id, long epoch, long deadlineNanos, String cache, String tag, long timeToLiveMillis)
+            implements ClientRequest {
+
+        /** Returns the key of the tag's record. */
+        public Key key() {
+            return TagRecord.key(cache, tag);
+        }
+    }
 
     /** Asks for the coordinator's current ring. */
     record GetRing(long id, long epoch, long deadlineNanos) implements ClientRequest {}

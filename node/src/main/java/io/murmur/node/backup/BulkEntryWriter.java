@@ -56,14 +56,14 @@ public final class BulkEntryWriter {
      * @param expiresAtMillis expiry time since the Unix epoch, or {@link Cell#NEVER}
      * @throws IOException if an earlier write has failed
      */
-    public void write(String cache, byte[] key, byte[] value, long expiresAtMillis)
+    public void write(String cache, byte[] key, byte[] value, long expiresAtMillis, String... tags)
             throws IOException, InterruptedException {
         long ttlMillis = expiresAtMillis - System.currentTimeMillis();
         if (ttlMillis > 0) {
             RequestOptions options = expiresAtMillis == Cell.NEVER
                     ? LONG_TIMEOUT.noExpiry()
                     : LONG_TIMEOUT.ttl(Duration.ofMillis(ttlMillis));
-            send(cache, key, value.length, to -> to.put(key, value, options));
+            send(cache, key, value.length, to -> to.put(key, value, options.tags(tags)));
         }
     }
 

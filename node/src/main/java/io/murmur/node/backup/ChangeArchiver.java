@@ -91,7 +91,8 @@ public final class ChangeArchiver implements AutoCloseable {
             case ChangeEvent.Put<byte[], byte[]> put ->
                 buffer(
                         put.key(),
-                        put.value(),
+                        // The feed does not report invalidated tags, so a replay could restore a stale value.
+                        put.tags().isEmpty() ? put.value() : null,
                         put.expiresAt().map(Instant::toEpochMilli).orElse(Cell.NEVER));
             case ChangeEvent.Delete<byte[], byte[]> removed -> buffer(removed.key(), null, Cell.NEVER);
             case ChangeEvent.SnapshotStart<byte[], byte[]> ignored -> resetBuffer(true);

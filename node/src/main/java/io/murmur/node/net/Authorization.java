@@ -59,6 +59,7 @@ sealed interface Authorization {
             case ClientRequest.Put put -> single(put, put.key(), List.of(Permission.WRITE), user);
             case ClientRequest.Delete delete -> single(delete, delete.key(), List.of(Permission.WRITE), user);
             case ClientRequest.Clear clear -> single(clear, Key.of(clear.cache(), ""), List.of(Permission.WRITE), user);
+            case ClientRequest.AcquireTag tag -> single(tag, tag.key(), List.of(Permission.WRITE), user);
             case ClientRequest.GetKeys keys -> single(keys, Key.of(keys.cache(), ""), List.of(Permission.READ), user);
             case ClientRequest.GetChanges changes ->
                 single(changes, Key.of(changes.cache(), ""), List.of(Permission.READ), user);

@@ -11,6 +11,7 @@ import io.murmur.engine.ReplicaInspector;
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
+import io.murmur.model.ReservedKey;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
@@ -157,6 +158,7 @@ public final class DataAdapter implements DataBackend {
             for (Storage.Entry entry : page.entries()) {
                 TransactionLock lock = TransactionLock.of(entry.cell());
                 if (entry.key().cache().equals(cache)
+                        && !ReservedKey.isReserved(entry.key())
                         && Cell.visible(lock == null ? entry.cell() : lock.previous(), now) != null
                         && !visitor.test(entry.key().bytes())) {
                     done.complete(false);

@@ -74,6 +74,14 @@ class AuthorizationTest {
     }
 
     @Test
+    void acquiringTagRequiresWritePermission() {
+        assertThat(Authorization.of(new ClientRequest.AcquireTag(1, 1, 0, "writable", "tag", 0), USER))
+                .isEqualTo(Authorization.ALLOWED);
+        assertThat(Authorization.of(new ClientRequest.AcquireTag(1, 1, 0, "readable", "tag", 0), USER))
+                .isInstanceOf(Authorization.Denied.class);
+    }
+
+    @Test
     void managingCacheRequiresAdminPermission() {
         for (ClientRequest.ManageCache.Action action :
                 EnumSet.complementOf(EnumSet.of(ClientRequest.ManageCache.Action.LIST))) {

@@ -35,6 +35,7 @@ public final class CallContext {
     private final ClockGate clockGate;
     private final CallLimits limits;
     private final SlowCalls slowCalls;
+    private final TagValidator tags;
     private final LateAcknowledgements lateAcknowledgements;
 
     private AccessListener accessListener = AccessListener.NONE;
@@ -50,7 +51,8 @@ public final class CallContext {
             QuorumSettings settings,
             HybridClock hybridClock,
             Replica replica,
-            QuorumCounters counters) {
+            QuorumCounters counters,
+            RequestRouter router) {
         this.environment = environment;
         this.settings = settings;
         this.hybridClock = hybridClock;
@@ -61,6 +63,7 @@ public final class CallContext {
         this.times = new CallTimes(environment.clock(), environment.timers(), hybridClock);
         this.clockGate = new ClockGate(environment, settings);
         this.limits = new CallLimits(settings, counters);
+        this.tags = new TagValidator(environment, router);
         this.slowCalls = new SlowCalls(settings.slowThreshold().toNanos());
         this.lateAcknowledgements = new LateAcknowledgements(environment, requests, settings.maxPending());
     }
@@ -103,6 +106,10 @@ public final class CallContext {
 
     public CallLimits limits() {
         return limits;
+    }
+
+    public TagValidator tags() {
+        return tags;
     }
 
     public SlowCalls slowCalls() {

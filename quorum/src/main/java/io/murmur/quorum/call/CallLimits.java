@@ -4,6 +4,7 @@ import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.ReservedKey;
+import io.murmur.model.TagRecord;
 import io.murmur.model.TaggedValue;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientRequest;
@@ -71,12 +72,13 @@ public final class CallLimits {
             return null;
         }
         // Change-feed consumers must be able to commit their position, or they could not free capacity.
-        return fullCaches.contains(key.cache()) && !ReservedKey.isReserved(key)
+        return fullCaches.contains(key.cache()) && (!ReservedKey.isReserved(key) || TagRecord.isKey(key))
                 ? new Failure.CacheFull(key.cache())
                 : rejection(value);
     }
 
-    private @Nullable Failure rejection(byte[] value) {
+    /** Returns a failure if a value in its stored form exceeds the size limit, otherwise null. */
+    public @Nullable Failure rejection(byte[] value) {
         return value.length <= settings.limits().maxValueBytes()
                 ? null
                 : new Failure.BadRequest("value too large: " + value.length + " bytes; at most "
@@ -116,7 +118,8 @@ public final class CallLimits {
         return rejection == null ? rejection(timeToLiveMillis) : rejection;
     }
 
-    private static @Nullable Failure rejection(long timeToLiveMillis) {
+    /** Returns why a TTL is invalid, or null if it is valid. */
+    public static @Nullable Failure rejection(long timeToLiveMillis) {
         return timeToLiveMillis >= ClientRequest.TTL_NONE && timeToLiveMillis <= MAX_TTL_MILLIS
                 ? null
                 : new Failure.BadRequest("invalid time to live: " + timeToLiveMillis + " ms; use 1 to " + MAX_TTL_MILLIS

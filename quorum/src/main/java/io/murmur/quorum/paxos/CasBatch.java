@@ -4,10 +4,12 @@ import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerReply.Link;
 import io.murmur.model.Cell;
+import io.murmur.model.TagGeneration;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Origin;
 import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.quorum.paxos.CasCall.Applied;
 import io.murmur.quorum.replica.CasAcceptor;
 import java.util.ArrayList;
@@ -43,6 +45,7 @@ final class CasBatch {
 
     private final List<Applied<?>> applied = new ArrayList<>();
     private Cell state;
+    private List<TagGeneration> validTags = List.of();
     private boolean isChanged;
 
     private @Nullable TransactionLock lock;
@@ -94,6 +97,25 @@ final class CasBatch {
         return alreadyApplied.stream().anyMatch(done -> done.call() == call);
     }
 
+    /**
+     * Records whether the tags of the current cell were valid after the prepare phase. If not, the batch starts by
+     * deleting the entry.
+     */
+    void setTagsValid(boolean areValid) {
+        if (areValid) {
+            validTags = TagEnvelope.tags(current);
+        } else {
+            state = new Cell.Tombstone(ballot);
+            isChanged = true;
+        }
+    }
+
+    /** Returns whether the value has tags that were not validated after {@code call} arrived. */
+    private boolean needsTagValidation(CasCall<?> call) {
+        List<TagGeneration> tags = TagEnvelope.tags(Cell.visible(state, wallMillis));
+        return !tags.isEmpty() && !(tags.equals(validTags) && queue.arrivedBeforePrepare(call));
+    }
+
     /** Applies the queued operations, up to the batch limit. */
     void applyAll() {
         long nowNanos = context.now();
@@ -110,7 +132,7 @@ final class CasBatch {
                 call.markPossibleRetry();
                 continue;
             }
-            if (applied.size() == MAX_OPERATIONS) {
+            if (applied.size() == MAX_OPERATIONS || needsTagValidation(call)) {
                 break;
             }
             TransactionLock heldLock = TransactionLock.of(state);

@@ -4,10 +4,12 @@ import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.model.Cell;
+import io.murmur.model.TagGeneration;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Origin;
 import io.murmur.quorum.call.CallTimes;
+import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.quorum.call.TraceRecorder;
 import java.util.ArrayList;
 import java.util.List;
@@ -146,11 +148,23 @@ public final class CasCall<R> {
      * has no id for deduplication and has waited so long that its client may have retried it.
      */
     Applied<R> apply(Cell current, long wallMillis, long nowNanos) {
-        ChangeFunction.Step<R> step = change.applyToCell(current, wallMillis);
+        ChangeFunction.Step<R> step =
+                change.usesStoredForm() ? change.applyToCell(current, wallMillis) : applyToValue(current, wallMillis);
         boolean isTooLate = origin == null
                 && !isTransactionStep()
                 && nowNanos - trace.startedNanos() > CallTimes.MAX_START_DELAY_NANOS;
         return new Applied<>(this, isTooLate ? new ChangeFunction.Step.Keep<>(step.result()) : step, isTooLate);
+    }
+
+    /** Applies the function to the value without its tags, and adds the tags to the result. */
+    private ChangeFunction.Step<R> applyToValue(Cell current, long wallMillis) {
+        ChangeFunction.Step<R> step = change.applyToCell(TagEnvelope.unwrap(current), wallMillis);
+        List<TagGeneration> tags = change.nextTags(TagEnvelope.tags(current));
+        // A ghost entry has a negative expiry time, and must stay empty.
+        return !tags.isEmpty() && step instanceof ChangeFunction.Step.Put<R> put && put.expiresAtMillis() >= 0
+                ? new ChangeFunction.Step.Put<>(
+                        TagEnvelope.wrap(put.value(), tags), put.expiresAtMillis(), put.result())
+                : step;
     }
 
     void fail(Failure failure) {

@@ -102,7 +102,7 @@ public final class CasCoordinator {
         change(
                 trace,
                 plan,
-                new ClientOperation(request.operation(), cache.timeToLive()),
+                new ClientOperation(request.operation(), cache.timeToLive(), request.tags()),
                 new CasCall.Callback<ClientOperation.Outcome>() {
                     @Override
                     public void onSuccess(

@@ -6,6 +6,7 @@ import io.murmur.cluster.message.PeerReply.Link;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.Level;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
@@ -14,6 +15,7 @@ import io.murmur.protocol.Trace.Action;
 import io.murmur.protocol.Trace.Reason;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.PendingOperation;
+import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.paxos.CasCall.Applied;
@@ -309,7 +311,7 @@ final class CasProposer implements PendingOperation {
             case PREPARING, ACCEPTING -> {
                 if (round.responses().isMet()) {
                     if (phase == Phase.PREPARING) {
-                        onPromised();
+                        validateTags();
                     } else {
                         accepted();
                     }
@@ -384,8 +386,38 @@ final class CasProposer implements PendingOperation {
         proposal = null;
     }
 
+    /** Ends the prepare phase. If the newest cell has tags, first reads their records. */
+    private void validateTags() {
+        if (!(round.promised().newest() instanceof Cell.Live entry)
+                || TagEnvelope.tags(entry).isEmpty()) {
+            onPromised(true);
+            return;
+        }
+        // Ignore further promises, which could contain another cell. The reads have their own timeout.
+        context.calls().close(id);
+        id = NO_REQUEST_ID;
+        timer.stop();
+        CasRound validated = round;
+        context.tags()
+                .validate(
+                        key,
+                        entry,
+                        Level.QUORUM,
+                        deadlineNanos,
+                        areValid -> {
+                            if (round == validated && phase == Phase.PREPARING) {
+                                onPromised(areValid);
+                            }
+                        },
+                        failure -> {
+                            if (round == validated && phase == Phase.PREPARING) {
+                                fail(failure);
+                            }
+                        });
+    }
+
     /** Applies the queued operations once a majority has promised, and starts the accept phase if needed. */
-    private void onPromised() {
+    private void onPromised(boolean areTagsValid) {
         if (expireOverdue()) {
             return;
         }
@@ -399,6 +431,7 @@ final class CasProposer implements PendingOperation {
             return;
         }
         CasBatch batch = new CasBatch(context, queue, current, ballot);
+        batch.setTagsValid(areTagsValid);
         batch.findAlreadyApplied(doubts, round.promised(), round.timeout(Effect.UNKNOWN));
         batch.applyAll();
         if (phase != Phase.PREPARING) {
@@ -475,6 +508,7 @@ final class CasProposer implements PendingOperation {
                 accepted.operations(),
                 accepted.cell().version(),
                 Integer.bitCount(round.responses().acknowledged()));
+        context.tags().extendRecords(key, accepted.cell());
     }
 
     private void complete(List<Applied<?>> all, @Nullable Version version, int holders) {

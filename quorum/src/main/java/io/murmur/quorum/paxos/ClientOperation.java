@@ -4,6 +4,7 @@ import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.model.Cell;
 import io.murmur.model.Marker;
+import io.murmur.model.TagGeneration;
 import io.murmur.model.TaggedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.AtomicOperation;
@@ -12,9 +13,11 @@ import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.call.CallLimits;
+import io.murmur.quorum.call.TagEnvelope;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,8 +25,9 @@ import org.jspecify.annotations.Nullable;
  * reply.
  *
  * @param defaultTtl the cache's default TTL, or null if it has none
+ * @param tags the tags of the request
  */
-record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl)
+record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl, List<TagGeneration> tags)
         implements ChangeFunction<ClientOperation.Outcome> {
 
     /** Maximum length of a {@code long} in decimal, including the sign. */
@@ -60,6 +64,13 @@ record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl)
 
     @Override
     public Step<Outcome> apply(Cell.@Nullable Live current, long wallMillis) {
+        Step<Outcome> step = applyOperation(current, wallMillis);
+        return !tags.isEmpty() && step instanceof Step.Put<Outcome> put && TaggedValue.isCollection(put.value())
+                ? invalid(TagEnvelope.COLLECTION_REJECTION.detail())
+                : step;
+    }
+
+    private Step<Outcome> applyOperation(Cell.@Nullable Live current, long wallMillis) {
         byte[] currentValue = current == null ? null : current.value();
         // A marker can be compared and returned, which load leases rely on, but it has no value or TTL to update.
         Cell.Live entry = current == null || Marker.isMarker(current.value()) ? null : current;
@@ -89,6 +100,11 @@ record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl)
                 expire(entry, it.timeToLiveMillis(), wallMillis, new Outcome.Completed(true, currentValue));
             case AtomicOperation.Increment it -> increment(it, entry, wallMillis);
         };
+    }
+
+    @Override
+    public List<TagGeneration> nextTags(List<TagGeneration> current) {
+        return tags.isEmpty() ? current : tags;
     }
 
     private static final byte APPLIED_WITHOUT_VALUE = 0;

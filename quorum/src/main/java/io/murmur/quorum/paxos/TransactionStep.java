@@ -24,4 +24,9 @@ public interface TransactionStep<R> extends ChangeFunction<R> {
     static boolean isUrgent(ChangeFunction<?> change) {
         return change instanceof TransactionStep<?> step && step.isUrgent();
     }
+
+    @Override
+    default boolean usesStoredForm() {
+        return true;
+    }
 }

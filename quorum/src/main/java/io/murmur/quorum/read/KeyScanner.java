@@ -47,6 +47,9 @@ public final class KeyScanner {
     /** Delay after which the remaining replicas are queried as well. */
     private static final Duration HEDGE_DELAY = Duration.ofMillis(250);
 
+    /** Maximum number of keys that one listing reads at a time. */
+    private static final int MAX_CONCURRENT_READS = 128;
+
     private final CallContext context;
     private final QuorumEnvironment environment;
     private final QuorumSettings settings;
@@ -227,25 +230,32 @@ public final class KeyScanner {
             closeRound();
             MergedKeyListing merged = MergedKeyListing.of(pages.values());
             if (call.changedSinceMillis() == 0) {
-                resolveLocks(merged.live(environment.clock().wallMillis()), merged.locked());
+                KeysOutcome.Page page = merged.live(environment.clock().wallMillis());
+                List<Key> toRead = merged.keysToRead();
+                if (toRead.isEmpty()) {
+                    end(page);
+                } else {
+                    Set<Key> live = new LinkedHashSet<>(page.live());
+                    removeAbsent(live, toRead.stream().filter(live::contains).toList(), page.last());
+                }
             } else {
                 end(merged.changed(clearMarkKey(call), call.changedSinceMillis()));
             }
         }
 
         /**
-         * Reads the keys that transactions have locked, removes those without a value from the page, and completes the
+         * Reads the keys that are locked or have tags, removes those without a value from the page, and completes the
          * listing. A transaction also locks absent keys, and it is acknowledged before its locks are released, so only
          * a read shows whether such a key exists.
          */
-        private void resolveLocks(KeysOutcome.Page page, List<Key> locked) {
-            if (locked.isEmpty()) {
-                end(page);
+        private void removeAbsent(Set<Key> live, List<Key> toRead, @Nullable Key last) {
+            if (toRead.isEmpty()) {
+                end(new KeysOutcome.Page(List.copyOf(live), last));
                 return;
             }
-            Set<Key> live = new LinkedHashSet<>(page.live());
-            Set<Key> unresolved = new HashSet<>(locked);
-            for (Key key : locked) {
+            List<Key> batch = toRead.subList(0, Math.min(toRead.size(), MAX_CONCURRENT_READS));
+            Set<Key> unresolved = new HashSet<>(batch);
+            for (Key key : batch) {
                 reads.accept(
                         new ClientRequest.GetAll(0, 0, call.deadlineNanos(), List.of(key), level, false), reply -> {
                             ClientReply.Result result =
@@ -258,8 +268,8 @@ public final class KeyScanner {
                                 live.remove(key);
                             }
                             unresolved.remove(key);
-                            if (unresolved.isEmpty()) {
-                                end(new KeysOutcome.Page(List.copyOf(live), page.last()));
+                            if (unresolved.isEmpty() && !ended) {
+                                removeAbsent(live, toRead.subList(batch.size(), toRead.size()), last);
                             }
                         });
             }

@@ -11,6 +11,7 @@ import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.Level;
 import io.murmur.model.NodeId;
+import io.murmur.model.TaggedValue;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.Trace;
@@ -18,7 +19,6 @@ import io.murmur.quorum.call.BatchMasks;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.call.TraceRecorder.Caller;
-import io.murmur.quorum.paxos.TransactionLock;
 import io.murmur.quorum.plan.LatencyWindow;
 import io.murmur.quorum.plan.QuorumRule;
 import io.murmur.quorum.plan.ReplicaPlan;
@@ -84,7 +84,7 @@ final class MemoryReads {
             return false;
         }
         ReadOutcome.Found found = replica.readFromMemory(key, countsAsAccess);
-        if (found == null || TransactionLock.of(found.cell()) != null) {
+        if (found == null || TaggedValue.dependsOnOtherKeys(found.cell())) {
             return false;
         }
         Read read = new Read(key, level, plan, deadlineNanos, countsAsAccess, found.cell(), caller);

@@ -68,9 +68,9 @@ record MergedKeyListing(
         return byVersion > 0 || (byVersion == 0 && a.liveUntilMillis() <= b.liveUntilMillis()) ? a : b;
     }
 
-    /** Returns the keys whose newest cell is a transaction's lock. */
-    List<Key> locked() {
-        return heads.stream().filter(Head::isLocked).map(Head::key).toList();
+    /** Returns the keys whose newest cell is a transaction's lock or has tags. */
+    List<Key> keysToRead() {
+        return heads.stream().filter(Head::needsRead).map(Head::key).toList();
     }
 
     /** Returns the keys that hold a value or a lock at this moment. */

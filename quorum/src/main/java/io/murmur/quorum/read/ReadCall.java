@@ -12,6 +12,7 @@ import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.protocol.Trace.Reason;
 import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.paxos.CasCall;
@@ -25,8 +26,17 @@ import org.jspecify.annotations.Nullable;
 /** The parameters that all stages of one read share: key, replicas, deadline and callback. */
 final class ReadCall {
 
-    private static final ChangeFunction<Optional<Cell.Live>> READ_ONLY =
-            (current, now) -> new ChangeFunction.Step.Keep<>(Optional.ofNullable(current));
+    private static final ChangeFunction<Optional<Cell.Live>> READ_ONLY = new ChangeFunction<>() {
+        @Override
+        public Step<Optional<Cell.Live>> apply(Cell.@Nullable Live current, long wallMillis) {
+            return new Step.Keep<>(Optional.ofNullable(current));
+        }
+
+        @Override
+        public boolean usesStoredForm() {
+            return true;
+        }
+    };
 
     private final ReadContext shared;
     private final CallContext context;
@@ -154,7 +164,7 @@ final class ReadCall {
     }
 
     /**
-     * Completes the read with a cell, handling expiry and transaction locks.
+     * Completes the read with a cell, handling expiry, transaction locks and tags.
      *
      * @param holders the replicas that hold the cell
      */
@@ -173,14 +183,52 @@ final class ReadCall {
             shared.atomics().lockFound(trace.key(), lock);
             visible = Cell.visible(lock.previous(), context.wallMillis());
         }
-        end(new Value(visible, cell == null ? null : cell.version(), Integer.bitCount(holders)));
+        Version version = cell == null ? null : cell.version();
+        if (visible == null || TagEnvelope.tags(visible).isEmpty()) {
+            end(visible, version, Integer.bitCount(holders));
+        } else {
+            validateTags(visible, version, Integer.bitCount(holders));
+        }
     }
 
-    private void end(Value value) {
+    private void validateTags(Cell.Live entry, @Nullable Version version, int responses) {
+        context.tags()
+                .validate(
+                        trace.key(),
+                        entry,
+                        trace.level(),
+                        trace.deadlineNanos(),
+                        areValid -> {
+                            if (areValid) {
+                                end(entry, version, responses);
+                            } else if (readsSingleReplica(trace.level())) {
+                                confirmMiss(entry, version, responses);
+                            } else {
+                                // The proposer deletes the entry, unless it has been overwritten in the meantime.
+                                readThroughPaxos();
+                            }
+                        },
+                        this::fail);
+    }
+
+    /** Validates the tags again at QUORUM if possible, because a single replica may have missed a new record. */
+    private void confirmMiss(Cell.Live entry, @Nullable Version version, int responses) {
+        context.tags()
+                .validate(
+                        trace.key(),
+                        entry,
+                        Level.QUORUM,
+                        trace.deadlineNanos(),
+                        areValid -> end(areValid ? entry : null, version, responses),
+                        failure -> end(null, version, responses));
+    }
+
+    private void end(Cell.@Nullable Live stored, @Nullable Version version, int responses) {
         if (countsAsAccess) {
-            context.countRead(trace.key(), value.cell() != null);
+            context.countRead(trace.key(), stored != null);
         }
-        trace.end(value);
+        trace.end(new Value(
+                stored == null ? null : TagEnvelope.unwrap(stored), version, responses, TagEnvelope.tags(stored)));
     }
 
     /**
@@ -208,7 +256,7 @@ final class ReadCall {
                             @Override
                             public void onSuccess(
                                     Optional<Cell.Live> found, @Nullable Version version, int holders, int required) {
-                                end(new Value(found.orElse(null), version, holders));
+                                end(found.orElse(null), version, holders);
                             }
 
                             @Override

@@ -8,6 +8,7 @@ import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
+import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.quorum.common.QuorumFailures;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -71,7 +72,7 @@ final class TransactionCall<R> {
      */
     Map<Key, Cell.@Nullable Live> apply(Map<Key, Cell> cells, long wallMillis) {
         List<Cell> current = new ArrayList<>();
-        keys.forEach(key -> current.add(Cell.valueOrTombstone(cells.get(key), wallMillis)));
+        keys.forEach(key -> current.add(TagEnvelope.unwrap(Cell.valueOrTombstone(cells.get(key), wallMillis))));
         TransactionFunction.Changed<R> changed = change.apply(Collections.unmodifiableList(current), wallMillis);
         applied = changed;
         Map<Key, Cell.@Nullable Live> next = new LinkedHashMap<>();
@@ -80,10 +81,24 @@ final class TransactionCall<R> {
             @SuppressWarnings("ReferenceEquality") // The function returns the same instance for an unchanged key.
             boolean isSame = state == current.get(index);
             if (!isSame) {
-                next.put(keys.get(index), state instanceof Cell.Live live ? live : null);
+                Key key = keys.get(index);
+                next.put(
+                        key,
+                        state instanceof Cell.Live live
+                                ? withTagsOf(Cell.visible(cells.get(key), wallMillis), live)
+                                : null);
             }
         }
         return next;
+    }
+
+    /** Adds the tags of the previous value, which were validated when its key was locked. */
+    private static Cell.Live withTagsOf(Cell.@Nullable Live previous, Cell.Live next) {
+        return new Cell.Live(
+                next.version(),
+                next.expiresAtMillis(),
+                TagEnvelope.wrap(next.value(), TagEnvelope.tags(previous)),
+                next.lastChange());
     }
 
     /** Sets whether the changes may have taken effect, which a later failure must report. */

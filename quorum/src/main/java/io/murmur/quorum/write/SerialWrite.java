@@ -2,6 +2,8 @@ package io.murmur.quorum.write;
 
 import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.TagRecord;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientReply.Written;
@@ -23,16 +25,23 @@ record SerialWrite(QuorumCounters counters, TraceRecorder trace, Version default
      * Returns a function that writes the cell's value, or deletes the key for a tombstone. The cell's version is
      * ignored.
      */
-    static ChangeFunction<Boolean> of(Cell cell) {
-        return new BlindWrite(cell);
+    static ChangeFunction<Boolean> of(Key key, Cell cell) {
+        // Client-side caches must be notified of an invalidated tag even if its record has been evicted.
+        return new BlindWrite(cell, TagRecord.isKey(key));
     }
 
-    private record BlindWrite(Cell cell) implements ChangeFunction<Boolean> {
+    private record BlindWrite(Cell cell, boolean isAlwaysChange) implements ChangeFunction<Boolean> {
+
+        @Override
+        public boolean usesStoredForm() {
+            return true;
+        }
+
         @Override
         public Step<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
             return switch (cell) {
                 case Cell.Live live -> new Step.Put<>(live.value(), live.expiresAtMillis(), true);
-                case Cell.Tombstone ignored -> new Step.Remove<>(true);
+                case Cell.Tombstone ignored -> new Step.Remove<>(true, isAlwaysChange);
             };
         }
 

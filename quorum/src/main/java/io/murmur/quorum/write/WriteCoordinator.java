@@ -6,6 +6,8 @@ import io.murmur.model.Cell;
 import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
 import io.murmur.model.Level;
+import io.murmur.model.TagGeneration;
+import io.murmur.model.TaggedValue;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientReply.Result;
@@ -15,6 +17,7 @@ import io.murmur.protocol.Origin;
 import io.murmur.protocol.Trace;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.CallLimits;
+import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.call.TraceRecorder.Caller;
 import io.murmur.quorum.common.QuorumEnvironment;
@@ -23,6 +26,7 @@ import io.murmur.quorum.paxos.CasCoordinator;
 import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.replica.Replica;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +73,7 @@ public final class WriteCoordinator {
             long sinceNanos,
             Key key,
             byte[] value,
+            List<TagGeneration> tags,
             long timeToLiveMillis,
             @Nullable Level requestedLevel,
             boolean sloppy,
@@ -78,6 +83,12 @@ public final class WriteCoordinator {
         Failure rejection = context.rejection(key, cache);
         if (rejection == null) {
             rejection = context.limits().rejection(key.cache(), value, timeToLiveMillis);
+        }
+        byte[] stored = TagEnvelope.wrap(value, tags);
+        if (rejection == null && !tags.isEmpty()) {
+            rejection = TaggedValue.isCollection(value)
+                    ? TagEnvelope.COLLECTION_REJECTION
+                    : context.limits().rejection(stored);
         }
         if (rejection != null || cache == null) {
             caller.reject(key, rejection);
@@ -99,7 +110,7 @@ public final class WriteCoordinator {
                 requestedLevel,
                 sloppy,
                 cache,
-                new WriteCall.Value(value, expiresAtMillis),
+                new WriteCall.Value(stored, expiresAtMillis),
                 clientOrigin,
                 writeTimeoutNanos,
                 caller);
@@ -205,7 +216,7 @@ public final class WriteCoordinator {
             atomics.change(
                     trace,
                     plan,
-                    SerialWrite.of(cell),
+                    SerialWrite.of(key, cell),
                     new SerialWrite(context.counters(), trace, cell.version()),
                     call.clientOrigin());
             return;

@@ -45,7 +45,7 @@ class ClientOperationTest {
     private static final Step<Outcome> NOT_APPLIED_TO_ABSENT_KEY = new Step.Keep<>(new Outcome.Completed(false, null));
 
     private static Step<Outcome> step(AtomicOperation operation, Cell.@Nullable Live current) {
-        return new ClientOperation(operation, null).apply(current, WALL_MILLIS);
+        return new ClientOperation(operation, null, List.of()).apply(current, WALL_MILLIS);
     }
 
     private static Cell.Live held(String value) {
@@ -133,7 +133,7 @@ class ClientOperationTest {
 
     private static long expiry(long timeToLiveMillis, @Nullable Duration defaultTtl) {
         AtomicOperation operation = new AtomicOperation.GetAndPut(bytes("new"), timeToLiveMillis);
-        return ((Step.Put<Outcome>) new ClientOperation(operation, defaultTtl).apply(null, WALL_MILLIS))
+        return ((Step.Put<Outcome>) new ClientOperation(operation, defaultTtl, List.of()).apply(null, WALL_MILLIS))
                 .expiresAtMillis();
     }
 
@@ -142,7 +142,8 @@ class ClientOperationTest {
     }
 
     private static long expiryWithDefaultTtl(AtomicOperation operation, Cell.@Nullable Live current) {
-        Step<Outcome> step = new ClientOperation(operation, Duration.ofMillis(TTL)).apply(current, WALL_MILLIS);
+        Step<Outcome> step =
+                new ClientOperation(operation, Duration.ofMillis(TTL), List.of()).apply(current, WALL_MILLIS);
         return ((Step.Put<Outcome>) step).expiresAtMillis();
     }
 

@@ -43,6 +43,7 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.Origin;
+import io.murmur.quorum.call.RequestRouter;
 import io.murmur.quorum.common.QuorumSettings;
 import io.murmur.quorum.read.KeysCall;
 import io.murmur.quorum.read.KeysOutcome;
@@ -273,6 +274,11 @@ final class MurmurProcess implements SimulatedProcess {
         @Override
         public RingSource rings(RingSource rings) {
             return mutant.mutateRings(rings, () -> currentRequest);
+        }
+
+        @Override
+        public RequestRouter tagRouter(RequestRouter router) {
+            return mutant.mutateTagRouter(router);
         }
 
         @Override

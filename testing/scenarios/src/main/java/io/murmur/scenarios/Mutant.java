@@ -46,6 +46,7 @@ import io.murmur.protocol.ClientReply.Invalidations;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Origin;
 import io.murmur.protocol.permit.Permits;
+import io.murmur.quorum.call.RequestRouter;
 import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.SeedRunner;
@@ -676,6 +677,49 @@ enum Mutant {
         }
     },
 
+    /** Tags are validated against a single replica, which may have missed an invalidation or a new record. */
+    READ_TAGS_AT_ONE(Scenario.TAGS) {
+        @Override
+        RequestRouter mutateTagRouter(RequestRouter router) {
+            return (key, request, callback) -> router.route(
+                    key,
+                    request instanceof ClientRequest.Get
+                            ? new ClientRequest.Get(0, 0, request.deadlineNanos(), key, Level.ONE)
+                            : request,
+                    callback);
+        }
+    },
+
+    /** A tag is invalidated by a plain deletion on one replica. */
+    INVALIDATE_TAGS_AT_ONE(Scenario.TAGS) {
+        @Override
+        ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+            return request instanceof ClientRequest.Delete delete
+                    ? new ClientRequest.Delete(
+                            delete.id(),
+                            delete.epoch(),
+                            delete.deadlineNanos(),
+                            delete.key(),
+                            Level.ONE,
+                            false,
+                            false,
+                            delete.origin())
+                    : request;
+        }
+    },
+
+    /** A tag's record is not extended together with the TTL of an entry. */
+    SKIP_TAG_EXTENSION(Scenario.TAGS) {
+        @Override
+        RequestRouter mutateTagRouter(RequestRouter router) {
+            return (key, request, callback) -> {
+                if (request instanceof ClientRequest.Get) {
+                    router.route(key, request, callback);
+                }
+            };
+        }
+    },
+
     /** The digest of a slot is not updated when one of its cells is overwritten. */
     SKIP_DIGEST_UPDATE {
         @Override
@@ -1225,6 +1269,8 @@ enum Mutant {
         LOCKS,
         /** {@link io.murmur.simulation.CutsScenario}. */
         CUTS,
+        /** {@link io.murmur.simulation.TagScenario}. */
+        TAGS,
         /** {@link IdentityScenario}. */
         IDENTITY,
         /** {@link #CLUSTER} with size-limited caches. */
@@ -1242,6 +1288,7 @@ enum Mutant {
                 case ATOMIC -> SimulationProfile.atomic(mutant);
                 case ATOMIC_CHANGES -> SimulationProfile.atomicChanges(mutant);
                 case LOCKS -> SimulationProfile.locks(mutant);
+                case TAGS -> SimulationProfile.tags(mutant);
                 case CUTS -> SimulationProfile.cuts(mutant);
                 case BOUNDED -> SimulationProfile.bounded(mutant);
                 case ATOMIC_BOUNDED -> SimulationProfile.atomicBounded(mutant);
@@ -1279,6 +1326,11 @@ enum Mutant {
      */
     RingSource mutateRings(RingSource rings, Supplier<@Nullable ClientRequest> currentRequest) {
         return rings;
+    }
+
+    /** Returns the router through which coordinators read and extend tag records. */
+    RequestRouter mutateTagRouter(RequestRouter router) {
+        return router;
     }
 
     /** Returns the component that copies partition data to a new owner. */

@@ -29,6 +29,7 @@ import picocli.CommandLine.Parameters;
             "With --atomic histories must be linearizable. The ring changes in every fifth seed (--changes: in all).",
             "With --locks leases must not overlap, fencing tokens must increase, and limiters must keep their limit.",
             "With --cuts one node is isolated repeatedly. All nodes must serve one second after each cut ends.",
+            "With --tags no read may find an entry whose tag was invalidated.",
             "With --identity nodes must reject another cluster with the same name, and a copied data directory.",
             "With --bounded caches hold only a few entries and evict the rest. Combines with --atomic.",
             "With --kept clients cache values until they receive an invalidation.",
@@ -64,6 +65,9 @@ final class SimulationCommand implements Callable<Integer> {
     @Option(names = "--cuts", description = "Isolate one node repeatedly and check the recovery time.")
     private boolean cuts;
 
+    @Option(names = "--tags", description = "Invalidate entries by tag; the ring changes in every fifth seed.")
+    private boolean tags;
+
     @Option(
             names = "--healing",
             paramLabel = "BY",
@@ -98,6 +102,7 @@ final class SimulationCommand implements Callable<Integer> {
                 + (atomic ? " --atomic" : "")
                 + (locks ? " --locks" : "")
                 + (cuts ? " --cuts" : "")
+                + (tags ? " --tags" : "")
                 + (identity ? " --identity" : "")
                 + (bounded ? " --bounded" : "")
                 + (clientCaching ? " --kept" : "")
@@ -109,6 +114,9 @@ final class SimulationCommand implements Callable<Integer> {
         }
         if (locks) {
             return new SeedRunner(command, SimulationProfile.locks(mutant), System.out);
+        }
+        if (tags) {
+            return new SeedRunner(command, SimulationProfile.tags(mutant), System.out);
         }
         if (healing != null) {
             return new SeedRunner(command, healing.healing(mutant, changeFeed), System.out);

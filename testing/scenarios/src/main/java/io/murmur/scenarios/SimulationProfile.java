@@ -11,6 +11,7 @@ import io.murmur.simulation.HealingScenario;
 import io.murmur.simulation.PermitScenario;
 import io.murmur.simulation.ScenarioSettings;
 import io.murmur.simulation.SeedRunner;
+import io.murmur.simulation.TagScenario;
 import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -227,6 +228,16 @@ enum SimulationProfile {
         return (seed, transcript) -> seed % 3 == 0
                 ? PermitScenario.run(seed, BRIEF.scenario(), MurmurProcess.changing(mutant, BRIEF), transcript)
                 : PermitScenario.run(seed, BRIEF.scenario(), MurmurProcess.with(mutant, BRIEF), transcript);
+    }
+
+    /** Returns the scenario with tags. Caches evict in every fourth seed, and the ring changes in every fifth. */
+    static SeedRunner.Scenario tags(Mutant mutant) {
+        return (seed, transcript) -> {
+            SimulationProfile profile = seed % 4 == 0 ? evicting(seed) : of(seed);
+            return seed % 5 == 0
+                    ? TagScenario.run(seed, profile.scenario(), MurmurProcess.changing(mutant, profile), transcript)
+                    : TagScenario.run(seed, profile.scenario(), MurmurProcess.with(mutant, profile), transcript);
+        };
     }
 
     static SeedRunner.Scenario atomicChanges(Mutant mutant) {

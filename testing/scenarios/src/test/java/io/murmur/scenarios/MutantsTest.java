@@ -68,6 +68,9 @@ class MutantsTest {
                 Mutant.CONFIRM_WITHOUT_REPLICAS,
                 Mutant.OMIT_MARKS_FROM_INVALIDATIONS,
                 Mutant.IGNORE_MESSAGES_OF_SILENT_NODES,
+                // Killed by TagRecordsTest.
+                Mutant.READ_TAGS_AT_ONE,
+                Mutant.SKIP_TAG_EXTENSION,
                 // Killed by HotKeysTest.
                 Mutant.SKIP_RENEWALS_WHEN_BEHIND,
                 // Killed by LockedKeyListingTest.

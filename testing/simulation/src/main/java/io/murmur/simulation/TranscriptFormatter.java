@@ -98,6 +98,7 @@ final class TranscriptFormatter {
                         + all.keys().stream().map(TranscriptFormatter::text).collect(Collectors.joining(", "))
                         + at(all.level(), all.sloppy());
             case ClientRequest.Change change -> "Change " + text(change.key()) + " " + of(change.operation());
+            case ClientRequest.AcquireTag acquire -> "AcquireTag " + acquire.tag();
             case ClientRequest.Clear clear -> "Clear " + clear.cache();
             case ClientRequest.ManageCache ignored -> "ManageCache";
             case ClientRequest.GetKeys keys -> "GetKeys " + keys.cache() + " from slot " + keys.slot();

@@ -10,9 +10,11 @@ import io.murmur.client.internal.connection.PendingCall;
 import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.model.Key;
 import io.murmur.model.Marker;
+import io.murmur.model.TagGeneration;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientRequest;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -241,14 +243,15 @@ public final class AtomicOperations<K, V> {
     }
 
     PendingCall call(Key wireKey, AtomicOperation wireChange, DefaultRequestOptions options) {
+        CompletableFuture<List<TagGeneration>> tags = requests.acquireTags(options);
         PendingCall call = requests.call(
                 wireKey,
-                (id, epoch, deadline, origin) ->
-                        new ClientRequest.Change(id, epoch, deadline, wireKey, wireChange, options.isTraced(), origin),
+                (id, epoch, deadline, origin) -> new ClientRequest.Change(
+                        id, epoch, deadline, wireKey, wireChange, options.isTraced(), origin, tags.join()),
                 true,
                 false,
                 options);
         call.markAtomic();
-        return call;
+        return call.after(tags);
     }
 }

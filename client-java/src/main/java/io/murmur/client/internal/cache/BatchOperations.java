@@ -8,6 +8,7 @@ import io.murmur.client.internal.connection.PendingCall;
 import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.client.internal.result.DefaultBatchResult;
 import io.murmur.model.Key;
+import io.murmur.model.TagGeneration;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
@@ -126,25 +127,28 @@ public final class BatchOperations<K, V> {
         Map<K, MurmurException> invalid = new LinkedHashMap<>();
         List<Item<K>> items = new ArrayList<>();
         entries.forEach((key, value) -> item(key, () -> codec.value(value), items, invalid));
+        CompletableFuture<List<TagGeneration>> tags = requests.acquireTags(options);
         List<CompletableFuture<BatchResult<K, WriteResult>>> parts = new ArrayList<>();
         for (List<Item<K>> chunk : chunks(items)) {
             List<ClientRequest.Entry> chunkEntries = chunk.stream()
                     .map(item -> new ClientRequest.Entry(item.wireKey(), item.value()))
                     .toList();
             PendingCall call = requests.call(
-                    chunkEntries.get(0).key(),
-                    (id, epoch, deadline, origin) -> new ClientRequest.PutAll(
-                            id,
-                            epoch,
-                            deadline,
-                            chunkEntries,
-                            options.wireTtl(),
-                            options.wireLevel(),
-                            options.isSloppy(),
-                            origin),
-                    true,
-                    true,
-                    options);
+                            chunkEntries.get(0).key(),
+                            (id, epoch, deadline, origin) -> new ClientRequest.PutAll(
+                                    id,
+                                    epoch,
+                                    deadline,
+                                    chunkEntries,
+                                    options.wireTtl(),
+                                    options.wireLevel(),
+                                    options.isSloppy(),
+                                    origin,
+                                    tags.join()),
+                            true,
+                            true,
+                            options)
+                    .after(tags);
             parts.add(submit(call, chunk, (result, key, done) -> done.put(key, codec.receipt(result, null))));
         }
         return merge("putAll", invalid, parts);

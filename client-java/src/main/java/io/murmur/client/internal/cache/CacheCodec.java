@@ -25,6 +25,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
 import io.murmur.model.Marker;
+import io.murmur.model.TagGeneration;
 import io.murmur.model.TaggedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
@@ -35,7 +36,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -168,6 +171,9 @@ public final class CacheCodec<K, V> {
                 live == null || live.expiresAtMillis() == Cell.NEVER
                         ? Optional.empty()
                         : Optional.of(Instant.ofEpochMilli(live.expiresAtMillis() - leadMillis.getAsLong())),
+                live == null || value.tags().isEmpty()
+                        ? Set.of()
+                        : value.tags().stream().map(TagGeneration::tag).collect(Collectors.toUnmodifiableSet()),
                 Optional.ofNullable(trace));
     }
 

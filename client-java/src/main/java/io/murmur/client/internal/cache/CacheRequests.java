@@ -9,9 +9,14 @@ import io.murmur.client.internal.result.DefaultRequestTrace;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.Level;
+import io.murmur.model.TagGeneration;
+import io.murmur.model.TagRecord;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
+import io.murmur.protocol.ClientRequest;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -19,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates and submits the requests for one cache. Thread-safe. */
 public final class CacheRequests {
+    private static final CompletableFuture<List<TagGeneration>> NO_TAGS = CompletableFuture.completedFuture(List.of());
+
     private final String name;
     private final Router router;
     private final Clock clock;
@@ -75,6 +82,32 @@ public final class CacheRequests {
                 .thenApply(CacheCodec::one)
                 .thenApply(one ->
                         CacheCodec.succeeded(one.result(), DefaultRequestTrace.of(one.trace(), router.ring()), call));
+    }
+
+    /** Fetches the generations of a write's tags in parallel. All attempts of the write must use the same result. */
+    CompletableFuture<List<TagGeneration>> acquireTags(DefaultRequestOptions options) {
+        if (options.tagNames().isEmpty()) {
+            return NO_TAGS;
+        }
+        List<CompletableFuture<TagGeneration>> tags =
+                options.tagNames().stream().map(tag -> acquireTag(tag, options)).toList();
+        return CompletableFuture.allOf(tags.toArray(CompletableFuture<?>[]::new))
+                .thenApply(ignored -> tags.stream().map(CompletableFuture::join).toList());
+    }
+
+    private CompletableFuture<TagGeneration> acquireTag(String tag, DefaultRequestOptions options) {
+        // Prefer the first replica, so that concurrent writers of a new tag share one Paxos round.
+        PendingCall call = call(
+                TagRecord.key(name, tag),
+                (id, epoch, deadline, origin) ->
+                        new ClientRequest.AcquireTag(id, epoch, deadline, name, tag, options.wireTtl()),
+                false,
+                true,
+                options);
+        return send(call)
+                .thenApply(CacheCodec::changed)
+                .thenApply(
+                        record -> new TagGeneration(tag, TagRecord.generation(Objects.requireNonNull(record.value()))));
     }
 
     /** Converts a wire result to the caller's result, or throws a {@link MurmurException}. */

@@ -3,10 +3,15 @@ package io.murmur.client.internal.cache;
 import io.murmur.client.ReadResult;
 import io.murmur.client.TtlResult;
 import io.murmur.client.WriteResult;
+import io.murmur.client.internal.connection.PendingCall;
 import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.TagGeneration;
+import io.murmur.model.TagRecord;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -68,22 +73,25 @@ public final class KeyOperations<K, V> {
                 () -> {
                     Key wireKey = codec.key(key);
                     byte[] bytes = codec.value(value);
+                    CompletableFuture<List<TagGeneration>> tags = requests.acquireTags(options);
                     return requests.call(
-                            wireKey,
-                            (id, epoch, deadline, origin) -> new ClientRequest.Put(
-                                    id,
-                                    epoch,
-                                    deadline,
                                     wireKey,
-                                    bytes,
-                                    options.wireTtl(),
-                                    options.wireLevel(),
-                                    options.isSloppy(),
-                                    options.isTraced(),
-                                    origin),
-                            true,
-                            false,
-                            options);
+                                    (id, epoch, deadline, origin) -> new ClientRequest.Put(
+                                            id,
+                                            epoch,
+                                            deadline,
+                                            wireKey,
+                                            bytes,
+                                            options.wireTtl(),
+                                            options.wireLevel(),
+                                            options.isSloppy(),
+                                            options.isTraced(),
+                                            origin,
+                                            tags.join()),
+                                    true,
+                                    false,
+                                    options)
+                            .after(tags);
                 },
                 codec::receipt);
     }
@@ -109,6 +117,19 @@ public final class KeyOperations<K, V> {
                             options);
                 },
                 codec::receipt);
+    }
+
+    public CompletableFuture<WriteResult> invalidateTag(String tag, DefaultRequestOptions options) {
+        Key record = TagRecord.key(requests.cacheName(), tag);
+        PendingCall call = requests.call(
+                record,
+                (id, epoch, deadline, origin) -> new ClientRequest.Delete(
+                        id, epoch, deadline, record, Level.SERIAL, false, options.isTraced(), origin),
+                true,
+                false,
+                options);
+        call.markAtomic();
+        return requests.submit("invalidateTag", () -> call, codec::receipt);
     }
 
     public CompletableFuture<WriteResult> clear(DefaultRequestOptions options) {

@@ -48,6 +48,9 @@ public final class PendingCall {
 
     private long startNanos;
 
+    /** The future that must succeed before this request is routed, or null. */
+    private @Nullable CompletableFuture<?> prerequisite;
+
     /** The latest attempt's request id. The next three fields also describe that attempt. */
     private long id;
 
@@ -141,6 +144,20 @@ public final class PendingCall {
     /** Returns the time until the deadline, which is zero or negative once the deadline has passed. */
     long nanosLeft(long nowNanos) {
         return deadlineNanos - nowNanos;
+    }
+
+    /** Delays this request until a future succeeds, and fails it if the future fails. Returns this object. */
+    public PendingCall after(CompletableFuture<?> future) {
+        prerequisite = future.isDone() && !future.isCompletedExceptionally() ? null : future;
+        return this;
+    }
+
+    /** Removes and returns the future that this request must wait for, or returns null. */
+    @Nullable
+    CompletableFuture<?> takePrerequisite() {
+        CompletableFuture<?> future = prerequisite;
+        prerequisite = null;
+        return future;
     }
 
     public void markAtomic() {

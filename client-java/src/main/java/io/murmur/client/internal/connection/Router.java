@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -199,6 +200,19 @@ public final class Router implements Link.Listener {
 
     /** Queues a request for the event loop, which drains the queue in batches. Thread-safe. */
     public void submit(PendingCall call) {
+        CompletableFuture<?> prerequisite = call.takePrerequisite();
+        if (prerequisite != null) {
+            prerequisite.whenComplete((ignored, failure) -> {
+                if (failure == null) {
+                    submit(call);
+                } else {
+                    call.reply()
+                            .completeExceptionally(
+                                    failure instanceof CompletionException ? failure.getCause() : failure);
+                }
+            });
+            return;
+        }
         call.markCounted();
         if (pending.incrementAndGet() > maxInFlight) {
             fail(

@@ -5,13 +5,14 @@ import io.murmur.client.EntryVersion;
 import io.murmur.client.MurmurException;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** The implementations of {@link ChangeEvent}. */
 final class ChangeEvents {
     private ChangeEvents() {}
 
-    record Put<K, V>(K key, V value, EntryVersion version, Optional<Instant> expiresAt)
+    record Put<K, V>(K key, V value, EntryVersion version, Optional<Instant> expiresAt, Set<String> tags)
             implements ChangeEvent.Put<K, V> {}
 
     record Delete<K, V>(K key) implements ChangeEvent.Delete<K, V> {}

@@ -319,7 +319,7 @@ public final class DefaultChangeFeed<K, V> implements ChangeFeed<K, V> {
     private ChangeEvent<K, V> change(K key, ReadResult<V> found) {
         Optional<EntryVersion> version = found.version();
         return found.value().isPresent() && version.isPresent()
-                ? new ChangeEvents.Put<>(key, found.value().get(), version.get(), found.expiresAt())
+                ? new ChangeEvents.Put<>(key, found.value().get(), version.get(), found.expiresAt(), found.tags())
                 : new ChangeEvents.Delete<>(key);
     }
 

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link AsyncLoadingCache}. */
@@ -25,10 +26,18 @@ public final class DefaultAsyncLoadingCache<K, V> implements AsyncLoadingCache<K
 
     public DefaultAsyncLoadingCache(
             InternalCache<K, V> cache, @Nullable AsyncCacheLoader<? super K, V> loader, DefaultLoadingOptions options) {
-        this.cache = new ReadThrough<>(cache, options);
-        this.singleLoader = loader == null ? null : Loader.asyncSingle(loader);
-        this.bulkLoader = loader == null ? null : Loader.asyncBulk(loader);
-        this.executor = options.asyncExecutor();
+        this(
+                new ReadThrough<>(cache, options),
+                loader == null ? null : Loader.asyncSingle(loader),
+                loader == null ? null : Loader.asyncBulk(loader));
+    }
+
+    private DefaultAsyncLoadingCache(
+            ReadThrough<K, V> cache, @Nullable Loader<K, V> singleLoader, @Nullable Loader<K, V> bulkLoader) {
+        this.cache = cache;
+        this.singleLoader = singleLoader;
+        this.bulkLoader = bulkLoader;
+        this.executor = cache.store().options().asyncExecutor();
     }
 
     @Override
@@ -70,6 +79,16 @@ public final class DefaultAsyncLoadingCache<K, V> implements AsyncLoadingCache<K
     @Override
     public CompletableFuture<Void> clear() {
         return deliver(cache.clear());
+    }
+
+    @Override
+    public AsyncLoadingCache<K, V> tagged(Function<? super K, ? extends Collection<String>> tags) {
+        return new DefaultAsyncLoadingCache<>(cache.tagged(tags), singleLoader, bulkLoader);
+    }
+
+    @Override
+    public CompletableFuture<Void> invalidateTag(String tag) {
+        return deliver(cache.invalidateTag(tag));
     }
 
     @Override

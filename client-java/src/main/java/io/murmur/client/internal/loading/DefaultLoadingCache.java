@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link LoadingCache}. The loader, the writer and the codecs run on the caller's thread. */
@@ -131,6 +132,16 @@ public final class DefaultLoadingCache<K, V> implements LoadingCache<K, V> {
         public void clear() {
             DefaultLoadingCache.this.clear();
         }
+
+        @Override
+        public Collection<String> tagsOf(K key) {
+            return cache.tagsOf(key);
+        }
+
+        @Override
+        public void invalidateTag(String tag) {
+            DefaultLoadingCache.this.invalidateTag(tag);
+        }
     }
 
     @Override
@@ -177,7 +188,7 @@ public final class DefaultLoadingCache<K, V> implements LoadingCache<K, V> {
         try {
             WriteResult written = Futures.await(cache.put(encoded, entry));
             return new Found<>(Optional.of(value), entry.length).writtenAs(written.version());
-        } catch (MurmurException e) {
+        } catch (RuntimeException e) {
             if (to != null) {
                 invalidate(encoded, e);
             }
@@ -200,6 +211,17 @@ public final class DefaultLoadingCache<K, V> implements LoadingCache<K, V> {
     public void clear() {
         entries.checkBlockingAllowed();
         Futures.await(cache.clear());
+    }
+
+    @Override
+    public LoadingCache<K, V> tagged(Function<? super K, ? extends Collection<String>> tags) {
+        return new DefaultLoadingCache<>(cache.tagged(tags), singleLoader, bulkLoader, writer);
+    }
+
+    @Override
+    public void invalidateTag(String tag) {
+        entries.checkBlockingAllowed();
+        Futures.await(cache.invalidateTag(tag));
     }
 
     private interface WriteAction {

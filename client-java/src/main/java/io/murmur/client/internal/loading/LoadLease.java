@@ -6,6 +6,7 @@ import io.murmur.client.internal.cache.InternalCache;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
 import io.murmur.model.Marker;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -47,11 +48,13 @@ final class LoadLease {
      * Tries to acquire the lease, and then renews it until the load timeout at most.
      *
      * @param previous the entry to replace; null if the key must be absent
+     * @param tags the tags whose invalidation revokes the lease; the value that replaces the lease inherits them
      */
-    CompletableFuture<ConditionalResult<byte[]>> acquire(byte @Nullable [] previous) {
+    CompletableFuture<ConditionalResult<byte[]>> acquire(byte @Nullable [] previous, Collection<String> tags) {
+        RequestOptions tagged = ttl.tags(tags.toArray(String[]::new));
         return (previous == null
-                        ? entries.putIfAbsent(name, token, ttl)
-                        : entries.compareAndSet(name, previous, token, ttl))
+                        ? entries.putIfAbsent(name, token, tagged)
+                        : entries.compareAndSet(name, previous, token, tagged))
                 .thenApply(result -> {
                     if (result.applied()) {
                         renewLater(entries.clock().monotonicNanos());

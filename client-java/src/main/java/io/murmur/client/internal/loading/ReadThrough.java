@@ -4,10 +4,13 @@ import io.murmur.client.Codec;
 import io.murmur.client.LoadingStats;
 import io.murmur.client.MurmurException;
 import io.murmur.client.ReadResult;
+import io.murmur.client.RequestOptions;
 import io.murmur.client.WriteResult;
 import io.murmur.client.internal.cache.InternalCache;
 import io.murmur.client.internal.near.NearCacheSource.Found;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
+import io.murmur.client.internal.options.DefaultRequestOptions;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -19,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,15 +32,30 @@ import org.jspecify.annotations.Nullable;
 final class ReadThrough<K, V> {
 
     private final Codec<K> keyCodec;
+    private final Function<? super K, ? extends Collection<String>> tags;
     private final EntryStore<V> store;
     private final Refresher<K, V> refresher;
     private final InFlightLoads<K, V> inFlight = new InFlightLoads<>();
     private final StatsCounter stats = new StatsCounter();
 
     ReadThrough(InternalCache<K, V> cache, DefaultLoadingOptions options) {
-        this.keyCodec = cache.keyCodec();
-        this.store = new EntryStore<>(cache, options);
+        this(cache.keyCodec(), new EntryStore<>(cache, options), key -> List.of());
+    }
+
+    private ReadThrough(
+            Codec<K> keyCodec, EntryStore<V> store, Function<? super K, ? extends Collection<String>> tags) {
+        this.keyCodec = keyCodec;
+        this.store = store;
+        this.tags = tags;
         this.refresher = new Refresher<>(store, stats);
+    }
+
+    ReadThrough<K, V> tagged(Function<? super K, ? extends Collection<String>> tagsOfKey) {
+        return new ReadThrough<>(keyCodec, store, Objects.requireNonNull(tagsOfKey, "tags"));
+    }
+
+    Collection<String> tagsOf(K key) {
+        return tags.apply(key);
     }
 
     EntryStore<V> store() {
@@ -52,7 +71,7 @@ final class ReadThrough<K, V> {
     }
 
     EncodedKey<K> encode(K key) {
-        return new EncodedKey<>(key, keyCodec.encode(Objects.requireNonNull(key, "key")));
+        return new EncodedKey<>(key, keyCodec.encode(Objects.requireNonNull(key, "key")), tags);
     }
 
     /** Looks up a key, and blocks. A hit costs one request and no executor. */
@@ -163,10 +182,8 @@ final class ReadThrough<K, V> {
     }
 
     CompletableFuture<WriteResult> put(EncodedKey<K> key, byte[] entry) {
-        return store.guarded(
-                        key.bytes(),
-                        () -> store.entries()
-                                .put(key.bytes(), entry, store.options().putOptions()))
+        RequestOptions options = store.options().putOptions().tags(key.tags().toArray(String[]::new));
+        return store.guarded(key.bytes(), () -> store.entries().put(key.bytes(), entry, options))
                 .whenComplete((result, failure) -> inFlight.remove(key))
                 .thenApply(result -> {
                     stats.recordPut();
@@ -185,5 +202,10 @@ final class ReadThrough<K, V> {
 
     CompletableFuture<Void> clear() {
         return store.guarded(new byte[0], store.entries()::clear).thenRun(inFlight::clear);
+    }
+
+    CompletableFuture<Void> invalidateTag(String tag) {
+        byte[] name = DefaultRequestOptions.checkTag(tag).getBytes(StandardCharsets.UTF_8);
+        return store.guarded(name, () -> store.entries().invalidateTag(tag)).thenRun(() -> {});
     }
 }

@@ -70,8 +70,12 @@ final class Refresher<K, V> {
         if (!isDue(read) || (!loader.isBlocking() && refreshing.size() >= MAX_ASYNC_RELOADS) || !refreshing.add(key)) {
             return;
         }
-        Function<Executor, CompletableFuture<Void>> refresh =
-                executor -> refresh(key, read.value().orElseThrow(), loader, executor);
+        byte[] previous = read.value().orElseThrow();
+        // A refresh keeps the entry's tags. If some are missing, delete the entry, so that the next load adds them.
+        Function<Executor, CompletableFuture<Void>> refresh = executor -> read.tags()
+                        .containsAll(key.tags())
+                ? refresh(key, previous, loader, executor)
+                : store.entries().compareAndDelete(key.bytes(), previous).thenRun(() -> {});
         CompletableFuture<Void> done = loader.isBlocking()
                 ? Steps.done().thenRunAsync(() -> CallerExecutor.run(refresh), options.blockingExecutor())
                 : Steps.done().thenCompose(ignored -> refresh.apply(options.asyncExecutor()));
@@ -94,7 +98,7 @@ final class Refresher<K, V> {
     private CompletableFuture<Void> refresh(
             EncodedKey<K> key, byte[] previous, Loader<K, V> loader, Executor executor) {
         LoadLease lease = new LoadLease(store.entries(), Marker.refreshLeaseKey(key.bytes()), options);
-        return lease.acquire(null).thenCompose(result -> {
+        return lease.acquire(null, List.of()).thenCompose(result -> {
             if (!result.applied()) {
                 return Steps.done();
             }

@@ -7,6 +7,7 @@ import io.murmur.client.NearCache;
 import io.murmur.client.NearCacheStats;
 import io.murmur.client.internal.near.NearCacheSource.Found;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
+import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
@@ -216,6 +217,7 @@ public final class DefaultNearCache<K, V> implements NearCache<K, V> {
         long now = clock.monotonicNanos();
         entry.found = found;
         entry.value = found.value().orElse(null);
+        entry.setTags(found.tags().isEmpty() ? source.tagsOf(entry.key) : found.tags());
         entry.complete(found.wireVersion(), clusterMillis(found.renewableUntil()), now);
         entries.compute(localKey(entry.key), (ignored, before) -> {
             if (!entry.isValid() || (before != null && before.isValid() && before.startNanos - entry.startNanos > 0)) {
@@ -334,6 +336,16 @@ public final class DefaultNearCache<K, V> implements NearCache<K, V> {
     public void evictAllLocal() {
         copies.invalidateAll();
         entries.values().forEach(this::discard);
+    }
+
+    @Override
+    public void invalidateTag(String tag) {
+        DefaultRequestOptions.checkTag(tag);
+        try {
+            source.invalidateTag(tag);
+        } finally {
+            copies.invalidateTag(tag);
+        }
     }
 
     @Override

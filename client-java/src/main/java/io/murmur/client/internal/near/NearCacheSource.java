@@ -9,8 +9,10 @@ import io.murmur.client.internal.result.DefaultEntryVersion;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -24,11 +26,13 @@ public interface NearCacheSource<K, V> {
      * @param version the value's version; empty if unknown
      * @param renewableUntil when the result expires or is due for a reload; {@link Instant#EPOCH} if it does not come
      *     from a read, and must therefore be read before the near cache may renew it
+     * @param tags the tags that a read returned
      */
-    record Found<V>(Optional<V> value, int bytes, Optional<EntryVersion> version, Instant renewableUntil) {
+    record Found<V>(
+            Optional<V> value, int bytes, Optional<EntryVersion> version, Instant renewableUntil, Set<String> tags) {
 
         public Found(Optional<V> value, int bytes) {
-            this(value, bytes, Optional.empty(), Instant.EPOCH);
+            this(value, bytes, Optional.empty(), Instant.EPOCH, Set.of());
         }
 
         public static <V> Found<V> nothing() {
@@ -37,17 +41,17 @@ public interface NearCacheSource<K, V> {
 
         /** Adds the version of the write that stored this result, so that the write does not invalidate it. */
         public Found<V> writtenAs(EntryVersion written) {
-            return new Found<>(value, bytes, Optional.of(written), Instant.EPOCH);
+            return new Found<>(value, bytes, Optional.of(written), Instant.EPOCH, tags);
         }
 
         /** Adds the version and expiry time of the read that returned this result. */
         public Found<V> readAs(ReadResult<?> read) {
-            return new Found<>(value, bytes, read.version(), read.expiresAt().orElse(Instant.MAX));
+            return new Found<>(value, bytes, read.version(), read.expiresAt().orElse(Instant.MAX), read.tags());
         }
 
         /** Ends renewal at the given time, unless it ends earlier. */
         public Found<V> dueAt(Instant time) {
-            return time.isBefore(renewableUntil) ? new Found<>(value, bytes, version, time) : this;
+            return time.isBefore(renewableUntil) ? new Found<>(value, bytes, version, time, tags) : this;
         }
 
         @Nullable
@@ -74,6 +78,11 @@ public interface NearCacheSource<K, V> {
 
     Key encode(K key);
 
+    /** Returns the tags that this source adds when it loads or stores a key. */
+    default Collection<String> tagsOf(K key) {
+        return Set.of();
+    }
+
     Found<V> find(K key);
 
     /** Looks up a key, and uses the given loader on a miss. */
@@ -92,4 +101,6 @@ public interface NearCacheSource<K, V> {
     void delete(K key);
 
     void clear();
+
+    void invalidateTag(String tag);
 }

@@ -81,4 +81,9 @@ public final class PlainNearCacheSource<K, V> implements NearCacheSource<K, V> {
     public void clear() {
         entries.clear();
     }
+
+    @Override
+    public void invalidateTag(String tag) {
+        entries.invalidateTag(tag);
+    }
 }

@@ -3,9 +3,13 @@ package io.murmur.client.internal.options;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.RequestOptions;
 import io.murmur.model.Level;
+import io.murmur.model.TagGeneration;
+import io.murmur.model.TagRecord;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientRequest;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +27,7 @@ public final class DefaultRequestOptions implements RequestOptions {
         private @Nullable Duration timeout;
         private boolean isSloppy;
         private boolean isTraced;
+        private List<String> tags = List.of();
     }
 
     private DefaultRequestOptions(Settings settings) {
@@ -41,6 +46,7 @@ public final class DefaultRequestOptions implements RequestOptions {
         copy.timeout = settings.timeout;
         copy.isSloppy = settings.isSloppy;
         copy.isTraced = settings.isTraced;
+        copy.tags = settings.tags;
         change.accept(copy);
         return new DefaultRequestOptions(copy);
     }
@@ -111,5 +117,31 @@ public final class DefaultRequestOptions implements RequestOptions {
     /** Returns the TTL for an atomic update, which keeps the expiry time if no TTL is set. */
     public long wireUpdateTtl() {
         return settings.wireTtl;
+    }
+
+    @Override
+    public RequestOptions tags(String... tags) {
+        List<String> distinct = Arrays.stream(Objects.requireNonNull(tags, "tags"))
+                .map(DefaultRequestOptions::checkTag)
+                .distinct()
+                .toList();
+        if (distinct.size() > TagGeneration.MAX_PER_ENTRY) {
+            throw new IllegalArgumentException(
+                    "an entry may have at most " + TagGeneration.MAX_PER_ENTRY + " tags, not " + distinct.size());
+        }
+        return with(copy -> copy.tags = distinct);
+    }
+
+    public List<String> tagNames() {
+        return settings.tags;
+    }
+
+    /** Returns the tag, or throws {@link IllegalArgumentException} if it is invalid. */
+    public static String checkTag(String tag) {
+        if (!TagRecord.isValidTag(Objects.requireNonNull(tag, "tag"))) {
+            throw new IllegalArgumentException(
+                    "a tag must be 1 to " + TagRecord.MAX_TAG_BYTES + " bytes of valid UTF-8, but was '" + tag + "'");
+        }
+        return tag;
     }
 }

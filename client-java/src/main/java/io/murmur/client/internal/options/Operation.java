@@ -8,25 +8,26 @@ import java.util.Set;
 public enum Operation {
     GET("get", Option.READ_CONSISTENCY, Option.TRACE),
     READ("read", Option.READ_CONSISTENCY, Option.TRACE),
-    PUT("put", Option.CONSISTENCY, Option.TTL, Option.SLOPPY_QUORUM, Option.TRACE),
+    PUT("put", Option.CONSISTENCY, Option.TTL, Option.TAGS, Option.SLOPPY_QUORUM, Option.TRACE),
     DELETE("delete", Option.CONSISTENCY, Option.SLOPPY_QUORUM, Option.TRACE),
     CLEAR("clear"),
-    PUT_IF_ABSENT("putIfAbsent", Option.SERIAL, Option.TTL, Option.TRACE),
-    REPLACE("replace", Option.SERIAL, Option.TTL, Option.TRACE),
-    COMPARE_AND_SET("compareAndSet", Option.SERIAL, Option.TTL, Option.TRACE),
+    INVALIDATE_TAG("invalidateTag", Option.SERIAL, Option.TRACE),
+    PUT_IF_ABSENT("putIfAbsent", Option.SERIAL, Option.TTL, Option.TAGS, Option.TRACE),
+    REPLACE("replace", Option.SERIAL, Option.TTL, Option.TAGS, Option.TRACE),
+    COMPARE_AND_SET("compareAndSet", Option.SERIAL, Option.TTL, Option.TAGS, Option.TRACE),
     COMPARE_AND_DELETE("compareAndDelete", Option.SERIAL, Option.TRACE),
-    GET_AND_PUT("getAndPut", Option.SERIAL, Option.TTL, Option.TRACE),
+    GET_AND_PUT("getAndPut", Option.SERIAL, Option.TTL, Option.TAGS, Option.TRACE),
     GET_AND_DELETE("getAndDelete", Option.SERIAL, Option.TRACE),
-    INCREMENT("increment", Option.SERIAL, Option.TTL, Option.TRACE),
+    INCREMENT("increment", Option.SERIAL, Option.TTL, Option.TAGS, Option.TRACE),
     TTL("ttl", Option.READ_CONSISTENCY, Option.TRACE),
     EXPIRE("expire", Option.SERIAL, Option.REQUIRED_TTL, Option.TRACE),
     GET_AND_TOUCH("getAndTouch", Option.SERIAL, Option.REQUIRED_TTL, Option.TRACE),
-    COMPUTE("compute", Option.SERIAL, Option.TTL, Option.TRACE),
-    MERGE("merge", Option.SERIAL, Option.TTL, Option.TRACE),
+    COMPUTE("compute", Option.SERIAL, Option.TTL, Option.TAGS, Option.TRACE),
+    MERGE("merge", Option.SERIAL, Option.TTL, Option.TAGS, Option.TRACE),
     DELETE_ALL("deleteAll", Option.CONSISTENCY, Option.SLOPPY_QUORUM),
     DELETE_BY_PREFIX("deleteByPrefix", Option.READ_CONSISTENCY),
     GET_ALL("getAll", Option.READ_CONSISTENCY),
-    PUT_ALL("putAll", Option.CONSISTENCY, Option.TTL, Option.SLOPPY_QUORUM),
+    PUT_ALL("putAll", Option.CONSISTENCY, Option.TTL, Option.TAGS, Option.SLOPPY_QUORUM),
     KEYS("keys", Option.READ_CONSISTENCY);
 
     private enum Option {
@@ -39,6 +40,7 @@ public enum Operation {
         /** Level SERIAL only. */
         SERIAL,
         TTL,
+        TAGS,
         REQUIRED_TTL,
         SLOPPY_QUORUM,
         TRACE
@@ -80,6 +82,7 @@ public enum Operation {
             throw new IllegalArgumentException(
                     methodName + " needs a TTL; set ttl, noExpiry or defaultTtl in the RequestOptions");
         }
+        checkOption(!given.tagNames().isEmpty(), Option.TAGS, "a tag");
         checkOption(given.isSloppy(), Option.SLOPPY_QUORUM, "a sloppy quorum");
         if (given.isSloppy() && Level.SERIAL.equals(level)) {
             throw new IllegalArgumentException(methodName + " cannot combine level SERIAL with a sloppy quorum");

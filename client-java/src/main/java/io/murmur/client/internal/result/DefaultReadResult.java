@@ -5,8 +5,13 @@ import io.murmur.client.ReadResult;
 import io.murmur.client.RequestTrace;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 
 /** Implements {@link ReadResult}. */
 public record DefaultReadResult<V>(
-        Optional<V> value, Optional<EntryVersion> version, Optional<Instant> expiresAt, Optional<RequestTrace> trace)
+        Optional<V> value,
+        Optional<EntryVersion> version,
+        Optional<Instant> expiresAt,
+        Set<String> tags,
+        Optional<RequestTrace> trace)
         implements ReadResult<V> {}

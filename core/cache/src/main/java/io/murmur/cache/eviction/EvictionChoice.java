@@ -3,6 +3,7 @@ package io.murmur.cache.eviction;
 import io.murmur.cache.eviction.ShardSample.Value;
 import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.ReservedKey;
+import io.murmur.model.TagRecord;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
@@ -82,10 +83,11 @@ record EvictionChoice(List<Value> singles, double shareByAge) {
             return subset.stream().mapToLong(weight).sum();
         }
 
-        /** Returns the matching values in the given order, excluding reserved keys. */
+        /** Returns the matching values in the given order, excluding reserved keys other than tag records. */
         private List<Value> candidates(Predicate<Value> filter, Comparator<Value> order) {
             return values.stream()
-                    .filter(value -> !ReservedKey.isReserved(value.key()) && filter.test(value))
+                    .filter(value -> (!ReservedKey.isReserved(value.key()) || TagRecord.isKey(value.key()))
+                            && filter.test(value))
                     .sorted(order)
                     .toList();
         }

@@ -16,11 +16,12 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.ReservedKey;
 import io.murmur.model.Slots;
+import io.murmur.model.TagRecord;
+import io.murmur.model.TaggedValue;
 import io.murmur.model.ring.Ring;
 import io.murmur.quorum.QuorumShard;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumSettings;
-import io.murmur.quorum.paxos.TransactionLock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -133,7 +134,11 @@ public final class ChangeReporter implements CellObserver {
         boolean isInternal = ClearMark.isEviction(key, written.version()) || ReservedKey.isReserved(key);
         String cache = ClearMark.cacheOf(key.cache());
         for (Subscription subscription : subscriptions) {
-            if (!subscription.caches.contains(cache) || (isInternal && !subscription.isForNearCache)) {
+            // Every client-side cache depends on tag records.
+            boolean isVisible = !isInternal
+                    || subscription.isForNearCache
+                    || (!subscription.isForChangeFeed && TagRecord.isKey(key));
+            if (!subscription.caches.contains(cache) || !isVisible) {
                 continue;
             }
             if (Cell.isGhost(written) && !subscription.isForNearCache) {
@@ -154,7 +159,7 @@ public final class ChangeReporter implements CellObserver {
     private @Nullable StoredCell storedCell(Key key, Cell cell, NodeId subscriber) {
         if (ClearMark.isKey(key)
                 || cell.weightBytes() > MAX_VALUE_BYTES
-                || TransactionLock.of(cell) != null
+                || TaggedValue.dependsOnOtherKeys(cell)
                 || quorum.isUnsettled(key, cell)) {
             return null;
         }

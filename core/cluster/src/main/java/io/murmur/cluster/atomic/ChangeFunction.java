@@ -1,6 +1,8 @@
 package io.murmur.cluster.atomic;
 
 import io.murmur.model.Cell;
+import io.murmur.model.TagGeneration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +37,16 @@ public interface ChangeFunction<R> {
 
     /** Returns whether this shard will soon change the key again, so that the next ballot is worth preparing. */
     default boolean expectsFollowUp() {
+        return false;
+    }
+
+    /** Returns the tags of the value that this function stores. By default an entry keeps its current tags. */
+    default List<TagGeneration> nextTags(List<TagGeneration> current) {
+        return current;
+    }
+
+    /** Returns whether this function receives and returns values in their stored form, which includes their tags. */
+    default boolean usesStoredForm() {
         return false;
     }
 

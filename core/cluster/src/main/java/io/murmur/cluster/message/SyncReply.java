@@ -80,14 +80,15 @@ public sealed interface SyncReply extends PeerMessage, Message.Reply {
      *
      * @param liveUntilMillis the value's {@linkplain io.murmur.model.Cell.Live#expiresAtMillis expiry time}, or 0 for a
      *     tombstone
-     * @param isLocked whether the cell is a transaction's lock, which does not show whether the key has a value
+     * @param needsRead whether the cell is a transaction's lock or has tags, so that only a read shows whether the
+     *     key has a value
      */
-    record Head(Key key, Version version, long liveUntilMillis, boolean isLocked) {
+    record Head(Key key, Version version, long liveUntilMillis, boolean needsRead) {
 
         public static Head of(Entry entry) {
             if (entry.cell() instanceof Cell.Live live) {
-                boolean isLocked = TaggedValue.kindOf(live.value()) == TaggedValue.Kind.LOCK;
-                return new Head(entry.key(), live.version(), live.expiresAtMillis(), isLocked);
+                boolean needsRead = TaggedValue.dependsOnOtherKeys(live);
+                return new Head(entry.key(), live.version(), live.expiresAtMillis(), needsRead);
             }
             return new Head(entry.key(), entry.cell().version(), 0, false);
         }

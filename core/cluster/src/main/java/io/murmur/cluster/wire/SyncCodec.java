@@ -281,7 +281,7 @@ final class SyncCodec {
                 CellCodec.writeKey(out, head.key());
                 CellCodec.writeVersion(out, head.version());
                 out.writeLong(head.liveUntilMillis());
-                out.writeByte(head.isLocked() ? 1 : 0);
+                out.writeByte(head.needsRead() ? 1 : 0);
             }
             out.writeByte(m.more() ? 1 : 0);
         } else if (reply instanceof SyncReply.Refused m) {

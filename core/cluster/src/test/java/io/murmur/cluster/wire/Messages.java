@@ -31,6 +31,7 @@ import io.murmur.model.KeyEvent;
 import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
+import io.murmur.model.TagGeneration;
 import io.murmur.model.Version;
 import io.murmur.model.ring.ClusterId;
 import io.murmur.model.ring.Member;
@@ -169,8 +170,19 @@ final class Messages {
         kinds.put(
                 ClientRequest.Put.class,
                 Combinators.combine(longs(), deadlines(), keys(), values(), timesToLive(), levels(), flags(), origins())
-                        .as((id, deadline, key, value, timeToLive, level, flags, origin) -> new ClientRequest.Put(
-                                id, id, deadline, key, value, timeToLive, level, flags.get(0), flags.get(1), origin)));
+                        .flatAs((id, deadline, key, value, timeToLive, level, flags, origin) -> tags().map(
+                                        tags -> new ClientRequest.Put(
+                                                id,
+                                                id,
+                                                deadline,
+                                                key,
+                                                value,
+                                                timeToLive,
+                                                level,
+                                                flags.get(0),
+                                                flags.get(1),
+                                                origin,
+                                                tags))));
         kinds.put(
                 ClientRequest.Delete.class,
                 Combinators.combine(longs(), longs(), deadlines(), keys(), levels(), booleans(), booleans(), origins())
@@ -192,8 +204,13 @@ final class Messages {
         kinds.put(
                 ClientRequest.PutAll.class,
                 Combinators.combine(
-                                longs(), longs(), deadlines(), entries, timesToLive(), levels(), booleans(), origins())
-                        .as(ClientRequest.PutAll::new));
+                                longs(), deadlines(), entries, timesToLive(), levels(), booleans(), origins(), tags())
+                        .as((id, deadline, all, timeToLive, level, sloppy, origin, tags) -> new ClientRequest.PutAll(
+                                id, ~id, deadline, all, timeToLive, level, sloppy, origin, tags)));
+        kinds.put(
+                ClientRequest.AcquireTag.class,
+                Combinators.combine(longs(), longs(), deadlines(), keys().map(Key::cache), tagNames(), timesToLive())
+                        .as(ClientRequest.AcquireTag::new));
         kinds.put(
                 ClientRequest.DeleteAll.class,
                 Combinators.combine(
@@ -278,7 +295,7 @@ final class Messages {
                                         id, ~id, deadline, cache, journal, number, limit, shares, refusesEviction)));
         kinds.put(
                 ClientRequest.Change.class,
-                Combinators.combine(longs(), longs(), deadlines(), keys(), operations(), booleans(), origins())
+                Combinators.combine(longs(), longs(), deadlines(), keys(), operations(), booleans(), origins(), tags())
                         .as(ClientRequest.Change::new));
         kinds.put(
                 ClientReply.One.class,
@@ -872,9 +889,20 @@ final class Messages {
                 .as(Member::new);
     }
 
+    private static Arbitrary<String> tagNames() {
+        return Arbitraries.of("a", "customer:42", "{wést}", "x".repeat(255));
+    }
+
+    private static Arbitrary<List<TagGeneration>> tags() {
+        return Combinators.combine(tagNames(), longs())
+                .as(TagGeneration::new)
+                .list()
+                .ofMaxSize(3);
+    }
+
     private static Arbitrary<ClientReply.Result> results() {
-        Arbitrary<ClientReply.Result> found = Combinators.combine(liveCells(), counts())
-                .as((cell, answered) -> new ClientReply.Value(cell, cell.version(), answered));
+        Arbitrary<ClientReply.Result> found = Combinators.combine(liveCells(), counts(), tags())
+                .as((cell, answered, tags) -> new ClientReply.Value(cell, cell.version(), answered, tags));
         Arbitrary<ClientReply.Result> nothing = Combinators.combine(versions().injectNull(0.5), counts())
                 .as((seen, answered) -> new ClientReply.Value(null, seen, answered));
         Arbitrary<ClientReply.Result> written =

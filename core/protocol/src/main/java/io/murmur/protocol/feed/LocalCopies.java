@@ -3,14 +3,18 @@ package io.murmur.protocol.feed;
 import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
+import io.murmur.model.TagRecord;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +44,10 @@ public final class LocalCopies {
     /** The clears and evictions of each slot. Copies check them when used, so that a mark needs no scan. */
     private final AtomicReferenceArray<@Nullable Mark> marks = new AtomicReferenceArray<>(Slots.COUNT);
 
+    /** The sequence number of the latest change to a tag record in each slot. Tags that share a slot share it. */
+    private final AtomicLongArray tagChanges = new AtomicLongArray(Slots.COUNT);
+
+    private final AtomicLong lastTagChange = new AtomicLong();
     private volatile long lastMark;
     private volatile @Nullable Confirmation confirmation;
 
@@ -80,6 +88,8 @@ public final class LocalCopies {
         reply.versions().forEach((key, version) -> {
             if (ClearMark.isKey(key)) {
                 addMark(key, version);
+            } else if (TagRecord.isKey(key)) {
+                tagChanged(key);
             } else {
                 forEachCopy(key, copy -> copy.changed(version));
             }
@@ -121,6 +131,15 @@ public final class LocalCopies {
         forEachCopy(key, Copy::invalidate);
     }
 
+    /** Invalidates the copies that have a tag, including those whose request is in flight. */
+    public void invalidateTag(String tag) {
+        tagChanged(TagRecord.key(cache, tag));
+    }
+
+    private void tagChanged(Key record) {
+        tagChanges.accumulateAndGet(record.slot(), lastTagChange.incrementAndGet(), Math::max);
+    }
+
     /** Invalidates all copies, including those whose request is in flight. */
     public void invalidateAll() {
         byKey.keySet().forEach(this::invalidate);
@@ -144,6 +163,10 @@ public final class LocalCopies {
         public static final long INVALID = Long.MAX_VALUE;
 
         private final Key key;
+        private final long tagChangeAtStart = lastTagChange.get();
+
+        /** The slots of the tag records that this copy depends on, or null if it has no tags. */
+        private int @Nullable [] tagSlots;
 
         /** The copy reflects all writes acknowledged before this time. */
         private volatile long sinceNanos;
@@ -168,6 +191,15 @@ public final class LocalCopies {
                 copies.add(this);
                 return copies;
             });
+        }
+
+        /** Records the tags of the result. Call it before {@link #complete}. */
+        public final void setTags(Collection<String> tags) {
+            tagSlots = tags.isEmpty()
+                    ? null
+                    : tags.stream()
+                            .mapToInt(tag -> TagRecord.key(cache, tag).slot())
+                            .toArray();
         }
 
         /**
@@ -218,7 +250,7 @@ public final class LocalCopies {
             return isValid() ? nowNanos - sinceNanos : INVALID;
         }
 
-        /** Returns false if the key is known to have changed. */
+        /** Returns false if the key or one of its tags is known to have changed. */
         public final boolean isValid() {
             long last = lastMark;
             long checked = checkedMark;
@@ -228,6 +260,13 @@ public final class LocalCopies {
                     invalidate();
                 }
                 checkedMark = last;
+            }
+            if (tagSlots != null) {
+                for (int slot : tagSlots) {
+                    if (tagChanges.get(slot) > tagChangeAtStart) {
+                        return false;
+                    }
+                }
             }
             return !isInvalid;
         }

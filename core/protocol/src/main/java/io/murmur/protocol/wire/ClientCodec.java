@@ -34,6 +34,7 @@ final class ClientCodec {
     private static final int CACHES = 24;
     private static final int DELETE_ALL = 25;
     private static final int GET_INVALIDATIONS = 28;
+    private static final int ACQUIRE_TAG = 27;
 
     /** Maximum number of caches in one reply, well above the number that a cluster can have. */
     private static final int MAX_LISTED = 1 << 16;
@@ -55,7 +56,8 @@ final class ClientCodec {
         return (type >= GET && type <= GET_KEYS)
                 || type == GET_CHANGES
                 || type == GET_INVALIDATIONS
-                || type == DELETE_ALL;
+                || type == DELETE_ALL
+                || type == ACQUIRE_TAG;
     }
 
     static boolean isReply(int type) {
@@ -77,6 +79,7 @@ final class ClientCodec {
             FieldCodec.writeBoolean(out, m.sloppy());
             FieldCodec.writeBoolean(out, m.traced());
             header.writeOrigin(out, m.origin(), null);
+            TagCodec.write(out, m.tags());
         } else if (request instanceof ClientRequest.Delete m) {
             header.writeRequest(out, DELETE, m);
             CellCodec.writeKey(out, m.key());
@@ -103,6 +106,7 @@ final class ClientCodec {
             FieldCodec.writeLevel(out, m.level());
             FieldCodec.writeBoolean(out, m.sloppy());
             header.writeOrigin(out, m.origin(), null);
+            TagCodec.write(out, m.tags());
         } else if (request instanceof ClientRequest.DeleteAll m) {
             header.writeRequest(out, DELETE_ALL, m);
             out.writeCount(m.keys().size(), ClientRequest.MAX_BATCH);
@@ -112,6 +116,11 @@ final class ClientCodec {
             header.writeOrigin(out, m.origin(), null);
         } else if (request instanceof ClientRequest.GetRing m) {
             header.writeRequest(out, GET_RING, m);
+        } else if (request instanceof ClientRequest.AcquireTag m) {
+            header.writeRequest(out, ACQUIRE_TAG, m);
+            CellCodec.writeCache(out, m.cache());
+            TagCodec.writeTag(out, m.tag());
+            out.writeVarint(m.timeToLiveMillis());
         } else if (request instanceof ClientRequest.Clear m) {
             header.writeRequest(out, CLEAR, m);
             CellCodec.writeCache(out, m.cache());
@@ -154,6 +163,7 @@ final class ClientCodec {
             OperationCodec.write(out, m.operation());
             FieldCodec.writeBoolean(out, m.traced());
             header.writeOrigin(out, m.origin(), null);
+            TagCodec.write(out, m.tags());
         } else {
             throw new IllegalStateException("unknown client request type: " + request);
         }
@@ -200,7 +210,8 @@ final class ClientCodec {
                         FieldCodec.readLevel(in),
                         in.readBoolean(),
                         in.readBoolean(),
-                        header.readOrigin(in, null));
+                        header.readOrigin(in, null),
+                        TagCodec.read(in));
             case DELETE ->
                 new ClientRequest.Delete(
                         id,
@@ -234,7 +245,8 @@ final class ClientCodec {
                         in.readVarint(),
                         FieldCodec.readLevel(in),
                         in.readBoolean(),
-                        header.readOrigin(in, null));
+                        header.readOrigin(in, null),
+                        TagCodec.read(in));
             }
             case DELETE_ALL ->
                 new ClientRequest.DeleteAll(
@@ -246,6 +258,9 @@ final class ClientCodec {
                         in.readBoolean(),
                         header.readOrigin(in, null));
             case GET_RING -> new ClientRequest.GetRing(id, epoch, deadline);
+            case ACQUIRE_TAG ->
+                new ClientRequest.AcquireTag(
+                        id, epoch, deadline, CellCodec.readCache(in), TagCodec.readTag(in), in.readVarint());
             case CLEAR ->
                 new ClientRequest.Clear(id, epoch, deadline, CellCodec.readCache(in), header.readOrigin(in, null));
             case MANAGE_CACHE ->
@@ -297,7 +312,8 @@ final class ClientCodec {
                         CellCodec.readKey(in),
                         OperationCodec.read(in),
                         in.readBoolean(),
-                        header.readOrigin(in, null));
+                        header.readOrigin(in, null),
+                        TagCodec.read(in));
             default -> throw new MalformedException("unknown request type: " + type);
         };
     }
@@ -377,6 +393,9 @@ final class ClientCodec {
             FieldCodec.writeOptionalVersion(out, value.seen());
         }
         out.writeCount(value.responses(), FieldCodec.MAX_OWNERS);
+        if (value.cell() != null) {
+            TagCodec.write(out, value.tags());
+        }
     }
 
     private static void writeInvalidations(WireWriter out, ClientReply.Invalidations result) {
@@ -420,7 +439,7 @@ final class ClientCodec {
             throw new MalformedException("read result contains a tombstone instead of a value");
         }
         return cell instanceof Cell.Live live
-                ? new ClientReply.Value(live, live.version(), in.readCount(FieldCodec.MAX_OWNERS))
+                ? new ClientReply.Value(live, live.version(), in.readCount(FieldCodec.MAX_OWNERS), TagCodec.read(in))
                 : new ClientReply.Value(null, FieldCodec.readOptionalVersion(in), in.readCount(FieldCodec.MAX_OWNERS));
     }
 

@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.model.Cell;
 import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
+import io.murmur.model.TagRecord;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply.Invalidations;
 import io.murmur.protocol.feed.LocalCopies.Copy;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -111,5 +113,23 @@ class LocalCopiesTest {
         reply(true, 1, 1, Map.of(ClearMark.key("cache", 0, KEY.slot() - 1), NEW));
 
         assertThat(copy.ageNanos(now)).isLessThan(INVALID);
+    }
+
+    @Test
+    void tagChangeInvalidatesEarlierCopiesWithThatTagIncludingReadsInFlight() {
+        Copy stored = completeWithTags(begin(), "a", "b");
+        Copy other = completeWithTags(begin(), "a");
+        Copy inFlight = begin();
+        reply(true, 1, 1, Map.of(TagRecord.key("cache", "b"), OLD));
+
+        assertThat(stored.isValid()).isFalse();
+        assertThat(completeWithTags(inFlight, "b").isValid()).isFalse();
+        assertThat(other.isValid()).isTrue();
+        assertThat(completeWithTags(begin(), "b").isValid()).isTrue();
+    }
+
+    private Copy completeWithTags(Copy copy, String... tags) {
+        copy.setTags(List.of(tags));
+        return complete(copy, NEW);
     }
 }

@@ -7,12 +7,15 @@ import io.murmur.model.Cell;
 import io.murmur.model.Database;
 import io.murmur.model.Key;
 import io.murmur.model.ReservedKey;
+import io.murmur.model.TagGeneration;
+import io.murmur.model.TagRecord;
 import io.murmur.model.ring.Caches;
 import io.murmur.node.backup.Backup;
 import io.murmur.node.backup.BackupRepository;
 import io.murmur.node.backup.BulkEntryWriter;
 import io.murmur.node.backup.ChangeArchive;
 import io.murmur.protocol.feed.ConsumerStateEntry;
+import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.quorum.transaction.BackupValueResolver;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -70,7 +73,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
             paramLabel = "MOMENT",
             description = "point in time to restore, such as 2026-12-24T18:30:00Z. Uses the preceding backup and"
                     + " the changes archived by backup follow. A MULTI from the final seconds may be partially"
-                    + " restored")
+                    + " restored. Entries with tags are omitted")
     private @Nullable OffsetDateTime targetTime;
 
     @Option(
@@ -112,8 +115,14 @@ final class BackupRestoreCommand implements Callable<Integer> {
                         return;
                     }
                     Cell.Live value = BackupValueResolver.of(entry.key(), entry.cell(), tables::get);
-                    if (value != null) {
-                        writer.write(entry.key().cache(), entry.key().bytes(), value.value(), value.expiresAtMillis());
+                    List<TagGeneration> tags = TagEnvelope.tags(value);
+                    if (value != null && areValid(tags, entry.key().cache(), tables::get)) {
+                        writer.write(
+                                entry.key().cache(),
+                                entry.key().bytes(),
+                                TagEnvelope.unwrap(value).value(),
+                                value.expiresAtMillis(),
+                                tags.stream().map(TagGeneration::tag).toArray(String[]::new));
                     }
                 });
                 for (ChangeArchive.Replay replay : replays) {
@@ -136,14 +145,28 @@ final class BackupRestoreCommand implements Callable<Integer> {
 
     /**
      * Returns whether to restore a key. Change-feed positions are skipped, because restoring them would rewind
-     * consumers to the time of the backup. So are locks, whose holders and tokens are outdated.
+     * consumers to the time of the backup. So are locks, whose holders and tokens are outdated, and tag records, which
+     * would revive invalidated entries.
      *
      * @param startedOver caches whose entries all come from the change archive, which contains no scripts
      */
     private boolean isRestored(Key key, Set<String> startedOver) {
         return isWanted(key.cache())
                 && !key.cache().equals(Caches.LOCKS)
-                && (ReservedKey.isReserved(key) ? !ConsumerStateEntry.isKey(key) : !startedOver.contains(key.cache()));
+                && (ReservedKey.isReserved(key)
+                        ? !ConsumerStateEntry.isKey(key) && !TagRecord.isKey(key)
+                        : !startedOver.contains(key.cache()));
+    }
+
+    /** Returns whether all tags are known to be valid. The change archive does not record invalidations. */
+    private boolean areValid(List<TagGeneration> tags, String cacheName, BackupValueResolver.Cells backup)
+            throws IOException {
+        for (TagGeneration tag : tags) {
+            if (targetTime != null || !TagRecord.matches(backup.get(TagRecord.key(cacheName, tag.tag())), tag)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private boolean isWanted(String cacheName) {

@@ -194,6 +194,7 @@ public final class ClusterKeyspace implements Keyspace {
     @Override
     public void put(CommandCall call, byte[] key, byte[] value, long timeToLiveMillis, Runnable callback) {
         if (KeyEvent.needPreviousValue(call.cache().events())) {
+            CommandException.checkStringValue(value);
             // The enabled notifications depend on the previous value, which only an atomic operation can provide.
             long expiresAtMillis = StagedKeyspace.expiresAtMillis(call, timeToLiveMillis, wallMillis());
             call.session().tracking().wrote(key(call, key), timeToLiveMillis, clock);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
+import io.murmur.model.TagRecord;
 import io.murmur.model.Version;
 import io.murmur.redis.backend.ChangeBackend;
 import io.murmur.redis.resp.Reply;
@@ -249,7 +250,15 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
 
     @Override
     public void changed(List<ChangeBackend.Change> changes) {
+        // This table does not know the tags of the keys, so a changed tag may affect any key of its cache.
+        changes.stream()
+                .map(ChangeBackend.Change::key)
+                .filter(TagRecord::isKey)
+                .map(Key::cache)
+                .distinct()
+                .forEach(this::cleared);
         invalidate(changes.stream()
+                .filter(change -> !TagRecord.isKey(change.key()))
                 .map(change -> new Invalidation(change.key(), change.version()))
                 .toList());
     }

@@ -77,7 +77,7 @@ public final class RdbValueConverter {
                         .map(name -> field(name, Objects.requireNonNull(hash.get(name))))
                         .toList());
             }
-            case LOCK, DECISION -> throw new IllegalStateException("cannot dump an internal transaction record");
+            case LOCK, DECISION, TAG_ENVELOPE -> throw new IllegalStateException("cannot dump an internal value");
         };
     }
 

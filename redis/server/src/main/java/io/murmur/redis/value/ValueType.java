@@ -32,7 +32,7 @@ public final class ValueType {
             case SET, EXPIRING_SET -> "set";
             case SORTED_SET -> "zset";
             case LIST -> "list";
-            case LOCK, DECISION -> throw new IllegalStateException("unexpected internal transaction record");
+            case LOCK, DECISION, TAG_ENVELOPE -> throw new IllegalStateException("unexpected internal value");
         };
     }
 
@@ -45,7 +45,7 @@ public final class ValueType {
             case SET, EXPIRING_SET -> isSmall(MemberSet.of(found, 0).size(), found) ? "listpack" : "hashtable";
             case SORTED_SET -> isSmall(ScoredMembers.of(found, 0).size(), found) ? "listpack" : "skiplist";
             case LIST -> isSmall(ElementList.of(found, 0).size(), found) ? "listpack" : "quicklist";
-            case LOCK, DECISION -> throw new IllegalStateException("unexpected internal transaction record");
+            case LOCK, DECISION, TAG_ENVELOPE -> throw new IllegalStateException("unexpected internal value");
         };
     }
 

@@ -1,0 +1,87 @@
+package io.murmur.quorum;
+
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.TagRecord;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
+import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.call.CallLimits;
+import io.murmur.quorum.call.TraceRecorder.Caller;
+import io.murmur.quorum.common.QuorumFailures;
+import io.murmur.quorum.paxos.CasCoordinator;
+import io.murmur.quorum.read.ReadCoordinator;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves {@link ClientRequest.AcquireTag}. A record is given twice the required lifetime, so most requests for a tag
+ * need only a QUORUM read, and no Paxos round.
+ */
+final class TagCoordinator {
+
+    /** How long a record outlives its entries at least. It covers clock skew, and the time to extend the record. */
+    private static final long MARGIN_MILLIS = Duration.ofMinutes(1).toMillis();
+
+    private final CallContext context;
+    private final ReadCoordinator reads;
+    private final CasCoordinator atomics;
+
+    TagCoordinator(CallContext context, ReadCoordinator reads, CasCoordinator atomics) {
+        this.context = context;
+        this.reads = reads;
+        this.atomics = atomics;
+    }
+
+    void acquire(ClientRequest.AcquireTag request, Caller caller) {
+        Key key = request.key();
+        CacheSettings cache = context.settings().caches().get(key.cache());
+        Failure rejection = CallLimits.rejection(request.timeToLiveMillis());
+        if (rejection != null || cache == null) {
+            caller.reject(key, rejection);
+            return;
+        }
+        long entryExpiry = CallLimits.expiry(request.timeToLiveMillis(), cache.timeToLive(), context.wallMillis());
+        long minExpiry = entryExpiry == Cell.NEVER ? Cell.NEVER : entryExpiry + MARGIN_MILLIS;
+        reads.get(request, key, Level.QUORUM, (result, trace) -> {
+            if (!(result instanceof ClientReply.Value found)) {
+                caller.complete(result, trace);
+            } else if (found.cell() != null && found.cell().expiresAtMillis() >= minExpiry) {
+                caller.complete(new ClientReply.Changed(true, found.cell().value(), found.seen()), trace);
+            } else {
+                atomics.<byte[]>change(
+                        key,
+                        context.now(),
+                        request.deadlineNanos(),
+                        (record, now) -> createOrExtend(record, minExpiry, now),
+                        null,
+                        outcome -> caller.complete(result(outcome), null));
+            }
+        });
+    }
+
+    private ChangeFunction.Step<byte[]> createOrExtend(Cell.@Nullable Live record, long minExpiry, long wallMillis) {
+        if (record != null && record.expiresAtMillis() >= minExpiry) {
+            return new ChangeFunction.Step.Keep<>(record.value());
+        }
+        // Each attempt draws a new number, so that no retry can restore an invalidated generation.
+        byte[] value = record != null
+                ? record.value()
+                : TagRecord.value(context.environment().random().nextLong());
+        long expiry = minExpiry == Cell.NEVER ? Cell.NEVER : minExpiry + Math.max(0, minExpiry - wallMillis);
+        return new ChangeFunction.Step.Put<>(value, expiry, value);
+    }
+
+    private static ClientReply.Result result(CasOutcome<byte[]> outcome) {
+        return switch (outcome) {
+            case CasOutcome.Done<byte[]> done -> new ClientReply.Changed(true, done.result(), done.version());
+            case CasOutcome.Failed<byte[]> failed ->
+                new ClientReply.Failed(QuorumFailures.withoutEffect(failed.failure()));
+        };
+    }
+}

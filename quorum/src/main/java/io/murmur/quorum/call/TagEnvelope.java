@@ -1,0 +1,71 @@
+package io.murmur.quorum.call;
+
+import io.murmur.model.Cell;
+import io.murmur.model.TagGeneration;
+import io.murmur.model.TaggedValue;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.wire.TagCodec;
+import io.murmur.protocol.wire.WireReader;
+import io.murmur.protocol.wire.WireWriter;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes the stored form of a value with tags: a {@link TaggedValue} header, the tags with their generations, and the
+ * value. Only coordinators create and open envelopes. Clients can neither read nor write them.
+ */
+public final class TagEnvelope {
+
+    /** The failure of a request that would add tags to a Redis collection. */
+    public static final Failure.BadRequest COLLECTION_REJECTION =
+            new Failure.BadRequest("a Redis collection cannot have tags");
+
+    private TagEnvelope() {}
+
+    /** Returns the stored form of a value. A value without tags and a Redis collection are returned unmodified. */
+    public static byte[] wrap(byte[] value, List<TagGeneration> tags) {
+        if (tags.isEmpty() || TaggedValue.isReserved(value)) {
+            return value;
+        }
+        WireWriter out = new WireWriter();
+        TagCodec.write(out, tags);
+        byte[] encodedTags = out.toByteArray();
+        return ByteBuffer.allocate(TaggedValue.HEADER_BYTES + encodedTags.length + value.length)
+                .put(TaggedValue.header(TaggedValue.Kind.TAG_ENVELOPE))
+                .put(encodedTags)
+                .put(value)
+                .array();
+    }
+
+    /** Returns the tags of a stored cell; empty unless it is an envelope. */
+    public static List<TagGeneration> tags(@Nullable Cell cell) {
+        return cell instanceof Cell.Live live && isEnvelope(live) ? TagCodec.read(content(live)) : List.of();
+    }
+
+    /** Returns a stored cell without its tags. Returns the same object if it has none. */
+    public static Cell.Live unwrap(Cell.Live cell) {
+        if (!isEnvelope(cell)) {
+            return cell;
+        }
+        WireReader in = content(cell);
+        TagCodec.read(in);
+        byte[] stored = cell.value();
+        byte[] value = Arrays.copyOfRange(stored, stored.length - in.remaining(), stored.length);
+        return new Cell.Live(cell.version(), cell.expiresAtMillis(), value, cell.lastChange());
+    }
+
+    /** Like {@link #unwrap(Cell.Live)}, but also accepts a tombstone. */
+    public static Cell unwrap(Cell cell) {
+        return cell instanceof Cell.Live live ? unwrap(live) : cell;
+    }
+
+    private static boolean isEnvelope(Cell.Live cell) {
+        return TaggedValue.kindOf(cell.value()) == TaggedValue.Kind.TAG_ENVELOPE;
+    }
+
+    private static WireReader content(Cell.Live cell) {
+        return new WireReader(cell.value(), TaggedValue.HEADER_BYTES, cell.value().length);
+    }
+}
