@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.murmur.client.Cache;
 import io.murmur.client.MurmurClient;
 import io.murmur.fixtures.RespClient;
-import io.murmur.model.TaggedValue;
+import io.murmur.model.TypedValue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -223,7 +223,7 @@ class RespCrossNodeTest {
 
     @Test
     void rejectsStringWithReservedCollectionPrefix() throws Exception {
-        String hash = new String(TaggedValue.header(TaggedValue.Kind.HASH), StandardCharsets.ISO_8859_1);
+        String hash = new String(TypedValue.header(TypedValue.Kind.HASH), StandardCharsets.ISO_8859_1);
         for (List<String> command :
                 List.of(List.of("SET", "a", hash, "NX"), List.of("GETSET", "a", hash), List.of("APPEND", "a", hash))) {
             StringBuilder request = new StringBuilder("*" + command.size() + "\r\n");

@@ -17,7 +17,7 @@ import io.murmur.client.NearCache;
 import io.murmur.client.RequestOptions;
 import io.murmur.fixtures.RespClient;
 import io.murmur.model.TagGeneration;
-import io.murmur.model.TaggedValue;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.ChangePosition;
 import io.murmur.quorum.call.TagEnvelope;
 import java.time.Duration;
@@ -275,7 +275,7 @@ class TagsTest {
         Cache<String, byte[]> bytes = client.cache(name, Codec.string(), Codec.bytes());
         assertThatThrownBy(() -> bytes.put("k", envelope)).hasMessageContaining("reserved");
         assertThatThrownBy(() -> bytes.putIfAbsent("k", envelope, TAGGED)).hasMessageContaining("reserved");
-        byte[] collection = TaggedValue.header(TaggedValue.Kind.LIST);
+        byte[] collection = TypedValue.header(TypedValue.Kind.LIST);
         assertThatThrownBy(() -> bytes.put("k", collection, TAGGED)).hasMessageContaining("cannot have tags");
     }
 

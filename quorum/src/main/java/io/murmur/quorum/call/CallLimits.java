@@ -5,7 +5,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.ReservedKey;
 import io.murmur.model.TagRecord;
-import io.murmur.model.TaggedValue;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -111,7 +111,7 @@ public final class CallLimits {
     }
 
     private @Nullable Failure rejection(byte[] value, long timeToLiveMillis) {
-        if (TaggedValue.isReserved(value) && !TaggedValue.isCollection(value)) {
+        if (TypedValue.isReserved(value) && !TypedValue.isCollection(value)) {
             return new Failure.BadRequest("value starts with a prefix reserved for non-string types; prepend a byte");
         }
         Failure rejection = rejection(value);

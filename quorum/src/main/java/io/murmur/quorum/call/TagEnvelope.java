@@ -2,7 +2,7 @@ package io.murmur.quorum.call;
 
 import io.murmur.model.Cell;
 import io.murmur.model.TagGeneration;
-import io.murmur.model.TaggedValue;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.wire.TagCodec;
 import io.murmur.protocol.wire.WireReader;
@@ -13,7 +13,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes the stored form of a value with tags: a {@link TaggedValue} header, the tags with their generations, and the
+ * Encodes the stored form of a value with tags: a {@link TypedValue} header, the tags with their generations, and the
  * value. Only coordinators create and open envelopes. Clients can neither read nor write them.
  */
 public final class TagEnvelope {
@@ -26,14 +26,14 @@ public final class TagEnvelope {
 
     /** Returns the stored form of a value. A value without tags and a Redis collection are returned unmodified. */
     public static byte[] wrap(byte[] value, List<TagGeneration> tags) {
-        if (tags.isEmpty() || TaggedValue.isReserved(value)) {
+        if (tags.isEmpty() || TypedValue.isReserved(value)) {
             return value;
         }
         WireWriter out = new WireWriter();
         TagCodec.write(out, tags);
         byte[] encodedTags = out.toByteArray();
-        return ByteBuffer.allocate(TaggedValue.HEADER_BYTES + encodedTags.length + value.length)
-                .put(TaggedValue.header(TaggedValue.Kind.TAG_ENVELOPE))
+        return ByteBuffer.allocate(TypedValue.HEADER_BYTES + encodedTags.length + value.length)
+                .put(TypedValue.header(TypedValue.Kind.TAG_ENVELOPE))
                 .put(encodedTags)
                 .put(value)
                 .array();
@@ -62,10 +62,10 @@ public final class TagEnvelope {
     }
 
     private static boolean isEnvelope(Cell.Live cell) {
-        return TaggedValue.kindOf(cell.value()) == TaggedValue.Kind.TAG_ENVELOPE;
+        return TypedValue.kindOf(cell.value()) == TypedValue.Kind.TAG_ENVELOPE;
     }
 
     private static WireReader content(Cell.Live cell) {
-        return new WireReader(cell.value(), TaggedValue.HEADER_BYTES, cell.value().length);
+        return new WireReader(cell.value(), TypedValue.HEADER_BYTES, cell.value().length);
     }
 }

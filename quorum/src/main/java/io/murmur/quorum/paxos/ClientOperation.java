@@ -5,7 +5,7 @@ import io.murmur.cluster.message.PeerReply;
 import io.murmur.model.Cell;
 import io.murmur.model.Marker;
 import io.murmur.model.TagGeneration;
-import io.murmur.model.TaggedValue;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
@@ -65,7 +65,7 @@ record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl,
     @Override
     public Step<Outcome> apply(Cell.@Nullable Live current, long wallMillis) {
         Step<Outcome> step = applyOperation(current, wallMillis);
-        return !tags.isEmpty() && step instanceof Step.Put<Outcome> put && TaggedValue.isCollection(put.value())
+        return !tags.isEmpty() && step instanceof Step.Put<Outcome> put && TypedValue.isCollection(put.value())
                 ? invalid(TagEnvelope.COLLECTION_REJECTION.detail())
                 : step;
     }
@@ -159,7 +159,7 @@ record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl,
             return notApplied(null);
         }
         // The expiry time of a collection's cell also depends on the TTLs of its elements.
-        return TaggedValue.isCollection(entry.value())
+        return TypedValue.isCollection(entry.value())
                 ? invalid("this key holds a Redis collection, such as a hash; set its TTL with a Redis client")
                 : put(entry.value(), timeToLiveMillis, entry, wallMillis, outcome);
     }

@@ -1,7 +1,7 @@
 package io.murmur.quorum.paxos;
 
 import io.murmur.model.Cell;
-import io.murmur.model.TaggedValue;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.wire.CellCodec;
 import io.murmur.protocol.wire.WireReader;
@@ -22,24 +22,24 @@ public record TransactionLock(Version transactionId, Cell.@Nullable Live previou
 
     /** Decodes the lock in a cell, or returns null if the cell is not a lock. */
     public static @Nullable TransactionLock of(@Nullable Cell cell) {
-        if (!(cell instanceof Cell.Live live) || TaggedValue.kindOf(live.value()) != TaggedValue.Kind.LOCK) {
+        if (!(cell instanceof Cell.Live live) || TypedValue.kindOf(live.value()) != TypedValue.Kind.LOCK) {
             return null;
         }
-        WireReader in = new WireReader(live.value(), TaggedValue.HEADER_BYTES, live.value().length);
+        WireReader in = new WireReader(live.value(), TypedValue.HEADER_BYTES, live.value().length);
         return new TransactionLock(CellCodec.readVersion(in), (Cell.Live) CellCodec.readOptionalCell(in));
     }
 
     public byte[] value() {
-        WireWriter out = taggedWriter(TaggedValue.Kind.LOCK);
+        WireWriter out = typedWriter(TypedValue.Kind.LOCK);
         CellCodec.writeVersion(out, transactionId);
         CellCodec.writeCell(out, previous);
         return out.toByteArray();
     }
 
     /** Returns a writer that already contains the header of an internal value. */
-    public static WireWriter taggedWriter(TaggedValue.Kind kind) {
+    public static WireWriter typedWriter(TypedValue.Kind kind) {
         WireWriter out = new WireWriter();
-        for (byte headerByte : TaggedValue.header(kind)) {
+        for (byte headerByte : TypedValue.header(kind)) {
             out.writeByte(headerByte);
         }
         return out;

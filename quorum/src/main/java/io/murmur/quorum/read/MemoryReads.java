@@ -11,7 +11,7 @@ import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.Level;
 import io.murmur.model.NodeId;
-import io.murmur.model.TaggedValue;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.Trace;
@@ -84,7 +84,7 @@ final class MemoryReads {
             return false;
         }
         ReadOutcome.Found found = replica.readFromMemory(key, countsAsAccess);
-        if (found == null || TaggedValue.dependsOnOtherKeys(found.cell())) {
+        if (found == null || TypedValue.dependsOnOtherKeys(found.cell())) {
             return false;
         }
         Read read = new Read(key, level, plan, deadlineNanos, countsAsAccess, found.cell(), caller);

@@ -6,7 +6,7 @@ import io.murmur.cluster.Timers;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
-import io.murmur.model.TaggedValue;
+import io.murmur.model.TypedValue;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -84,7 +84,7 @@ public final class DecisionPause implements CellObserver {
     }
 
     private static boolean isDecision(Cell cell) {
-        return cell instanceof Cell.Live live && TaggedValue.kindOf(live.value()) == TaggedValue.Kind.DECISION;
+        return cell instanceof Cell.Live live && TypedValue.kindOf(live.value()) == TypedValue.Kind.DECISION;
     }
 
     @Override

@@ -2,7 +2,7 @@ package io.murmur.quorum.transaction;
 
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
-import io.murmur.model.TaggedValue;
+import io.murmur.model.TypedValue;
 import io.murmur.quorum.paxos.TransactionLock;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +23,7 @@ public final class BackupValueResolver {
         TransactionLock lock = TransactionLock.of(cell);
         if (lock == null) {
             boolean isClientValue =
-                    cell instanceof Cell.Live live && TaggedValue.kindOf(live.value()) != TaggedValue.Kind.DECISION;
+                    cell instanceof Cell.Live live && TypedValue.kindOf(live.value()) != TypedValue.Kind.DECISION;
             return isClientValue ? (Cell.Live) cell : null;
         }
         Cell decided = others.get(TransactionDecision.key(

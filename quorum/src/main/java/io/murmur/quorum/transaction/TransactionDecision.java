@@ -4,7 +4,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.ReservedKey;
-import io.murmur.model.TaggedValue;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.wire.CellCodec;
 import io.murmur.protocol.wire.WireReader;
@@ -32,10 +32,10 @@ record TransactionDecision(Version transactionId, Map<Key, Cell.@Nullable Live> 
 
     /** Decodes the decision in a cell, or returns null if the cell is not a decision. */
     static @Nullable TransactionDecision of(Cell.@Nullable Live cell) {
-        if (cell == null || TaggedValue.kindOf(cell.value()) != TaggedValue.Kind.DECISION) {
+        if (cell == null || TypedValue.kindOf(cell.value()) != TypedValue.Kind.DECISION) {
             return null;
         }
-        WireReader in = new WireReader(cell.value(), TaggedValue.HEADER_BYTES, cell.value().length);
+        WireReader in = new WireReader(cell.value(), TypedValue.HEADER_BYTES, cell.value().length);
         Version transactionId = CellCodec.readVersion(in);
         Map<Key, Cell.@Nullable Live> newValues = new LinkedHashMap<>();
         while (in.remaining() > 0) {
@@ -59,7 +59,7 @@ record TransactionDecision(Version transactionId, Map<Key, Cell.@Nullable Live> 
     }
 
     byte[] value() {
-        WireWriter out = TransactionLock.taggedWriter(TaggedValue.Kind.DECISION);
+        WireWriter out = TransactionLock.typedWriter(TypedValue.Kind.DECISION);
         CellCodec.writeVersion(out, transactionId);
         newValues.forEach((key, state) -> {
             CellCodec.writeKey(out, key);

@@ -7,7 +7,7 @@ import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
 import io.murmur.model.Level;
 import io.murmur.model.TagGeneration;
-import io.murmur.model.TaggedValue;
+import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientReply.Result;
@@ -86,7 +86,7 @@ public final class WriteCoordinator {
         }
         byte[] stored = TagEnvelope.wrap(value, tags);
         if (rejection == null && !tags.isEmpty()) {
-            rejection = TaggedValue.isCollection(value)
+            rejection = TypedValue.isCollection(value)
                     ? TagEnvelope.COLLECTION_REJECTION
                     : context.limits().rejection(stored);
         }

@@ -17,7 +17,7 @@ import io.murmur.model.Key;
 import io.murmur.model.Limits;
 import io.murmur.model.Marker;
 import io.murmur.model.NodeId;
-import io.murmur.model.TaggedValue;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
@@ -189,7 +189,7 @@ class ClientOperationTest {
 
     @Test
     void expireRejectsRedisCollection() {
-        Cell.Live hash = expiring(TaggedValue.header(TaggedValue.Kind.HASH));
+        Cell.Live hash = expiring(TypedValue.header(TypedValue.Kind.HASH));
 
         assertThat(step(new AtomicOperation.Expire(TTL), hash).result()).isInstanceOf(Outcome.Invalid.class);
     }

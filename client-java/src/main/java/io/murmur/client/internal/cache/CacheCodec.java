@@ -26,7 +26,7 @@ import io.murmur.model.Key;
 import io.murmur.model.Limits;
 import io.murmur.model.Marker;
 import io.murmur.model.TagGeneration;
-import io.murmur.model.TaggedValue;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
@@ -251,7 +251,7 @@ public final class CacheCodec<K, V> {
     }
 
     public V decoded(byte[] bytes) {
-        if (TaggedValue.isCollection(bytes) && !values.equals(RawCodec.INSTANCE)) {
+        if (TypedValue.isCollection(bytes) && !values.equals(RawCodec.INSTANCE)) {
             throw badRequest("this key holds a Redis collection, such as a hash; read it with a Redis client", null);
         }
         try {

@@ -17,7 +17,7 @@ import io.murmur.model.NodeId;
 import io.murmur.model.ReservedKey;
 import io.murmur.model.Slots;
 import io.murmur.model.TagRecord;
-import io.murmur.model.TaggedValue;
+import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Ring;
 import io.murmur.quorum.QuorumShard;
 import io.murmur.quorum.common.QuorumEnvironment;
@@ -159,7 +159,7 @@ public final class ChangeReporter implements CellObserver {
     private @Nullable StoredCell storedCell(Key key, Cell cell, NodeId subscriber) {
         if (ClearMark.isKey(key)
                 || cell.weightBytes() > MAX_VALUE_BYTES
-                || TaggedValue.dependsOnOtherKeys(cell)
+                || TypedValue.dependsOnOtherKeys(cell)
                 || quorum.isUnsettled(key, cell)) {
             return null;
         }

@@ -4,7 +4,7 @@ import io.murmur.cluster.Storage.Entry;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
-import io.murmur.model.TaggedValue;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Message;
@@ -87,7 +87,7 @@ public sealed interface SyncReply extends PeerMessage, Message.Reply {
 
         public static Head of(Entry entry) {
             if (entry.cell() instanceof Cell.Live live) {
-                boolean needsRead = TaggedValue.dependsOnOtherKeys(live);
+                boolean needsRead = TypedValue.dependsOnOtherKeys(live);
                 return new Head(entry.key(), live.version(), live.expiresAtMillis(), needsRead);
             }
             return new Head(entry.key(), entry.cell().version(), 0, false);

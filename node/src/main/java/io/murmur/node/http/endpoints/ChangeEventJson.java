@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Utf8;
 import io.murmur.model.Marker;
-import io.murmur.model.TaggedValue;
+import io.murmur.model.TypedValue;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Locale;
@@ -23,7 +23,7 @@ public final class ChangeEventJson {
         if (Marker.isMarker(stored)) {
             return removed(key);
         }
-        if (TaggedValue.isCollection(stored)) {
+        if (TypedValue.isCollection(stored)) {
             return unreadable(key, "this key holds a hash, a set or a list");
         }
         ObjectNode line =

@@ -2,7 +2,7 @@ package io.murmur.redis.pubsub;
 
 import io.murmur.cluster.atomic.ChangeFunction.Step;
 import io.murmur.model.Cell;
-import io.murmur.model.TaggedValue;
+import io.murmur.model.TypedValue;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -53,9 +53,9 @@ public record KeyChange(
         return new KeyChange(before != null, true, hasNewExpiry, hasTypeChanged, fieldChanges, true);
     }
 
-    private static TaggedValue.@Nullable Kind type(byte[] value) {
-        TaggedValue.Kind kind = TaggedValue.kindOf(value);
-        return kind == TaggedValue.Kind.EXPIRING_SET ? TaggedValue.Kind.SET : kind;
+    private static TypedValue.@Nullable Kind type(byte[] value) {
+        TypedValue.Kind kind = TypedValue.kindOf(value);
+        return kind == TypedValue.Kind.EXPIRING_SET ? TypedValue.Kind.SET : kind;
     }
 
     /**

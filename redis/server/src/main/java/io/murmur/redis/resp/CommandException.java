@@ -1,6 +1,6 @@
 package io.murmur.redis.resp;
 
-import io.murmur.model.TaggedValue;
+import io.murmur.model.TypedValue;
 
 /** Thrown to fail a command with an error reply. The message is the complete error text, including the code. */
 public final class CommandException extends RuntimeException {
@@ -27,7 +27,7 @@ public final class CommandException extends RuntimeException {
      * @throws CommandException if it starts with the prefix reserved for encoded collections, such as hashes and lists
      */
     public static byte[] checkStringValue(byte[] value) {
-        if (TaggedValue.isReserved(value)) {
+        if (TypedValue.isReserved(value)) {
             throw new CommandException("ERR value starts with a prefix reserved for collections; prepend a byte");
         }
         return value;

@@ -2,7 +2,7 @@ package io.murmur.redis.value;
 
 import io.murmur.model.Cell;
 import io.murmur.model.Limits;
-import io.murmur.model.TaggedValue;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ public final class ElementList extends RedisCollection {
     /** Decodes a cell, or returns an empty collection if the cell is null. */
     public static ElementList of(Cell.@Nullable Live cell, long nowMillis) {
         ElementList list = new ElementList();
-        WireReader in = content(cell, TaggedValue.Kind.LIST);
+        WireReader in = content(cell, TypedValue.Kind.LIST);
         while (in != null && in.remaining() > 0) {
             list.elements.add(new BinaryString(in.readBytes(Limits.VALUE_CEILING_BYTES)));
         }
@@ -25,8 +25,8 @@ public final class ElementList extends RedisCollection {
     }
 
     @Override
-    TaggedValue.Kind kind() {
-        return TaggedValue.Kind.LIST;
+    TypedValue.Kind kind() {
+        return TypedValue.Kind.LIST;
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.murmur.redis.value;
 
 import io.murmur.model.Cell;
-import io.murmur.model.TaggedValue;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import java.nio.ByteBuffer;
@@ -20,7 +20,7 @@ import java.nio.ByteBuffer;
  */
 public record ExpiringValue(byte[] bytes, long expiresAtMillis) {
 
-    private static final int FLAG_OFFSET = TaggedValue.HEADER_BYTES;
+    private static final int FLAG_OFFSET = TypedValue.HEADER_BYTES;
     private static final int LAST_ELEMENT_OFFSET = FLAG_OFFSET + 1;
     private static final int KEY_OFFSET = LAST_ELEMENT_OFFSET + Long.BYTES;
 
@@ -42,8 +42,8 @@ public record ExpiringValue(byte[] bytes, long expiresAtMillis) {
     }
 
     private static boolean allElementsExpire(byte[] value) {
-        TaggedValue.Kind kind = TaggedValue.kindOf(value);
-        return (kind == TaggedValue.Kind.HASH || kind == TaggedValue.Kind.EXPIRING_SET) && value[FLAG_OFFSET] != 0;
+        TypedValue.Kind kind = TypedValue.kindOf(value);
+        return (kind == TypedValue.Kind.HASH || kind == TypedValue.Kind.EXPIRING_SET) && value[FLAG_OFFSET] != 0;
     }
 
     /**

@@ -2,7 +2,7 @@ package io.murmur.redis.value;
 
 import io.murmur.model.Cell;
 import io.murmur.model.Limits;
-import io.murmur.model.TaggedValue;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +20,7 @@ public final class HashFields extends ExpiringElements<HashFields.Field> {
     /** Decodes a cell, omitting expired fields. Returns an empty hash if the cell is null. */
     public static HashFields of(Cell.@Nullable Live cell, long nowMillis) {
         HashFields hash = new HashFields();
-        WireReader in = content(cell, TaggedValue.Kind.HASH);
+        WireReader in = content(cell, TypedValue.Kind.HASH);
         if (in != null) {
             ExpiringValue.skipHeader(in);
         }
@@ -39,12 +39,12 @@ public final class HashFields extends ExpiringElements<HashFields.Field> {
      * @throws io.murmur.redis.resp.CommandException if the value has another type
      */
     public static void checkKind(Cell.@Nullable Live cell) {
-        content(cell, TaggedValue.Kind.HASH);
+        content(cell, TypedValue.Kind.HASH);
     }
 
     @Override
-    TaggedValue.Kind kind() {
-        return TaggedValue.Kind.HASH;
+    TypedValue.Kind kind() {
+        return TypedValue.Kind.HASH;
     }
 
     @Override

@@ -2,8 +2,8 @@ package io.murmur.redis.value;
 
 import io.murmur.model.Cell;
 import io.murmur.model.Limits;
-import io.murmur.model.TaggedValue;
-import io.murmur.model.TaggedValue.Kind;
+import io.murmur.model.TypedValue;
+import io.murmur.model.TypedValue.Kind;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +17,7 @@ public final class MemberSet extends ExpiringElements<Long> {
     /** Decodes a cell, omitting expired members. Returns an empty set if the cell is null. */
     public static MemberSet of(Cell.@Nullable Live cell, long nowMillis) {
         MemberSet set = new MemberSet();
-        boolean expires = cell != null && TaggedValue.kindOf(cell.value()) == Kind.EXPIRING_SET;
+        boolean expires = cell != null && TypedValue.kindOf(cell.value()) == Kind.EXPIRING_SET;
         WireReader in = content(cell, expires ? Kind.EXPIRING_SET : Kind.SET);
         if (in != null && expires) {
             ExpiringValue.skipHeader(in);

@@ -1,7 +1,7 @@
 package io.murmur.redis.value;
 
 import io.murmur.model.Cell;
-import io.murmur.model.TaggedValue;
+import io.murmur.model.TypedValue;
 import io.murmur.redis.rdb.RedisValue;
 import io.murmur.redis.resp.CommandException;
 import java.util.ArrayList;
@@ -55,7 +55,7 @@ public final class RdbValueConverter {
 
     /** Converts a stored value to an RDB value, omitting expired fields and members. */
     public static RedisValue toRedis(Cell.Live cell, long nowMillis) {
-        TaggedValue.Kind kind = TaggedValue.kindOf(cell.value());
+        TypedValue.Kind kind = TypedValue.kindOf(cell.value());
         return switch (kind) {
             case null -> new RedisValue.Text(cell.value());
             case LIST ->

@@ -1,7 +1,7 @@
 package io.murmur.redis.value;
 
 import io.murmur.model.Cell;
-import io.murmur.model.TaggedValue;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import io.murmur.redis.pubsub.FieldChange;
@@ -19,7 +19,7 @@ public abstract class RedisCollection {
     private boolean isChanged;
 
     /** Returns the type tag of the encoded value. */
-    abstract TaggedValue.Kind kind();
+    abstract TypedValue.Kind kind();
 
     public abstract int size();
 
@@ -56,7 +56,7 @@ public abstract class RedisCollection {
     /** Encodes the collection for storage and clears the changed flag. */
     public final byte[] encode() {
         WireWriter out = new WireWriter();
-        for (byte b : TaggedValue.header(kind())) {
+        for (byte b : TypedValue.header(kind())) {
             out.writeByte(b);
         }
         write(out);
@@ -66,13 +66,13 @@ public abstract class RedisCollection {
     }
 
     /** Checks the cell's type tag and returns a reader positioned after it, or null if the cell is null. */
-    static @Nullable WireReader content(Cell.@Nullable Live cell, TaggedValue.Kind kind) {
+    static @Nullable WireReader content(Cell.@Nullable Live cell, TypedValue.Kind kind) {
         if (cell == null) {
             return null;
         }
-        if (TaggedValue.kindOf(cell.value()) != kind) {
+        if (TypedValue.kindOf(cell.value()) != kind) {
             throw CommandException.wrongType();
         }
-        return new WireReader(cell.value(), TaggedValue.HEADER_BYTES, cell.value().length);
+        return new WireReader(cell.value(), TypedValue.HEADER_BYTES, cell.value().length);
     }
 }

@@ -2,7 +2,7 @@ package io.murmur.redis.value;
 
 import io.murmur.model.Cell;
 import io.murmur.model.Limits;
-import io.murmur.model.TaggedValue;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ public final class ScoredMembers extends RedisCollection {
     /** Decodes a cell, or returns an empty collection if the cell is null. */
     public static ScoredMembers of(Cell.@Nullable Live cell, long nowMillis) {
         ScoredMembers set = new ScoredMembers();
-        WireReader in = content(cell, TaggedValue.Kind.SORTED_SET);
+        WireReader in = content(cell, TypedValue.Kind.SORTED_SET);
         while (in != null && in.remaining() > 0) {
             double score = Double.longBitsToDouble(in.readLong());
             set.scores.put(new BinaryString(in.readBytes(Limits.VALUE_CEILING_BYTES)), score);
@@ -48,8 +48,8 @@ public final class ScoredMembers extends RedisCollection {
     }
 
     @Override
-    TaggedValue.Kind kind() {
-        return TaggedValue.Kind.SORTED_SET;
+    TypedValue.Kind kind() {
+        return TypedValue.Kind.SORTED_SET;
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.murmur.redis.value;
 
 import io.murmur.model.Cell;
-import io.murmur.model.TaggedValue;
+import io.murmur.model.TypedValue;
 import org.jspecify.annotations.Nullable;
 
 /** Maps stored values to Redis' type and encoding names. */
@@ -17,8 +17,8 @@ public final class ValueType {
 
     /** Returns whether the cell stores a set, with or without member expiry. */
     public static boolean isSet(Cell.Live found) {
-        TaggedValue.Kind kind = TaggedValue.kindOf(found.value());
-        return kind == TaggedValue.Kind.SET || kind == TaggedValue.Kind.EXPIRING_SET;
+        TypedValue.Kind kind = TypedValue.kindOf(found.value());
+        return kind == TypedValue.Kind.SET || kind == TypedValue.Kind.EXPIRING_SET;
     }
 
     /** Returns the type name that TYPE reports. */
@@ -26,7 +26,7 @@ public final class ValueType {
         if (found == null) {
             return "none";
         }
-        return switch (TaggedValue.kindOf(found.value())) {
+        return switch (TypedValue.kindOf(found.value())) {
             case null -> "string";
             case HASH -> "hash";
             case SET, EXPIRING_SET -> "set";
@@ -38,7 +38,7 @@ public final class ValueType {
 
     /** Returns the name that OBJECT ENCODING reports for a collection, or null for a string. */
     public static @Nullable String encoding(Cell.Live found) {
-        TaggedValue.Kind kind = TaggedValue.kindOf(found.value());
+        TypedValue.Kind kind = TypedValue.kindOf(found.value());
         return switch (kind) {
             case null -> null;
             case HASH -> isSmall(HashFields.of(found, 0).size(), found) ? "listpack" : "hashtable";

@@ -2,7 +2,7 @@ package io.murmur.redis.command.data;
 
 import io.murmur.cluster.atomic.ChangeFunction.Step;
 import io.murmur.model.Cell;
-import io.murmur.model.TaggedValue;
+import io.murmur.model.TypedValue;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
@@ -135,7 +135,7 @@ public final class SortCommands implements CommandGroup {
     }
 
     private static List<BinaryString> elements(Cell.@Nullable Live found, long nowMillis) {
-        TaggedValue.Kind kind = found == null ? TaggedValue.Kind.LIST : TaggedValue.kindOf(found.value());
+        TypedValue.Kind kind = found == null ? TypedValue.Kind.LIST : TypedValue.kindOf(found.value());
         return switch (kind) {
             case LIST -> ElementList.of(found, 0).elements();
             case SET, EXPIRING_SET -> MemberSet.of(found, nowMillis).names();

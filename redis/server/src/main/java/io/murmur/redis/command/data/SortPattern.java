@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.murmur.model.Cell;
 import io.murmur.model.Limits;
-import io.murmur.model.TaggedValue;
+import io.murmur.model.TypedValue;
 import io.murmur.redis.value.BinaryString;
 import io.murmur.redis.value.HashFields;
 import org.jspecify.annotations.Nullable;
@@ -72,10 +72,10 @@ final class SortPattern {
         if (found == null) {
             return null;
         }
-        TaggedValue.Kind kind = TaggedValue.kindOf(found.value());
+        TypedValue.Kind kind = TypedValue.kindOf(found.value());
         if (field == null) {
             return kind == null ? found.value() : null;
         }
-        return kind == TaggedValue.Kind.HASH ? HashFields.of(found, nowMillis).value(field) : null;
+        return kind == TypedValue.Kind.HASH ? HashFields.of(found, nowMillis).value(field) : null;
     }
 }

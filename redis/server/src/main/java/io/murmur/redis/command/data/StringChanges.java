@@ -3,7 +3,7 @@ package io.murmur.redis.command.data;
 import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.ChangeFunction.Step;
 import io.murmur.model.Cell;
-import io.murmur.model.TaggedValue;
+import io.murmur.model.TypedValue;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
@@ -32,7 +32,7 @@ final class StringChanges {
         if (current == null) {
             return EMPTY;
         }
-        if (TaggedValue.kindOf(current.value()) != null) {
+        if (TypedValue.kindOf(current.value()) != null) {
             throw CommandException.wrongType();
         }
         return current.value();
@@ -53,7 +53,7 @@ final class StringChanges {
     }
 
     static boolean isStringOrAbsent(Cell.@Nullable Live current) {
-        return current == null || TaggedValue.kindOf(current.value()) == null;
+        return current == null || TypedValue.kindOf(current.value()) == null;
     }
 
     /** Returns a step that stores a value, or that deletes the key if the expiry time has already passed. */

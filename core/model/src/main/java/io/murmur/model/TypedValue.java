@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
  * Marks values that are not plain strings, such as Redis collections and transaction locks. They start with an 8-byte
  * prefix that clients cannot write, followed by a type byte. Storage and replication treat them as opaque bytes.
  */
-public final class TaggedValue {
+public final class TypedValue {
 
-    /** The type of a tagged value, with its stored code. */
+    /** The type of a value, with its stored code. */
     public enum Kind {
         /** A transaction's lock on a key. */
         LOCK(0),
@@ -42,7 +42,7 @@ public final class TaggedValue {
     /** The size of the prefix and the type byte. */
     public static final int HEADER_BYTES = PREFIX.length + 1;
 
-    private TaggedValue() {}
+    private TypedValue() {}
 
     /** Returns a value's type, or null for a plain string. */
     public static @Nullable Kind kindOf(byte[] value) {
