@@ -3,8 +3,8 @@ package io.murmur.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.protocol.Credentials.Token;
 import io.murmur.protocol.Handshake.Hello;
+import io.murmur.protocol.WireCredentials.Token;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;

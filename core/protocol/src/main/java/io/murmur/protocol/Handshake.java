@@ -30,7 +30,7 @@ public sealed interface Handshake extends Message {
             String cluster,
             @Nullable NodeId node,
             String name,
-            @Nullable Credentials credentials,
+            @Nullable WireCredentials credentials,
             @Nullable IdentityClaim claim)
             implements Handshake {
 
@@ -42,7 +42,11 @@ public sealed interface Handshake extends Message {
 
         /** Creates a client's Hello, which has no identity claim. */
         public Hello(
-                int protocol, String cluster, @Nullable NodeId node, String name, @Nullable Credentials credentials) {
+                int protocol,
+                String cluster,
+                @Nullable NodeId node,
+                String name,
+                @Nullable WireCredentials credentials) {
             this(protocol, cluster, node, name, credentials, null);
         }
 

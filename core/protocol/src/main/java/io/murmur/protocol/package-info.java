@@ -3,7 +3,7 @@
  *
  * <ul>
  *   <li>{@link Message}: the root type, and how a reply is matched to its request.
- *   <li>{@link Handshake}: opens every connection, with a client's {@link Credentials} or a node's
+ *   <li>{@link Handshake}: opens every connection, with a client's {@link WireCredentials} or a node's
  *       {@link IdentityClaim}.
  *   <li>{@link ClientRequest}, {@link ClientReply}: operations and their results, with {@link AtomicOperation},
  *       {@link Origin} and {@link ChangePosition}.

@@ -1,6 +1,6 @@
 package io.murmur.security;
 
-import io.murmur.protocol.Credentials;
+import io.murmur.protocol.WireCredentials;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -131,14 +131,14 @@ public final class Authenticator implements AutoCloseable {
      * @param address the client's address, for rate limiting
      * @param callback called once, either inline or later on another thread
      */
-    public void check(Credentials credentials, String address, Consumer<Verdict> callback) {
+    public void check(WireCredentials credentials, String address, Consumer<Verdict> callback) {
         switch (credentials) {
-            case Credentials.Token token -> {
+            case WireCredentials.Token token -> {
                 User user = users.get().ofToken(token.token());
                 callback.accept(
                         user == null ? new Verdict.Refused("unknown token", true) : new Verdict.Authenticated(user));
             }
-            case Credentials.Password password -> {
+            case WireCredentials.Password password -> {
                 Verdict verdict = resolveOrEnqueue(password, address, callback);
                 if (verdict != null) {
                     callback.accept(verdict);
@@ -149,7 +149,7 @@ public final class Authenticator implements AutoCloseable {
 
     /** Returns the result if no hashing is needed. Otherwise starts or joins an asynchronous check and returns null. */
     private @Nullable Verdict resolveOrEnqueue(
-            Credentials.Password credentials, String address, Consumer<Verdict> callback) {
+            WireCredentials.Password credentials, String address, Consumer<Verdict> callback) {
         String fingerprint = fingerprint(credentials);
         User user = users.get().named(credentials.user());
         SecretHash.OfPassword secret = secretOf(user);
@@ -204,7 +204,7 @@ public final class Authenticator implements AutoCloseable {
     }
 
     private void check(
-            Credentials.Password credentials, String fingerprint, SecretHash.OfPassword secret, Attempts attempts) {
+            WireCredentials.Password credentials, String fingerprint, SecretHash.OfPassword secret, Attempts attempts) {
         boolean matches = secret.matches(credentials.password());
         // Look up the user again, who may have been removed or given a new password during the check.
         User user = users.get().named(credentials.user());
@@ -230,7 +230,7 @@ public final class Authenticator implements AutoCloseable {
     }
 
     /** Returns an HMAC of the credentials, so that the caches do not store passwords. */
-    private String fingerprint(Credentials.Password credentials) {
+    private String fingerprint(WireCredentials.Password credentials) {
         try {
             Mac mac = Mac.getInstance(fingerprintKey.getAlgorithm());
             mac.init(fingerprintKey);

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.murmur.model.CacheSettings;
-import io.murmur.protocol.Credentials;
+import io.murmur.protocol.WireCredentials;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -123,8 +123,8 @@ public final class Users {
      */
     public static String checkedName(String name) {
         int bytes = name.getBytes(StandardCharsets.UTF_8).length;
-        if (bytes < 1 || bytes > Credentials.MAX_USER_BYTES || !name.matches("[^\\p{Cc}:]+")) {
-            throw new IllegalArgumentException("every user needs a name of 1 to " + Credentials.MAX_USER_BYTES
+        if (bytes < 1 || bytes > WireCredentials.MAX_USER_BYTES || !name.matches("[^\\p{Cc}:]+")) {
+            throw new IllegalArgumentException("every user needs a name of 1 to " + WireCredentials.MAX_USER_BYTES
                     + " bytes without colons or control characters; found '" + name.replaceAll("\\p{Cc}", "?") + "'");
         }
         return name;

@@ -2,7 +2,7 @@ package io.murmur.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.protocol.Credentials;
+import io.murmur.protocol.WireCredentials;
 import io.murmur.security.Authenticator.Verdict;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +35,7 @@ class AuthenticatorTest {
         authenticator.close();
     }
 
-    private Verdict verdict(Credentials credentials, String address) throws InterruptedException {
+    private Verdict verdict(WireCredentials credentials, String address) throws InterruptedException {
         authenticator.check(credentials, address, verdicts::add);
         Verdict verdict = verdicts.poll(20, TimeUnit.SECONDS);
         if (verdict == null) {
@@ -44,8 +44,8 @@ class AuthenticatorTest {
         return verdict;
     }
 
-    private static Credentials alice(String password) {
-        return new Credentials.Password("alice", password);
+    private static WireCredentials alice(String password) {
+        return new WireCredentials.Password("alice", password);
     }
 
     /** Blocks the password-hashing thread until the returned latch is released. */
@@ -68,12 +68,13 @@ class AuthenticatorTest {
     @Test
     void acceptsOnlyCorrectPasswordOrToken() throws Exception {
         assertThat(verdict(alice("secret"), "10.0.0.1")).isEqualTo(new Verdict.Authenticated(ALICE));
-        assertThat(verdict(new Credentials.Token("token"), "10.0.0.1")).isEqualTo(new Verdict.Authenticated(ROBOT));
+        assertThat(verdict(new WireCredentials.Token("token"), "10.0.0.1")).isEqualTo(new Verdict.Authenticated(ROBOT));
         assertThat(verdict(alice("other"), "10.0.0.1")).isInstanceOf(Verdict.Refused.class);
-        assertThat(verdict(new Credentials.Token("other"), "10.0.0.1")).isInstanceOf(Verdict.Refused.class);
-        assertThat(verdict(new Credentials.Password("robot", "token"), "10.0.0.1"))
+        assertThat(verdict(new WireCredentials.Token("other"), "10.0.0.1")).isInstanceOf(Verdict.Refused.class);
+        assertThat(verdict(new WireCredentials.Password("robot", "token"), "10.0.0.1"))
                 .isInstanceOf(Verdict.Refused.class);
-        assertThat(verdict(new Credentials.Password("nobody", ""), "10.0.0.1")).isInstanceOf(Verdict.Refused.class);
+        assertThat(verdict(new WireCredentials.Password("nobody", ""), "10.0.0.1"))
+                .isInstanceOf(Verdict.Refused.class);
     }
 
     @Test
@@ -139,7 +140,7 @@ class AuthenticatorTest {
         users = Users.of(many);
 
         for (int i = 0; i < many.size(); i++) {
-            assertThat(verdict(new Credentials.Password("user" + i, "secret" + i), "10.0.0.1"))
+            assertThat(verdict(new WireCredentials.Password("user" + i, "secret" + i), "10.0.0.1"))
                     .isEqualTo(new Verdict.Authenticated(many.get(i)));
         }
     }
@@ -180,7 +181,7 @@ class AuthenticatorTest {
         CountDownLatch occupied = blockHashingThread();
 
         for (int i = 0; i < many.size(); i++) {
-            authenticator.check(new Credentials.Password("user" + i, "secret" + i), "10.0.0.1", verdicts::add);
+            authenticator.check(new WireCredentials.Password("user" + i, "secret" + i), "10.0.0.1", verdicts::add);
         }
 
         assertThat(verdicts)
@@ -194,7 +195,7 @@ class AuthenticatorTest {
         for (int i = 0; i < Authenticator.MAX_IN_FLIGHT; i++) {
             assertThat(verdicts.poll(20, TimeUnit.SECONDS)).isInstanceOf(Verdict.Authenticated.class);
         }
-        assertThat(verdict(new Credentials.Password("user19", "secret19"), "10.0.0.1"))
+        assertThat(verdict(new WireCredentials.Password("user19", "secret19"), "10.0.0.1"))
                 .as("completed checks no longer count as in flight")
                 .isInstanceOf(Verdict.Authenticated.class);
     }
@@ -232,7 +233,7 @@ class AuthenticatorTest {
             refused++;
         }
         assertThat(refused).isEqualTo(84);
-        assertThat(verdict(new Credentials.Token("token"), "10.0.0.1")).isEqualTo(new Verdict.Authenticated(ROBOT));
+        assertThat(verdict(new WireCredentials.Token("token"), "10.0.0.1")).isEqualTo(new Verdict.Authenticated(ROBOT));
         occupied.countDown();
     }
 }

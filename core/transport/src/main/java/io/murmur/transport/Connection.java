@@ -1,8 +1,8 @@
 package io.murmur.transport;
 
-import io.murmur.protocol.Credentials;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;
+import io.murmur.protocol.WireCredentials;
 import io.murmur.protocol.wire.MessageCodec;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
@@ -90,7 +90,7 @@ public final class Connection {
     private Runnable cancelConnecting = () -> {};
 
     /** The credentials for the current connection attempt. */
-    private @Nullable Credentials credentials;
+    private @Nullable WireCredentials credentials;
 
     private boolean isConnecting;
     private long connectStartNanos;
@@ -190,8 +190,8 @@ public final class Connection {
             return;
         }
         try {
-            Callable<Credentials> provider = settings.credentials();
-            Credentials fetched = provider == null ? null : provider.call();
+            Callable<WireCredentials> provider = settings.credentials();
+            WireCredentials fetched = provider == null ? null : provider.call();
             resume(() -> open(found, fetched));
         } catch (Exception | Error e) {
             resume(() -> onDisconnected("the credentials provider failed: " + describe(e), FailureKind.TRANSIENT));
@@ -211,7 +211,7 @@ public final class Connection {
         }
     }
 
-    private void open(InetSocketAddress to, @Nullable Credentials fetched) {
+    private void open(InetSocketAddress to, @Nullable WireCredentials fetched) {
         credentials = fetched;
         ChannelFuture connecting = bootstrap.connect(to);
         cancelConnecting = () -> connecting.channel().close();

@@ -1,8 +1,8 @@
 package io.murmur.transport;
 
 import io.murmur.model.Clock;
-import io.murmur.protocol.Credentials;
 import io.murmur.protocol.Handshake;
+import io.murmur.protocol.WireCredentials;
 import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.protocol.wire.WireWriter;
 import io.netty.bootstrap.Bootstrap;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ConnectionSettings(
         Supplier<Handshake.Hello> hello,
-        @Nullable Callable<Credentials> credentials,
+        @Nullable Callable<WireCredentials> credentials,
         Function<Handshake.Welcome, @Nullable String> welcomeValidator,
         Bootstrap bootstrap,
         @Nullable ClientTlsFactory tls,

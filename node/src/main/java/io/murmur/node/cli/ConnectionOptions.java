@@ -3,7 +3,7 @@ package io.murmur.node.cli;
 import com.google.common.collect.Comparators;
 import io.murmur.client.MurmurClient;
 import io.murmur.node.security.LoginOptions;
-import io.murmur.protocol.Credentials;
+import io.murmur.protocol.WireCredentials;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,7 +44,7 @@ final class ConnectionOptions {
 
     /** Creates a client. The startup timeout is at least the given request timeout. */
     MurmurClient client(Duration timeout) throws IOException {
-        Credentials.Password user = login.login();
+        WireCredentials.Password user = login.login();
         Duration minTimeout = user == null ? MIN_START_TIMEOUT : MIN_START_TIMEOUT_WITH_PASSWORD;
         MurmurClient.Builder builder =
                 MurmurClient.builder().clientName("murmur-cli").startTimeout(Comparators.max(minTimeout, timeout));
@@ -53,7 +53,7 @@ final class ConnectionOptions {
         return builder.build();
     }
 
-    private void logIn(MurmurClient.Builder builder, Credentials.@Nullable Password user) throws IOException {
+    private void logIn(MurmurClient.Builder builder, WireCredentials.@Nullable Password user) throws IOException {
         SSLContext tls = login.tls();
         String token = tokenFile == null ? System.getenv("MURMUR_TOKEN") : LoginOptions.firstLine(tokenFile);
         if (tls != null) {

@@ -1,6 +1,6 @@
 package io.murmur.node.cli;
 
-import io.murmur.protocol.Credentials;
+import io.murmur.protocol.WireCredentials;
 import io.murmur.security.SecretHash;
 import io.murmur.security.Users;
 import java.io.BufferedReader;
@@ -79,9 +79,9 @@ final class UserCommand implements Callable<Integer> {
             Console console = console();
             String password = console == null ? line() : promptPassword(console);
             int bytes = password.getBytes(StandardCharsets.UTF_8).length;
-            if (bytes < 1 || bytes > Credentials.MAX_SECRET_BYTES) {
-                throw new IllegalArgumentException(
-                        "the password must be 1 to " + Credentials.MAX_SECRET_BYTES + " bytes long, but is " + bytes);
+            if (bytes < 1 || bytes > WireCredentials.MAX_SECRET_BYTES) {
+                throw new IllegalArgumentException("the password must be 1 to " + WireCredentials.MAX_SECRET_BYTES
+                        + " bytes long, but is " + bytes);
             }
             secret = "password: " + SecretHash.OfPassword.create(password).text();
         }

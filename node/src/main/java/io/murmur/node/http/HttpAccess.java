@@ -1,6 +1,6 @@
 package io.murmur.node.http;
 
-import io.murmur.protocol.Credentials;
+import io.murmur.protocol.WireCredentials;
 import io.murmur.security.Authenticator.Verdict;
 import io.murmur.security.Permission;
 import io.murmur.security.Security;
@@ -79,7 +79,7 @@ public class HttpAccess {
             InetSocketAddress remote,
             Consumer<@Nullable Response> callback) {
         boolean isChange = required == Route.AccessLevel.CHANGE;
-        Credentials presented = security == null ? null : credentials(headers);
+        WireCredentials presented = security == null ? null : credentials(headers);
         if (required == Route.AccessLevel.NOTHING || (security == null && required == Route.AccessLevel.READ)) {
             callback.accept(null);
         } else if (hasNodeToken(headers)) {
@@ -111,11 +111,12 @@ public class HttpAccess {
         };
     }
 
-    private static @Nullable Credentials credentials(HttpHeaders headers) {
+    private static @Nullable WireCredentials credentials(HttpHeaders headers) {
         String presented = headers.get(HttpHeaderNames.AUTHORIZATION, "");
         String lower = presented.toLowerCase(Locale.ROOT);
         if (lower.startsWith(BEARER)) {
-            return new Credentials.Token(presented.substring(BEARER.length()).strip());
+            return new WireCredentials.Token(
+                    presented.substring(BEARER.length()).strip());
         }
         if (!lower.startsWith(BASIC)) {
             return null;
@@ -127,7 +128,7 @@ public class HttpAccess {
             int colon = userAndPassword.indexOf(':');
             return colon < 0
                     ? null
-                    : new Credentials.Password(
+                    : new WireCredentials.Password(
                             userAndPassword.substring(0, colon), userAndPassword.substring(colon + 1));
         } catch (IllegalArgumentException e) {
             return null;

@@ -6,10 +6,10 @@ import io.murmur.engine.Receiver;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
-import io.murmur.protocol.Credentials;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.IdentityClaim;
 import io.murmur.protocol.Message;
+import io.murmur.protocol.WireCredentials;
 import io.murmur.protocol.wire.MalformedException;
 import io.murmur.security.Authenticator;
 import io.murmur.security.Security;
@@ -357,7 +357,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         if (rejected.cause() == Handshake.Cause.OTHER_CLUSTER) {
             server.countClusterMismatch();
         }
-        String as = hello.credentials() instanceof Credentials.Password password
+        String as = hello.credentials() instanceof WireCredentials.Password password
                 ? " as user '" + printable(password.user()) + "'"
                 : "";
         String remote = (hello.node() == null ? "client '" : "node '") + hello.name() + "'" + as;

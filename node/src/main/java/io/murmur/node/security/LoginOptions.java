@@ -1,6 +1,6 @@
 package io.murmur.node.security;
 
-import io.murmur.protocol.Credentials;
+import io.murmur.protocol.WireCredentials;
 import io.murmur.security.PrivateKeys;
 import io.murmur.transport.Pem;
 import io.murmur.transport.Tls;
@@ -68,7 +68,7 @@ public final class LoginOptions {
      *
      * @throws IOException if the password is missing or its file is unreadable
      */
-    public Credentials.@Nullable Password login() throws IOException {
+    public WireCredentials.@Nullable Password login() throws IOException {
         return login(ignored -> null);
     }
 
@@ -85,7 +85,7 @@ public final class LoginOptions {
      *
      * @throws IOException if the password is missing or its file is unreadable
      */
-    public Credentials.@Nullable Password login(PasswordPrompt prompt) throws IOException {
+    public WireCredentials.@Nullable Password login(PasswordPrompt prompt) throws IOException {
         if (user == null || user.isEmpty()) {
             return null;
         }
@@ -96,7 +96,7 @@ public final class LoginOptions {
         if (password == null) {
             throw new IOException("user '" + user + "' needs a password, in --password-file or in MURMUR_PASSWORD");
         }
-        return new Credentials.Password(user, password);
+        return new WireCredentials.Password(user, password);
     }
 
     /** Reads the first line of a password or token file. */

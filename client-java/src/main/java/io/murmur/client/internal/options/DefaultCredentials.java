@@ -1,28 +1,30 @@
 package io.murmur.client.internal.options;
 
+import io.murmur.client.Credentials;
 import io.murmur.client.CredentialsProvider;
-import io.murmur.protocol.Credentials;
+import io.murmur.protocol.WireCredentials;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
-/** Implements {@link io.murmur.client.Credentials}. */
-public record DefaultCredentials(Credentials wire) implements io.murmur.client.Credentials {
+/** Implements {@link Credentials}. */
+public record DefaultCredentials(WireCredentials wire) implements Credentials {
 
     public static DefaultCredentials password(String user, String password) {
         Objects.requireNonNull(user, "user");
         Objects.requireNonNull(password, "password");
-        return new DefaultCredentials(new Credentials.Password(
-                checked("a user name", user, Credentials.MAX_USER_BYTES),
-                checked("a password", password, Credentials.MAX_SECRET_BYTES)));
+        return new DefaultCredentials(new WireCredentials.Password(
+                checked("a user name", user, WireCredentials.MAX_USER_BYTES),
+                checked("a password", password, WireCredentials.MAX_SECRET_BYTES)));
     }
 
     public static DefaultCredentials token(String token) {
         Objects.requireNonNull(token, "token");
-        return new DefaultCredentials(new Credentials.Token(checked("a token", token, Credentials.MAX_SECRET_BYTES)));
+        return new DefaultCredentials(
+                new WireCredentials.Token(checked("a token", token, WireCredentials.MAX_SECRET_BYTES)));
     }
 
     /** Asks a provider for its current credentials. May block. */
-    public static Credentials fetch(CredentialsProvider provider) throws Exception {
+    public static WireCredentials fetch(CredentialsProvider provider) throws Exception {
         return ((DefaultCredentials) Objects.requireNonNull(provider.credentials(), "it returned null")).wire();
     }
 

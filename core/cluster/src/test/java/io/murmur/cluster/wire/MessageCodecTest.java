@@ -15,12 +15,12 @@ import io.murmur.model.Version;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
-import io.murmur.protocol.Credentials;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.Origin;
 import io.murmur.protocol.Trace;
+import io.murmur.protocol.WireCredentials;
 import io.murmur.protocol.wire.MalformedException;
 import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.protocol.wire.WireWriter;
@@ -237,19 +237,20 @@ class MessageCodecTest {
 
         assertThat(Arrays.copyOfRange(hello, 8, hello.length)).containsExactly(1, 2, 1, 'c', 0, 1, 'x');
         assertThat(Arrays.copyOfRange(rejected, 8, rejected.length)).containsExactly(3, 2, 'n', 'o');
-        byte[] withToken = frame(new Handshake.Hello(2, "c", null, "x", new Credentials.Token("t")));
+        byte[] withToken = frame(new Handshake.Hello(2, "c", null, "x", new WireCredentials.Token("t")));
         assertThat(Arrays.copyOfRange(withToken, 8, withToken.length)).startsWith(1, 2, 1, 'c', 0, 1, 'x');
     }
 
     @Test
     void hidesSecretsInToStringAndErrors() {
-        Handshake.Hello password = new Handshake.Hello(3, "c", null, "x", new Credentials.Password("alice", "hunter2"));
-        Handshake.Hello token = new Handshake.Hello(3, "c", null, "x", new Credentials.Token("hunter2"));
+        Handshake.Hello password =
+                new Handshake.Hello(3, "c", null, "x", new WireCredentials.Password("alice", "hunter2"));
+        Handshake.Hello token = new Handshake.Hello(3, "c", null, "x", new WireCredentials.Token("hunter2"));
 
         assertThat(password.toString()).contains("alice").doesNotContain("hunter2");
         assertThat(token.toString()).doesNotContain("hunter2");
         String tooLong = "hunter2".repeat(100);
-        assertThatThrownBy(() -> frame(new Handshake.Hello(3, "c", null, "x", new Credentials.Token(tooLong))))
+        assertThatThrownBy(() -> frame(new Handshake.Hello(3, "c", null, "x", new WireCredentials.Token(tooLong))))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageNotContaining("hunter2");
     }

@@ -42,13 +42,13 @@ import io.murmur.model.ring.RingSteps;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
-import io.murmur.protocol.Credentials;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.IdentityClaim;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.Origin;
 import io.murmur.protocol.Trace;
+import io.murmur.protocol.WireCredentials;
 import io.murmur.protocol.wire.MessageCodec;
 import java.time.Duration;
 import java.util.Collection;
@@ -1054,10 +1054,10 @@ final class Messages {
     /**
      * Generates credentials from any characters except surrogates, which do not survive UTF-8 encoding when unpaired.
      */
-    private static Arbitrary<Credentials> credentials() {
+    private static Arbitrary<WireCredentials> credentials() {
         return Arbitraries.oneOf(
-                Combinators.combine(texts(20), texts(160)).as(Credentials.Password::new),
-                texts(160).map(Credentials.Token::new));
+                Combinators.combine(texts(20), texts(160)).as(WireCredentials.Password::new),
+                texts(160).map(WireCredentials.Token::new));
     }
 
     private static Arbitrary<IdentityClaim> claims() {

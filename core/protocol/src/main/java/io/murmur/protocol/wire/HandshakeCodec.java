@@ -2,9 +2,9 @@ package io.murmur.protocol.wire;
 
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.ClusterId;
-import io.murmur.protocol.Credentials;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.IdentityClaim;
+import io.murmur.protocol.WireCredentials;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -91,14 +91,14 @@ final class HandshakeCodec {
     }
 
     /** Writes credentials, or no bytes if they are null, which matches protocol versions without authentication. */
-    private static void writeCredentials(WireWriter out, @Nullable Credentials credentials) {
-        if (credentials instanceof Credentials.Password m) {
+    private static void writeCredentials(WireWriter out, @Nullable WireCredentials credentials) {
+        if (credentials instanceof WireCredentials.Password m) {
             out.writeByte(PASSWORD);
-            out.writeText(m.user(), Credentials.MAX_USER_BYTES);
-            out.writeText(m.password(), Credentials.MAX_SECRET_BYTES);
-        } else if (credentials instanceof Credentials.Token m) {
+            out.writeText(m.user(), WireCredentials.MAX_USER_BYTES);
+            out.writeText(m.password(), WireCredentials.MAX_SECRET_BYTES);
+        } else if (credentials instanceof WireCredentials.Token m) {
             out.writeByte(TOKEN);
-            out.writeText(m.token(), Credentials.MAX_SECRET_BYTES);
+            out.writeText(m.token(), WireCredentials.MAX_SECRET_BYTES);
         } else if (credentials != null) {
             throw new IllegalStateException("unknown handshake credentials type: " + credentials.getClass());
         }
@@ -142,12 +142,12 @@ final class HandshakeCodec {
         return new IdentityClaim(cluster, address, generation, previousGenerations, in.readVarint());
     }
 
-    private static Credentials readCredentials(int kind, WireReader in) {
+    private static WireCredentials readCredentials(int kind, WireReader in) {
         return switch (kind) {
             case PASSWORD ->
-                new Credentials.Password(
-                        in.readText(Credentials.MAX_USER_BYTES), in.readText(Credentials.MAX_SECRET_BYTES));
-            case TOKEN -> new Credentials.Token(in.readText(Credentials.MAX_SECRET_BYTES));
+                new WireCredentials.Password(
+                        in.readText(WireCredentials.MAX_USER_BYTES), in.readText(WireCredentials.MAX_SECRET_BYTES));
+            case TOKEN -> new WireCredentials.Token(in.readText(WireCredentials.MAX_SECRET_BYTES));
             default -> throw new MalformedException("unknown kind of credentials: " + kind);
         };
     }

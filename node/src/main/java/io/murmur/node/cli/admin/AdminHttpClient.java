@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.murmur.client.MurmurClient;
 import io.murmur.node.security.LoginOptions;
-import io.murmur.protocol.Credentials;
+import io.murmur.protocol.WireCredentials;
 import io.murmur.transport.TlsFailure;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -155,7 +155,7 @@ final class AdminHttpClient {
         SSLContext tls = login.tls();
         if (tls != null) {
             builder.tls(tls);
-            Credentials.Password user = login.login();
+            WireCredentials.Password user = login.login();
             String given = token.configured();
             if (user != null) {
                 builder.credentials(user.user(), user.password());
@@ -186,7 +186,7 @@ final class AdminHttpClient {
         if (given != null) {
             return "Bearer " + given;
         }
-        Credentials.Password user = login.trust() == null ? null : login.login();
+        WireCredentials.Password user = login.trust() == null ? null : login.login();
         if (user == null) {
             return null;
         }

@@ -1,7 +1,7 @@
 package io.murmur.node.cli.shell;
 
 import io.murmur.node.security.LoginOptions;
-import io.murmur.protocol.Credentials;
+import io.murmur.protocol.WireCredentials;
 import java.io.BufferedReader;
 import java.io.Console;
 import java.io.IOException;
@@ -80,7 +80,7 @@ public final class ShellCommand implements Callable<Integer> {
         Console console = console();
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         Path trust = login.trust();
-        Credentials.Password user = login.login(name -> password(name, console, in));
+        WireCredentials.Password user = login.login(name -> password(name, console, in));
         if (user != null && trust == null) {
             throw new IOException("a password requires TLS; pass the CA certificates with --tls-trust FILE");
         }

@@ -1,6 +1,6 @@
 package io.murmur.node.cli.shell;
 
-import io.murmur.protocol.Credentials;
+import io.murmur.protocol.WireCredentials;
 import io.murmur.transport.TlsFailure;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -31,7 +31,7 @@ final class ShellConnection implements Closeable {
      * @param user the credentials, or null for the default user
      * @param protocol the requested RESP version, 2 or 3; falls back to 2 if unsupported
      */
-    record Settings(@Nullable SSLContext tls, Credentials.@Nullable Password user, int protocol) {}
+    record Settings(@Nullable SSLContext tls, WireCredentials.@Nullable Password user, int protocol) {}
 
     private static final int CONNECT_MILLIS = 2_000;
 
@@ -99,7 +99,7 @@ final class ShellConnection implements Closeable {
     }
 
     private void handshake() throws IOException {
-        Credentials.Password user = settings.user();
+        WireCredentials.Password user = settings.user();
         List<byte[]> auth = user == null
                 ? List.of()
                 : List.of(ShellWords.bytes("AUTH"), ShellWords.bytes(user.user()), ShellWords.bytes(user.password()));

@@ -3,7 +3,7 @@ package io.murmur.node.cli.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.protocol.Credentials;
+import io.murmur.protocol.WireCredentials;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -31,7 +31,7 @@ class ShellSessionTest {
         second.close();
     }
 
-    private ShellSession session(Credentials.@Nullable Password user) {
+    private ShellSession session(WireCredentials.@Nullable Password user) {
         ShellConnection.Settings settings = new ShellConnection.Settings(null, user, 3);
         return new ShellSession(first.address(), address -> ShellConnection.open(address, settings), notices::add);
     }
@@ -202,7 +202,7 @@ class ShellSessionTest {
 
     @Test
     void handshakeSendsUserAndReportsAuthFailure() throws IOException {
-        Credentials.Password user = new Credentials.Password("alice", "secret");
+        WireCredentials.Password user = new WireCredentials.Password("alice", "secret");
         try (ShellSession alice = session(user)) {
             alice.connect();
             assertThat(first.received().get(0)).isEqualTo("HELLO 3 AUTH alice secret");
@@ -217,7 +217,7 @@ class ShellSessionTest {
     @Test
     void fallsBackToAuthWhenHelloIsUnsupported() throws IOException {
         first.reply("HELLO", "-ERR unknown command\r\n").reply("AUTH", "+OK\r\n");
-        try (ShellSession alice = session(new Credentials.Password("alice", "secret"))) {
+        try (ShellSession alice = session(new WireCredentials.Password("alice", "secret"))) {
             alice.connect();
         }
 

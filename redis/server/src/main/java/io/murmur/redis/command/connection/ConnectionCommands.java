@@ -1,7 +1,7 @@
 package io.murmur.redis.command.connection;
 
 import io.murmur.model.ring.Caches;
-import io.murmur.protocol.Credentials;
+import io.murmur.protocol.WireCredentials;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandSupport;
@@ -196,7 +196,7 @@ public final class ConnectionCommands implements CommandGroup {
         } else if (security == null) {
             throw new CommandException(SessionErrors.NO_PASSWORD);
         } else {
-            authenticate(call, new Credentials.Token(request.text(1)), user -> {
+            authenticate(call, new WireCredentials.Token(request.text(1)), user -> {
                 call.session().connection().setUser(user);
                 callback.run();
             });
@@ -219,7 +219,9 @@ public final class ConnectionCommands implements CommandGroup {
             onAuthenticated.accept(null);
         } else {
             authenticate(
-                    call, new Credentials.Password(UsernameOptions.user(userWithOptions), password), onAuthenticated);
+                    call,
+                    new WireCredentials.Password(UsernameOptions.user(userWithOptions), password),
+                    onAuthenticated);
         }
     }
 
@@ -228,7 +230,7 @@ public final class ConnectionCommands implements CommandGroup {
      *
      * @param callback may throw {@code CommandException} to reject the command
      */
-    private void authenticate(CommandCall call, Credentials credentials, Consumer<? super User> callback) {
+    private void authenticate(CommandCall call, WireCredentials credentials, Consumer<? super User> callback) {
         ClientSession session = call.session();
         String host = session.connection().host();
         if (security == null) {
@@ -260,8 +262,8 @@ public final class ConnectionCommands implements CommandGroup {
     }
 
     /** Records a failed login in ACL LOG. The user name is empty for a token. */
-    private void logFailedLogin(CommandCall call, Credentials credentials) {
-        String user = credentials instanceof Credentials.Password password ? password.user() : "";
+    private void logFailedLogin(CommandCall call, WireCredentials credentials) {
+        String user = credentials instanceof WireCredentials.Password password ? password.user() : "";
         statistics.get().observer().aclLog().addLogin(call.request().name(), user, call.session());
     }
 }

@@ -1,7 +1,7 @@
 package io.murmur.protocol;
 
 /** The credentials with which a client authenticates. {@code toString} never includes the secret. */
-public sealed interface Credentials {
+public sealed interface WireCredentials {
 
     /** Maximum length of a user name, in bytes of UTF-8. */
     int MAX_USER_BYTES = 64;
@@ -10,7 +10,7 @@ public sealed interface Credentials {
     int MAX_SECRET_BYTES = 512;
 
     /** A user name and password. */
-    record Password(String user, String password) implements Credentials {
+    record Password(String user, String password) implements WireCredentials {
         @Override
         public String toString() {
             return "Password[user=" + user + "]";
@@ -18,7 +18,7 @@ public sealed interface Credentials {
     }
 
     /** A bearer token, which also identifies the user. */
-    record Token(String token) implements Credentials {
+    record Token(String token) implements WireCredentials {
         @Override
         public String toString() {
             return "Token[]";
