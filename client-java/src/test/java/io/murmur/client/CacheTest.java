@@ -62,9 +62,9 @@ class CacheTest {
         cache.put("greeting", "hello");
         other.put("greeting", "hello");
 
-        WriteResult receipt = cache.clear();
+        WriteResult result = cache.clear();
 
-        assertThat(receipt.receivedAcks()).isEqualTo(2);
+        assertThat(result.receivedAcks()).isEqualTo(2);
         assertThat(cache.get("greeting")).isEmpty();
         assertThat(other.get("greeting")).contains("hello");
         assertThatThrownBy(() -> cache.clear(RequestOptions.defaults().consistency(ConsistencyLevel.ONE)))
@@ -73,12 +73,12 @@ class CacheTest {
     }
 
     @Test
-    void receiptReportsAcknowledgementsAndVersion() {
-        WriteResult receipt = cache.put("greeting", "hello");
+    void resultReportsAcknowledgementsAndVersion() {
+        WriteResult result = cache.put("greeting", "hello");
 
-        assertThat(receipt.receivedAcks()).isEqualTo(2);
-        assertThat(receipt.requiredAcks()).isEqualTo(2);
-        assertThat(cache.read("greeting").version()).contains(receipt.version());
+        assertThat(result.receivedAcks()).isEqualTo(2);
+        assertThat(result.requiredAcks()).isEqualTo(2);
+        assertThat(cache.read("greeting").version()).contains(result.version());
     }
 
     @Test

@@ -198,9 +198,9 @@ class RoutingTest {
         n1.setRing(cluster.ring(2, n2));
         n1.when(ClientRequest.Put.class, n1.failure(new Failure.StaleRing(2, Failure.Effect.NONE)));
 
-        WriteResult receipt = FakeCluster.texts(client).put("k", "v");
+        WriteResult result = FakeCluster.texts(client).put("k", "v");
 
-        assertThat(FakeCluster.wireVersion(receipt).node()).isEqualTo(n2.id());
+        assertThat(FakeCluster.wireVersion(result).node()).isEqualTo(n2.id());
         assertThat(client.ring().epoch()).isEqualTo(2);
     }
 

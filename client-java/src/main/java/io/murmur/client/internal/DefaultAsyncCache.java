@@ -21,9 +21,9 @@ import io.murmur.client.internal.cache.InternalCache;
 import io.murmur.client.internal.cache.KeyOperations;
 import io.murmur.client.internal.cache.PrefixDeletion;
 import io.murmur.client.internal.loading.DefaultAsyncLoadingCache;
+import io.murmur.client.internal.options.CacheOperation;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
 import io.murmur.client.internal.options.DefaultRequestOptions;
-import io.murmur.client.internal.options.Operation;
 import io.murmur.model.Key;
 import io.murmur.protocol.ClientReply;
 import java.util.Collection;
@@ -71,50 +71,50 @@ final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
     @Override
     public CompletableFuture<Optional<V>> get(K key, RequestOptions options) {
         Objects.requireNonNull(key, "key");
-        return plain.get(key, Operation.GET.check(options));
+        return plain.get(key, CacheOperation.GET.check(options));
     }
 
     @Override
     public CompletableFuture<ReadResult<V>> read(K key, RequestOptions options) {
         Objects.requireNonNull(key, "key");
-        return plain.read(key, Operation.READ.check(options));
+        return plain.read(key, CacheOperation.READ.check(options));
     }
 
     @Override
     public CompletableFuture<WriteResult> put(K key, V value, RequestOptions options) {
         Objects.requireNonNull(key, "key");
         Objects.requireNonNull(value, "value");
-        return plain.put(key, value, Operation.PUT.check(options));
+        return plain.put(key, value, CacheOperation.PUT.check(options));
     }
 
     @Override
     public CompletableFuture<WriteResult> delete(K key, RequestOptions options) {
         Objects.requireNonNull(key, "key");
-        return plain.delete(key, Operation.DELETE.check(options));
+        return plain.delete(key, CacheOperation.DELETE.check(options));
     }
 
     @Override
     public CompletableFuture<WriteResult> invalidateTag(String tag, RequestOptions options) {
-        return plain.invalidateTag(DefaultRequestOptions.checkTag(tag), Operation.INVALIDATE_TAG.check(options));
+        return plain.invalidateTag(DefaultRequestOptions.checkTag(tag), CacheOperation.INVALIDATE_TAG.check(options));
     }
 
     @Override
     public CompletableFuture<WriteResult> clear(RequestOptions options) {
-        return plain.clear(Operation.CLEAR.check(options));
+        return plain.clear(CacheOperation.CLEAR.check(options));
     }
 
     @Override
     public CompletableFuture<ConditionalResult<V>> putIfAbsent(K key, V value, RequestOptions options) {
         Objects.requireNonNull(key, "key");
         Objects.requireNonNull(value, "value");
-        return atomics.putIfAbsent(key, value, Operation.PUT_IF_ABSENT.check(options));
+        return atomics.putIfAbsent(key, value, CacheOperation.PUT_IF_ABSENT.check(options));
     }
 
     @Override
     public CompletableFuture<ConditionalResult<V>> replace(K key, V value, RequestOptions options) {
         Objects.requireNonNull(key, "key");
         Objects.requireNonNull(value, "value");
-        return atomics.replace(key, value, Operation.REPLACE.check(options));
+        return atomics.replace(key, value, CacheOperation.REPLACE.check(options));
     }
 
     @Override
@@ -122,51 +122,51 @@ final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
         Objects.requireNonNull(key, "key");
         Objects.requireNonNull(expected, "expected");
         Objects.requireNonNull(value, "value");
-        return atomics.compareAndSet(key, expected, value, Operation.COMPARE_AND_SET.check(options));
+        return atomics.compareAndSet(key, expected, value, CacheOperation.COMPARE_AND_SET.check(options));
     }
 
     @Override
     public CompletableFuture<ConditionalResult<V>> compareAndDelete(K key, V expected, RequestOptions options) {
         Objects.requireNonNull(key, "key");
         Objects.requireNonNull(expected, "expected");
-        return atomics.compareAndDelete(key, expected, Operation.COMPARE_AND_DELETE.check(options));
+        return atomics.compareAndDelete(key, expected, CacheOperation.COMPARE_AND_DELETE.check(options));
     }
 
     @Override
     public CompletableFuture<Optional<V>> getAndPut(K key, V value, RequestOptions options) {
         Objects.requireNonNull(key, "key");
         Objects.requireNonNull(value, "value");
-        return atomics.getAndPut(key, value, Operation.GET_AND_PUT.check(options));
+        return atomics.getAndPut(key, value, CacheOperation.GET_AND_PUT.check(options));
     }
 
     @Override
     public CompletableFuture<Optional<V>> getAndDelete(K key, RequestOptions options) {
         Objects.requireNonNull(key, "key");
-        return atomics.getAndDelete(key, Operation.GET_AND_DELETE.check(options));
+        return atomics.getAndDelete(key, CacheOperation.GET_AND_DELETE.check(options));
     }
 
     @Override
     public CompletableFuture<Long> increment(K key, long delta, RequestOptions options) {
         Objects.requireNonNull(key, "key");
-        return atomics.increment(key, delta, Operation.INCREMENT.check(options));
+        return atomics.increment(key, delta, CacheOperation.INCREMENT.check(options));
     }
 
     @Override
     public CompletableFuture<TtlResult> ttl(K key, RequestOptions options) {
         Objects.requireNonNull(key, "key");
-        return plain.ttl(key, Operation.TTL.check(options));
+        return plain.ttl(key, CacheOperation.TTL.check(options));
     }
 
     @Override
     public CompletableFuture<Boolean> expire(K key, RequestOptions options) {
         Objects.requireNonNull(key, "key");
-        return atomics.expire(key, Operation.EXPIRE.check(options));
+        return atomics.expire(key, CacheOperation.EXPIRE.check(options));
     }
 
     @Override
     public CompletableFuture<Optional<V>> getAndTouch(K key, RequestOptions options) {
         Objects.requireNonNull(key, "key");
-        return atomics.getAndTouch(key, Operation.GET_AND_TOUCH.check(options));
+        return atomics.getAndTouch(key, CacheOperation.GET_AND_TOUCH.check(options));
     }
 
     @Override
@@ -186,7 +186,7 @@ final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
                 "compute",
                 key,
                 current -> Optional.ofNullable(function.apply(key, current.orElse(null))),
-                Operation.COMPUTE.check(options),
+                CacheOperation.COMPUTE.check(options),
                 executor);
     }
 
@@ -209,7 +209,7 @@ final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
                 "merge",
                 key,
                 current -> Optional.ofNullable(current.isEmpty() ? value : function.apply(current.get(), value)),
-                Operation.MERGE.check(options),
+                CacheOperation.MERGE.check(options),
                 executor);
     }
 
@@ -217,20 +217,21 @@ final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
     public CompletableFuture<BatchResult<K, WriteResult>> deleteAll(
             Collection<? extends K> keys, RequestOptions options) {
         Objects.requireNonNull(keys, "keys").forEach(key -> Objects.requireNonNull(key, "key"));
-        return batches.deleteAll(keys, Operation.DELETE_ALL.check(options));
+        return batches.deleteAll(keys, CacheOperation.DELETE_ALL.check(options));
     }
 
     @Override
     public CompletableFuture<Long> deleteByPrefix(K prefix, RequestOptions options) {
         Objects.requireNonNull(prefix, "prefix");
-        return new PrefixDeletion(requests, keyCodec.encodePrefix(prefix), Operation.DELETE_BY_PREFIX.check(options))
+        return new PrefixDeletion(
+                        requests, keyCodec.encodePrefix(prefix), CacheOperation.DELETE_BY_PREFIX.check(options))
                 .start();
     }
 
     @Override
     public CompletableFuture<BatchResult<K, V>> getAll(Collection<? extends K> keys, RequestOptions options) {
         Objects.requireNonNull(keys, "keys").forEach(key -> Objects.requireNonNull(key, "key"));
-        return batches.getAll(keys, Operation.GET_ALL.check(options));
+        return batches.getAll(keys, CacheOperation.GET_ALL.check(options));
     }
 
     @Override
@@ -240,7 +241,7 @@ final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
             Objects.requireNonNull(key, "key");
             Objects.requireNonNull(value, "value");
         });
-        return batches.putAll(entries, Operation.PUT_ALL.check(options));
+        return batches.putAll(entries, CacheOperation.PUT_ALL.check(options));
     }
 
     CompletableFuture<ClientReply.Keys> keys(int slot, @Nullable Key after, DefaultRequestOptions options) {
@@ -292,12 +293,12 @@ final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
     @Override
     public CompletableFuture<BatchResult<K, ReadResult<V>>> readAll(
             Collection<? extends K> keys, RequestOptions options) {
-        return batches.readAll(keys, Operation.GET_ALL.check(options), true);
+        return batches.readAll(keys, CacheOperation.GET_ALL.check(options), true);
     }
 
     @Override
     public CompletableFuture<BatchResult<K, ReadResult<V>>> peekAll(
             Collection<? extends K> keys, RequestOptions options) {
-        return batches.readAll(keys, Operation.GET_ALL.check(options), false);
+        return batches.readAll(keys, CacheOperation.GET_ALL.check(options), false);
     }
 }

@@ -23,10 +23,10 @@ import io.murmur.client.internal.feed.DefaultChangeFeed;
 import io.murmur.client.internal.loading.DefaultLoadingCache;
 import io.murmur.client.internal.near.DefaultNearCache;
 import io.murmur.client.internal.near.PlainNearCacheSource;
+import io.murmur.client.internal.options.CacheOperation;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
 import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.client.internal.options.DefaultWriteBehindOptions;
-import io.murmur.client.internal.options.Operation;
 import io.murmur.client.internal.writebehind.DefaultWriteBehind;
 import io.murmur.protocol.ChangePosition;
 import java.time.Duration;
@@ -216,7 +216,7 @@ final class DefaultCache<K, V> implements Cache<K, V> {
 
     @Override
     public Iterable<K> keys(RequestOptions options) {
-        DefaultRequestOptions checked = Operation.KEYS.check(options);
+        DefaultRequestOptions checked = CacheOperation.KEYS.check(options);
         return () -> new KeyIterator<>(
                 async.codec()::decodedKey, (slot, after) -> await(() -> async.keys(slot, after, checked)));
     }

@@ -149,7 +149,7 @@ public final class BatchOperations<K, V> {
                             true,
                             options)
                     .after(tags);
-            parts.add(submit(call, chunk, (result, key, done) -> done.put(key, codec.receipt(result, null))));
+            parts.add(submit(call, chunk, (result, key, done) -> done.put(key, codec.writeResult(result, null))));
         }
         return merge("putAll", invalid, parts);
     }
@@ -164,7 +164,7 @@ public final class BatchOperations<K, V> {
         for (List<Item<K>> chunk : chunks(items)) {
             List<Key> chunkKeys = chunk.stream().map(Item::wireKey).toList();
             PendingCall call = requests.call(chunkKeys.get(0), deleteRequest(chunkKeys, options), true, true, options);
-            parts.add(submit(call, chunk, (result, key, done) -> done.put(key, codec.receipt(result, null))));
+            parts.add(submit(call, chunk, (result, key, done) -> done.put(key, codec.writeResult(result, null))));
         }
         return merge("deleteAll", invalid, parts);
     }

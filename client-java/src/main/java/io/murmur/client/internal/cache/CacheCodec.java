@@ -261,7 +261,7 @@ public final class CacheCodec<K, V> {
         }
     }
 
-    WriteResult receipt(Result result, @Nullable RequestTrace trace) {
+    WriteResult writeResult(Result result, @Nullable RequestTrace trace) {
         if (!(result instanceof ClientReply.Written written)) {
             throw unexpected(result);
         }

@@ -93,7 +93,7 @@ public final class KeyOperations<K, V> {
                                     options)
                             .after(tags);
                 },
-                codec::receipt);
+                codec::writeResult);
     }
 
     public CompletableFuture<WriteResult> delete(K key, DefaultRequestOptions options) {
@@ -116,7 +116,7 @@ public final class KeyOperations<K, V> {
                             false,
                             options);
                 },
-                codec::receipt);
+                codec::writeResult);
     }
 
     public CompletableFuture<WriteResult> invalidateTag(String tag, DefaultRequestOptions options) {
@@ -129,7 +129,7 @@ public final class KeyOperations<K, V> {
                 false,
                 options);
         call.markAtomic();
-        return requests.submit("invalidateTag", () -> call, codec::receipt);
+        return requests.submit("invalidateTag", () -> call, codec::writeResult);
     }
 
     public CompletableFuture<WriteResult> clear(DefaultRequestOptions options) {
@@ -142,7 +142,7 @@ public final class KeyOperations<K, V> {
                         true,
                         true,
                         options),
-                codec::receipt);
+                codec::writeResult);
     }
 
     /** Fetches one page of the cache's keys. */

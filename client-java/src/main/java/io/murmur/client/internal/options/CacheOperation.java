@@ -5,7 +5,7 @@ import io.murmur.model.Level;
 import java.util.Set;
 
 /** Declares which {@link RequestOptions} apply to each operation. A timeout applies to all of them. */
-public enum Operation {
+public enum CacheOperation {
     GET("get", Option.READ_CONSISTENCY, Option.TRACE),
     READ("read", Option.READ_CONSISTENCY, Option.TRACE),
     PUT("put", Option.CONSISTENCY, Option.TTL, Option.TAGS, Option.SLOPPY_QUORUM, Option.TRACE),
@@ -51,7 +51,7 @@ public enum Operation {
     @SuppressWarnings("ImmutableEnumChecker") // Set.of is immutable.
     private final Set<Option> supported;
 
-    Operation(String methodName, Option... supported) {
+    CacheOperation(String methodName, Option... supported) {
         this.methodName = methodName;
         this.supported = Set.of(supported);
     }
