@@ -89,11 +89,13 @@ class LockFaultsTest {
         }
         System.out.println(round + " rounds of faults: "
                 + Stream.of(Kind.values()).map(kind -> kind + "=" + count(kind)).toList());
-        events(Kind.LOCK).stream()
-                .collect(Collectors.groupingBy(Event::name))
-                .values()
-                .forEach(LockFaultsTest::checkLock);
-        checkLock(events(Kind.LEADERSHIP));
+        for (Kind kind : List.of(Kind.LOCK, Kind.EXPIRING_LOCK, Kind.LEADERSHIP)) {
+            assertThat(count(kind)).as("%s events", kind).isPositive();
+            events(kind).stream()
+                    .collect(Collectors.groupingBy(Event::name))
+                    .values()
+                    .forEach(LockFaultsTest::checkLock);
+        }
         checkHolders(events(Kind.SEMAPHORE), LockWorker.SEMAPHORE_PERMITS);
         checkLimiter(events(Kind.LIMITER_GRANT));
     }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -27,6 +28,10 @@ import org.slf4j.LoggerFactory;
 final class LockWorker {
     static final int SEMAPHORE_PERMITS = 3;
     static final int PERMITS_PER_SECOND = 20;
+    private static final Duration LEASE = Duration.ofSeconds(2);
+
+    /** Enough names that each node probably coordinates one. */
+    private static final int EXPIRING_LOCKS = 6;
 
     /** The kinds of event. The interval of a lease is one in which it was certainly valid. */
     enum Kind {
@@ -34,6 +39,8 @@ final class LockWorker {
         SEMAPHORE,
         /** A lease of the leader lock, which each worker holds until it loses it. */
         LEADERSHIP,
+        /** A lease that is not renewed. It is held until it expires, so an early takeover overlaps it. */
+        EXPIRING_LOCK,
         ELECTED,
         DEPOSED,
         LEASE_LOST,
@@ -43,9 +50,8 @@ final class LockWorker {
 
     private final PrintStream out = new PrintStream(
             new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)), false, StandardCharsets.UTF_8);
-    private final LockOptions options = LockOptions.defaults()
-            .lease(Duration.ofSeconds(2))
-            .onLeaseLost((name, holder) -> print(Kind.LEASE_LOST, 0, 0, 0, 0));
+    private final LockOptions options =
+            LockOptions.defaults().lease(LEASE).onLeaseLost((name, holder) -> print(Kind.LEASE_LOST, 0, 0, 0, 0));
     private final List<Thread> threads = new ArrayList<>();
     private final MurmurClient client;
     private volatile boolean isStopped;
@@ -68,6 +74,7 @@ final class LockWorker {
                 client.lock("leader", options.onLeaseLost((name, holder) -> print(Kind.DEPOSED, 0, 0, 0, 0)));
         repeat(lockThreads, () -> useLock(ThreadLocalRandom.current().nextInt(locks)));
         repeat(1, () -> lead(leader));
+        IntStream.range(0, EXPIRING_LOCKS).forEach(name -> repeat(1, () -> useExpiringLock(name)));
         repeat(2, this::useSemaphore);
         repeat(1, this::useLimiter);
         repeat(1, () -> {
@@ -118,17 +125,32 @@ final class LockWorker {
         lock.lock();
         try {
             print(Kind.ELECTED, 0, lock.fencingToken(), 0, 0);
-            long from = System.nanoTime();
-            long to = from;
-            for (long now = from; lock.isLeaseValid() && !isStopped; now = System.nanoTime()) {
-                to = now;
-                work();
-            }
-            if (to != from) {
-                print(Kind.LEADERSHIP, 0, lock.fencingToken(), from, to);
-            }
+            holdWhileValid(lock, Kind.LEADERSHIP, 0);
         } finally {
             lock.unlock();
+        }
+    }
+
+    private void useExpiringLock(int name) {
+        FencedLock lock = client.lock(
+                "expiring-" + name, LockOptions.defaults().lease(LEASE).noRenewal());
+        lock.lock();
+        try {
+            holdWhileValid(lock, Kind.EXPIRING_LOCK, name);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void holdWhileValid(FencedLock lock, Kind kind, int name) {
+        long from = System.nanoTime();
+        long to = from;
+        for (long now = from; lock.isLeaseValid() && !isStopped; now = System.nanoTime()) {
+            to = now;
+            work();
+        }
+        if (to != from) {
+            print(kind, name, lock.fencingToken(), from, to);
         }
     }
 
@@ -136,7 +158,8 @@ final class LockWorker {
         try (LeasedSemaphore.Permit permit =
                 client.semaphore("semaphore", SEMAPHORE_PERMITS, options).acquire()) {
             long from = System.nanoTime();
-            work();
+            // Longer than a request takes, so that all permits are often in use.
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
             long to = System.nanoTime();
             if (permit.isLeaseValid()) {
                 print(Kind.SEMAPHORE, 0, 0, from, to);
