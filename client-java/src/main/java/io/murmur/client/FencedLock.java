@@ -22,7 +22,8 @@ import java.util.concurrent.locks.Lock;
  * for a whole lease, another thread can acquire the lock. Two valid leases never overlap, but a thread can keep running
  * after its lease has ended. The protected resource should therefore check the {@link #fencingToken}.
  *
- * <p>Re-entering a lock whose lease was lost throws {@link LeaseLostException}.
+ * <p>A lock stays held if its thread ends without unlocking it. Re-entering a lock whose lease was lost throws
+ * {@link LeaseLostException}.
  */
 public interface FencedLock extends Lock {
     /**

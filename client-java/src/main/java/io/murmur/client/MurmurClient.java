@@ -197,7 +197,7 @@ public interface MurmurClient extends AutoCloseable {
 
         /**
          * Sets the maximum number of in-flight requests, at least 1. Further requests fail immediately with
-         * {@link OverloadedException}. The default is 8,192.
+         * {@link OverloadedException}, unless they renew or release a lock or semaphore. The default is 8,192.
          *
          * @throws IllegalArgumentException if the argument is out of range
          */

@@ -96,7 +96,7 @@ final class PermitClient {
 
     private Reply failed(String reason) {
         world.count("requests failed: " + reason);
-        return new Reply.Failed(new IllegalStateException(reason), false);
+        return new Reply.Failed(new IllegalStateException(reason), false, true);
     }
 
     private void receive(Message message) {

@@ -75,6 +75,7 @@ public final class PendingCall {
     private boolean isAtomic;
 
     private boolean isPermitRequest;
+    private boolean isUrgent;
 
     /** The link for the first attempt. It is used whenever it is connected, even if the node is suspect. */
     private @Nullable Link preferred;
@@ -174,6 +175,15 @@ public final class PendingCall {
 
     boolean isPermitRequest() {
         return isPermitRequest;
+    }
+
+    /** Lets this request exceed the client's in-flight limit. */
+    public void markUrgent() {
+        isUrgent = true;
+    }
+
+    boolean isUrgent() {
+        return isUrgent;
     }
 
     boolean isAtomic() {

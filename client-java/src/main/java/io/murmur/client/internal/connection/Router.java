@@ -214,7 +214,7 @@ public final class Router implements Link.Listener {
             return;
         }
         call.markCounted();
-        if (pending.incrementAndGet() > maxInFlight) {
+        if (pending.incrementAndGet() > maxInFlight && !call.isUrgent()) {
             fail(
                     call,
                     new OverloadedException(
@@ -610,6 +610,11 @@ public final class Router implements Link.Listener {
         unpark();
         drain();
         terminated.complete(null);
+    }
+
+    /** Runs the action once the router has closed: on the event loop, or after that has terminated. Thread-safe. */
+    public void whenClosed(Runnable action) {
+        terminated.thenRun(action);
     }
 
     /** Blocks until {@link #close} has finished. Thread-safe. */

@@ -23,6 +23,11 @@ public final class ClientPermits {
     public ClientPermits(Router router, Clock clock, Duration requestTimeout) {
         this.requests = new PermitRequests(router, clock, requestTimeout);
         this.leases = new Leases(requests);
+        // The application can shut a shared event loop down without closing the client.
+        router.whenClosed(() -> {
+            requests.close();
+            leases.abandonAll(() -> {});
+        });
     }
 
     public FencedLock lock(String name, LockOptions options) {
@@ -48,6 +53,6 @@ public final class ClientPermits {
     /** Fails all waiting threads, and reports all leases as lost. Call it before closing the router. */
     public void close() {
         requests.close();
-        leases.abandonAll();
+        leases.close();
     }
 }

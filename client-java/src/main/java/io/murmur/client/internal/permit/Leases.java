@@ -2,13 +2,13 @@ package io.murmur.client.internal.permit;
 
 import io.murmur.client.LeasedSemaphore;
 import io.murmur.client.MurmurException;
+import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.options.DefaultLockOptions;
 import io.murmur.model.Key;
 import io.murmur.protocol.AtomicOperation.PermitOperation;
 import io.murmur.protocol.permit.LeaseClaim;
 import io.murmur.protocol.permit.LeaseClaim.Reply;
 import java.security.SecureRandom;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -59,8 +59,8 @@ final class Leases {
     private final Map<Resource, LocalQueue> queues = new ConcurrentHashMap<>();
     private final AtomicLong claimIds = new AtomicLong(new SecureRandom().nextLong());
 
-    /** The leases that are held or being acquired. Confined to the event loop. */
-    private final Set<Lease> active = new HashSet<>();
+    /** The leases that are held or being acquired. */
+    private final Set<Lease> active = ConcurrentHashMap.newKeySet();
 
     /** Has a thread only while leases are being lost, so it needs no shutdown. */
     private final Executor listeners =
@@ -74,14 +74,14 @@ final class Leases {
         this.requests = requests;
     }
 
-    /** Like {@link #acquire}, but starts again after an interrupt, and preserves the interrupt status. */
+    /** Like {@link #acquire}, but an interrupt only restarts a local wait. Preserves the interrupt status. */
     @Nullable
     Lease acquireUninterruptibly(Resource resource, int permits, DefaultLockOptions options, long waitNanos) {
         boolean wasInterrupted = false;
         try {
             while (true) {
                 try {
-                    return acquire(resource, permits, options, waitNanos);
+                    return acquire(resource, permits, options, waitNanos, false);
                 } catch (InterruptedException e) {
                     wasInterrupted = true;
                 }
@@ -97,6 +97,12 @@ final class Leases {
     @Nullable
     Lease acquire(Resource resource, int permits, DefaultLockOptions options, long waitNanos)
             throws InterruptedException {
+        return acquire(resource, permits, options, waitNanos, true);
+    }
+
+    private @Nullable Lease acquire(
+            Resource resource, int permits, DefaultLockOptions options, long waitNanos, boolean isInterruptible)
+            throws InterruptedException {
         PermitRequests.checkPermits(permits, resource.limit());
         requests.router().checkBlockingAllowed();
         long deadlineNanos = requests.nowNanos() + Math.max(0, Math.min(waitNanos, FOREVER_NANOS));
@@ -110,7 +116,8 @@ final class Leases {
         try {
             if (queue.permits().tryAcquire(permits, waitNanos, TimeUnit.NANOSECONDS)) {
                 localPermits = permits;
-                lease = acquireInCluster(() -> new Lease(resource, permits, options), queue.turn(), deadlineNanos);
+                lease = acquireInCluster(
+                        () -> new Lease(resource, permits, options, isInterruptible), queue.turn(), deadlineNanos);
             }
         } finally {
             if (lease == null) {
@@ -151,8 +158,8 @@ final class Leases {
         }
     }
 
-    private boolean isPermanent(RuntimeException failure) {
-        return requests.isClosed() || !(failure instanceof MurmurException known && known.isTransient());
+    private boolean isPermanent(MurmurException failure) {
+        return requests.isClosed() || !failure.isTransient();
     }
 
     private void leave(Resource resource, LocalQueue queue, int permits) {
@@ -161,29 +168,35 @@ final class Leases {
     }
 
     /** Ends all claims, and waits up to a second until those that were waiting have left the cluster's queues. */
-    void abandonAll() {
+    void close() {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
-        boolean isQueued = requests.execute(() -> CompletableFuture.allOf(
-                        List.copyOf(active).stream().map(Lease::abandon).toArray(CompletableFuture<?>[]::new))
-                .thenRun(() -> done.complete(true)));
+        boolean isQueued = requests.execute(() -> abandonAll(() -> done.complete(true)));
         if (isQueued && !requests.router().inEventLoop()) {
             done.completeOnTimeout(false, 1, TimeUnit.SECONDS).join();
         }
+    }
+
+    /** Ends all claims. Call it on the event loop, or after that has terminated. */
+    void abandonAll(Runnable onDone) {
+        CompletableFuture.allOf(List.copyOf(active).stream().map(Lease::abandon).toArray(CompletableFuture<?>[]::new))
+                .thenRun(onDone);
     }
 
     /** Connects one claim to the thread that acquires it. */
     final class Lease implements LeaseClaim.Host, LeasedSemaphore.Permit {
         private final Resource resource;
         private final DefaultLockOptions options;
+        private final boolean isInterruptible;
         private final LeaseClaim claim;
         private final Thread holder = Thread.currentThread();
         private final CompletableFuture<Boolean> acquired = new CompletableFuture<>();
         private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
         private volatile long fencingToken;
 
-        private Lease(Resource resource, int permits, DefaultLockOptions options) {
+        private Lease(Resource resource, int permits, DefaultLockOptions options, boolean isInterruptible) {
             this.resource = resource;
             this.options = options;
+            this.isInterruptible = isInterruptible;
             int leaseMillis = (int) options.lease().toMillis();
             this.claim = new LeaseClaim(
                     this,
@@ -196,7 +209,9 @@ final class Leases {
                 throw PermitRequests.closedException();
             }
             try {
-                return PermitRequests.awaitInterruptibly(acquired) ? this : null;
+                boolean isAcquired =
+                        isInterruptible ? PermitRequests.awaitInterruptibly(acquired) : Futures.await(acquired);
+                return isAcquired ? this : null;
             } catch (InterruptedException e) {
                 requests.execute(() -> release(() -> {}));
                 throw e;
@@ -263,11 +278,11 @@ final class Leases {
             requests.send(resource.key(), operation, options.lease().toNanos()).whenComplete((reply, failure) -> {
                 if (failure == null) {
                     callback.accept(reply);
+                } else if (failure.getCause() instanceof MurmurException cause) {
+                    callback.accept(
+                            new Reply.Failed(cause, isPermanent(cause), cause.effect() != MurmurException.Effect.NONE));
                 } else {
-                    RuntimeException cause = failure.getCause() instanceof MurmurException known
-                            ? known
-                            : new CompletionException(failure);
-                    callback.accept(new Reply.Failed(cause, isPermanent(cause)));
+                    callback.accept(new Reply.Failed(new CompletionException(failure), true, true));
                 }
             });
         }

@@ -10,6 +10,8 @@ import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.protocol.AtomicOperation.AcquireLease;
 import io.murmur.protocol.AtomicOperation.PermitOperation;
+import io.murmur.protocol.AtomicOperation.ReleaseLease;
+import io.murmur.protocol.AtomicOperation.RenewLease;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.permit.LeaseClaim.Reply;
@@ -78,6 +80,10 @@ final class PermitRequests {
                 nowNanos() + Math.min(timeoutNanos, maxTimeoutNanos) + POLL_TIMEOUT_FACTOR * pollNanos);
         call.markAtomic();
         call.markPermitRequest();
+        if (operation instanceof RenewLease || operation instanceof ReleaseLease) {
+            // Otherwise a busy client would lose its leases, and could not free the locks that others wait for.
+            call.markUrgent();
+        }
         CompletableFuture<Reply.Decided> decided = call.reply().thenApply(reply -> {
             ClientReply.Result result = ((ClientReply.One) reply).result();
             if (result instanceof ClientReply.Failed failed) {
@@ -114,7 +120,7 @@ final class PermitRequests {
     }
 
     boolean isClosed() {
-        return closed.getCount() == 0;
+        return closed.getCount() == 0 || router.isClosed();
     }
 
     void close() {

@@ -52,11 +52,12 @@ public final class LeaseClaim {
         record Decided(PermitResult result, boolean wasRetried) implements Reply {}
 
         /**
-         * A failed request, which may still take effect.
+         * A failed request.
          *
          * @param isPermanent whether a retry would fail in the same way
+         * @param mayTakeEffect whether the request may have been applied, or may be applied later
          */
-        record Failed(RuntimeException cause, boolean isPermanent) implements Reply {}
+        record Failed(RuntimeException cause, boolean isPermanent, boolean mayTakeEffect) implements Reply {}
     }
 
     /**
@@ -84,6 +85,9 @@ public final class LeaseClaim {
     /** Whether an acquire request with an unknown outcome may still reach the replicas. */
     private boolean isAcquireInFlight;
 
+    /** Whether the cluster has decided an acquire request, and may therefore have stored this claim. */
+    private boolean wasDecided;
+
     private Runnable cancelRequestTimer = () -> {};
     private Runnable cancelExpiryTimer = () -> {};
 
@@ -107,12 +111,13 @@ public final class LeaseClaim {
                 return;
             }
             if (reply instanceof Reply.Decided decided) {
+                wasDecided = true;
                 isAcquireInFlight |= decided.wasRetried();
                 onDecided(decided.result(), sentNanos, deadlineNanos);
             } else if (reply instanceof Reply.Failed failed) {
-                isAcquireInFlight = true;
+                isAcquireInFlight |= failed.mayTakeEffect();
                 if (failed.isPermanent() || deadlineNanos - host.nowNanos() <= 0) {
-                    giveUp(failed.cause(), true);
+                    giveUp(failed.cause(), wasDecided || isAcquireInFlight);
                 } else {
                     cancelRequestTimer = host.schedule(RETRY_NANOS, () -> acquire(deadlineNanos));
                 }

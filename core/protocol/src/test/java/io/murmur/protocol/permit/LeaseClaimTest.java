@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 class LeaseClaimTest implements LeaseClaim.Host {
     private static final long SECOND = 1_000_000_000;
     private static final Reply GRANTED = new Reply.Decided(new PermitResult(true, 7), false);
-    private static final Reply TIMED_OUT = new Reply.Failed(new IllegalStateException("timeout"), false);
+    private static final Reply TIMED_OUT = new Reply.Failed(new IllegalStateException("timeout"), false, true);
+    private static final Reply OVERLOADED = new Reply.Failed(new IllegalStateException("overloaded"), false, false);
 
     private final LeaseClaim claim = new LeaseClaim(this, 1, new LeaseClaim.Terms(1, 1, 30_000, true));
     private final TreeMap<Long, Runnable> timers = new TreeMap<>();
@@ -90,6 +91,25 @@ class LeaseClaimTest implements LeaseClaim.Host {
         assertThat(events).containsExactly("timeout");
         assertThat(sent).endsWith(new ReleaseLease(1, true), new ReleaseLease(1, true));
         assertThat(timers).isEmpty();
+    }
+
+    @Test
+    void acquireWithoutEffectIsNotCancelled() {
+        claim.acquire(0);
+        reply(OVERLOADED);
+
+        assertThat(events).containsExactly("overloaded");
+        assertThat(sent).hasSize(1);
+    }
+
+    @Test
+    void waiterLeavesTheQueueIfItsLastRequestFails() {
+        claim.acquire(SECOND);
+        now = SECOND;
+        reply(new Reply.Decided(PermitResult.REJECTED, false));
+        reply(OVERLOADED);
+
+        assertThat(sent).endsWith(new ReleaseLease(1, false));
     }
 
     @Test

@@ -1,0 +1,119 @@
+package io.murmur.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.murmur.protocol.AtomicOperation;
+import io.murmur.protocol.AtomicOperation.AcquireLease;
+import io.murmur.protocol.AtomicOperation.ReleaseLease;
+import io.murmur.protocol.AtomicOperation.RenewLease;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.permit.PermitResult;
+import io.murmur.transport.Transport;
+import io.netty.channel.EventLoopGroup;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Tests the requests that locks send during overload, interrupts and shutdown. */
+@Timeout(60)
+@SuppressWarnings("LockNotBeforeTry") // Closing the cluster ends all leases.
+class LeaseRequestsTest {
+    private final FakeCluster cluster = FakeCluster.of(1);
+    private final FakeNode node = cluster.node(1);
+    private volatile boolean isGranting = true;
+
+    @BeforeEach
+    void serveLeases() {
+        node.when(
+                ClientRequest.Change.class,
+                (request, peer) -> peer.reply(
+                        new ClientReply.One(request.id(), 1, new PermitResult(isGranting, 7).toReply(), null)));
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    @Test
+    void onlyRenewalsAndReleasesMayExceedMaxInFlight() throws Exception {
+        MurmurClient client = cluster.client(builder -> builder.maxInFlight(1).requestTimeout(Duration.ofMinutes(1)));
+        LeasedSemaphore.Permit permit = client.semaphore(
+                        "held", 1, LockOptions.defaults().lease(Duration.ofSeconds(3)))
+                .acquire();
+        node.when(ClientRequest.Get.class, node.hold());
+        CompletableFuture<?> pending = FakeCluster.texts(client).async().get("k");
+
+        assertThatThrownBy(client.lock("rejected")::tryLock).isInstanceOf(OverloadedException.class);
+        FakeCluster.await(() -> count(RenewLease.class) > 0 || !permit.isLeaseValid());
+        permit.close();
+
+        assertThat(count(RenewLease.class)).isPositive();
+        assertThat(count(ReleaseLease.class)).isOne();
+        assertThat(pending).isNotDone();
+    }
+
+    @Test
+    void interruptedLockKeepsItsPlaceInTheQueue() throws Exception {
+        isGranting = false;
+        FutureTask<Boolean> waiter = lockTask(cluster.client().lock("lock"));
+        Thread thread = start(waiter);
+        FakeCluster.await(() -> count(AcquireLease.class) > 0);
+
+        thread.interrupt();
+        FakeCluster.await(() -> !thread.isInterrupted());
+        isGranting = true;
+
+        assertThat(waiter.get()).as("interrupt status").isTrue();
+        assertThat(count(ReleaseLease.class)).isZero();
+    }
+
+    @Test
+    void shuttingASharedGroupDownFailsWaitersAndEndsLeases() throws Exception {
+        EventLoopGroup group = Transport.loops(1, "shared");
+        MurmurClient client = cluster.client(builder -> builder.eventLoopGroup(group));
+        CompletableFuture<String> lost = new CompletableFuture<>();
+        FencedLock held =
+                client.lock("held", LockOptions.defaults().onLeaseLost((name, holder) -> lost.complete(name)));
+        held.lock();
+        node.when(ClientRequest.Change.class, node.hold());
+        List<FutureTask<Boolean>> waiters = List.of(lockTask(held), lockTask(client.lock("wanted")));
+        waiters.forEach(LeaseRequestsTest::start);
+        FakeCluster.await(() -> node.held() > 0);
+
+        group.shutdownGracefully(0, 5, TimeUnit.SECONDS).sync();
+
+        waiters.forEach(waiter -> assertThatThrownBy(waiter::get).hasCauseInstanceOf(ConnectionException.class));
+        assertThat(lost.get()).isEqualTo("held");
+        assertThatThrownBy(held::unlock).isInstanceOf(LeaseLostException.class);
+    }
+
+    /** Returns a task that acquires the lock and reports its interrupt status. */
+    private static FutureTask<Boolean> lockTask(FencedLock lock) {
+        return new FutureTask<>(() -> {
+            lock.lock();
+            return Thread.interrupted();
+        });
+    }
+
+    private static Thread start(Runnable task) {
+        Thread thread = new Thread(task);
+        thread.setDaemon(true);
+        thread.start();
+        return thread;
+    }
+
+    private long count(Class<? extends AtomicOperation> type) {
+        return node.received(ClientRequest.Change.class).stream()
+                .filter(change -> type.isInstance(change.operation()))
+                .count();
+    }
+}
