@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.murmur.client.MurmurException.Effect;
 import io.murmur.client.internal.result.DefaultReadResult;
 import io.murmur.model.Key;
@@ -19,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import tools.jackson.core.JacksonException;
 
 @Timeout(60)
 class CacheTest {
@@ -220,7 +220,7 @@ class CacheTest {
         CompletableFuture<WriteResult> put = objects.async().put("k", new Object());
 
         assertBadRequest(put, "cannot encode the value: cannot serialize to JSON");
-        assertThat(put.exceptionNow()).hasRootCauseInstanceOf(JsonProcessingException.class);
+        assertThat(put.exceptionNow()).hasRootCauseInstanceOf(JacksonException.class);
     }
 
     @Test

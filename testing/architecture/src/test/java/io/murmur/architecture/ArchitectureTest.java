@@ -228,10 +228,12 @@ class ArchitectureTest {
     }
 
     @Test
-    void clientApiDoesNotExposeNetty() {
+    void clientApiExposesNettyOnlyForSharingEventLoops() {
         noMethods()
                 .that()
                 .arePublic()
+                .and()
+                .doNotHaveName("eventLoopGroup")
                 .and()
                 .areDeclaredInClassesThat(resideInAnyPackage("io.murmur.client")
                         .and(DescribedPredicate.describe(
