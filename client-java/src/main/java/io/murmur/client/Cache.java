@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>TTLs.</b> Unless the options set a TTL, a {@code put} uses the cache's default TTL. An atomic operation
  * keeps the expiry time of the value that it replaces, and uses the default TTL only if the key has no value.
+ * The exception is a cache with {@link CacheOptions.Eviction#WRITTEN}.
  *
  * @param <K> the type of keys
  * @param <V> the type of values

@@ -21,7 +21,12 @@ public interface CacheOptions {
          * Evicts only values that have a TTL, earliest expiry first. Writes are rejected if values without a TTL fill
          * the cache.
          */
-        TTL
+        TTL,
+        /**
+         * Evicts like {@link #TTL}, but an update that changes a value removes its TTL instead of keeping it. Required
+         * by {@link WriteBehindOptions#ttlAfterWrite}, where a TTL means that the value is in the database.
+         */
+        WRITTEN
     }
 
     /** Returns the options with nothing set. */

@@ -33,8 +33,9 @@ public interface WriteBehindOptions {
     WriteBehindOptions batchSize(int entries);
 
     /**
-     * Gives each value a TTL once it is in the database. A cache with {@link CacheOptions.Eviction#TTL} then evicts
-     * only written values. Costs one atomic operation per value, and cannot be combined with {@link #propagateDeletes}.
+     * Gives each value a TTL once it is in the database. The cache must use {@link CacheOptions.Eviction#WRITTEN}, even
+     * without a size limit, so that only written values expire or are evicted. Costs one atomic operation per value,
+     * and cannot be combined with {@link #propagateDeletes}.
      *
      * @param ttl from 1 ms to 36,525 days
      * @throws IllegalArgumentException if the argument is out of range

@@ -17,6 +17,7 @@ import io.murmur.client.InvalidRequestException;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.WriteBehind;
 import io.murmur.client.WriteBehindOptions;
+import io.murmur.fixtures.RespClient;
 import io.murmur.protocol.ChangePosition;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.feed.ConsumerGroupState;
@@ -209,7 +210,7 @@ class WriteBehindTest {
     @Test
     void fullCacheEvictsOnlyPersistedValues() {
         cache.putAll(numbered(200));
-        client.alterCache("rows", CacheOptions.defaults().maxEntries(50).eviction(CacheOptions.Eviction.TTL));
+        client.alterCache("rows", CacheOptions.defaults().maxEntries(50).eviction(CacheOptions.Eviction.WRITTEN));
         Await.until(
                 "the cache is full",
                 () -> cache.putAll(numbered(200)).succeeded().isEmpty());
@@ -223,12 +224,52 @@ class WriteBehindTest {
     }
 
     @Test
+    void updatedValueHasNoTtlUntilItIsWritten() throws Exception {
+        client.alterCache("rows", CacheOptions.defaults().eviction(CacheOptions.Eviction.WRITTEN));
+        List<String> keys = List.of("increment", "replace", "cas", "swap", "merge", "incr", "{t}1", "{t}2", "same");
+        keys.forEach(key -> cache.put(key, 1L));
+        writeUntilAllHaveTtl(keys);
+
+        try (RespClient redis = new RespClient(cluster.node("a").respPort())) {
+            redis.run("SELECT rows");
+            // Setting a size limit must not replace the policy.
+            assertThat(redis.run("CONFIG SET maxmemory 1gb")).isEqualTo("OK");
+            redis.run("INCR incr");
+            redis.execute("EVAL", "redis.call('INCR', KEYS[1]) redis.call('INCR', KEYS[2])", "2", "{t}1", "{t}2");
+        }
+        cache.increment("increment", 1);
+        cache.replace("replace", 2L);
+        cache.compareAndSet("cas", 1L, 2L);
+        cache.getAndPut("swap", 2L);
+        cache.merge("merge", 1L, Long::sum);
+        cache.replace("same", 1L);
+
+        assertThat(keys).filteredOn(this::hasTtl).containsExactly("same");
+        writeUntilAllHaveTtl(keys);
+        assertThat(table.rows).isEqualTo(Maps.toMap(keys, key -> key.equals("same") ? 1L : 2L));
+    }
+
+    private void writeUntilAllHaveTtl(List<String> keys) {
+        try (WriteBehind<String, Long> rows = cache.writeBehind(table, OPTIONS.ttlAfterWrite(Duration.ofHours(1)))) {
+            Await.until("all values have a TTL", () -> keys.stream().allMatch(this::hasTtl));
+            assertThat(rows.failedWrites()).isEmpty();
+        }
+    }
+
+    private boolean hasTtl(String key) {
+        return cache.read(key).expiresAt().isPresent();
+    }
+
+    @Test
     void rejectsCacheThatCanEvictUnwrittenValues() {
+        assertThatThrownBy(() -> cache.writeBehind(table, OPTIONS.ttlAfterWrite(Duration.ofHours(1))))
+                .hasMessageEndingWith("set its eviction to written");
+
         try (WriteBehind<String, Long> rows = cache.writeBehind(table, OPTIONS)) {
             client.alterCache("rows", CacheOptions.defaults().maxEntries(50));
 
             assertThatThrownBy(() -> cache.writeBehind(table, OPTIONS))
-                    .hasMessageContaining("set its eviction to ttl or none");
+                    .hasMessageContaining("set its eviction to written or none");
             Await.until(
                     "writes are rejected",
                     () -> catchThrowable(() -> rows.put("a", 1L)) instanceof InvalidRequestException);

@@ -28,6 +28,11 @@ public record CacheSizeLimit(long maxBytes, long maxEntries, Eviction eviction) 
          * Evicts only values with a TTL, earliest expiry first. Rejects writes if values without a TTL fill the cache.
          */
         TTL,
+        /**
+         * Evicts like {@link #TTL}, for write-behind. A TTL means that the value is in the database, so an updated
+         * value does not inherit it.
+         */
+        WRITTEN,
         /** Never evicts, and rejects writes instead. */
         NONE;
 
@@ -38,7 +43,7 @@ public record CacheSizeLimit(long maxBytes, long maxEntries, Eviction eviction) 
 
         /** Returns whether the policy may evict a value with this expiry time. */
         public boolean mayEvict(long expiresAtMillis) {
-            return isAccessBased() || (this == TTL && expiresAtMillis != Cell.NEVER);
+            return isAccessBased() || (this != NONE && expiresAtMillis != Cell.NEVER);
         }
     }
 

@@ -147,9 +147,12 @@ public final class CacheSettingsParser {
         return switch (text) {
             case "lfu" -> CacheSizeLimit.Eviction.LFU;
             case "ttl" -> CacheSizeLimit.Eviction.TTL;
+            case "written" -> CacheSizeLimit.Eviction.WRITTEN;
             case "lru" -> CacheSizeLimit.Eviction.LRU;
             case "none" -> CacheSizeLimit.Eviction.NONE;
-            default -> throw new IllegalArgumentException("eviction must be lfu, lru, ttl or none, not '" + text + "'");
+            default ->
+                throw new IllegalArgumentException(
+                        "eviction must be lfu, lru, ttl, written or none, not '" + text + "'");
         };
     }
 

@@ -1,8 +1,10 @@
 package io.murmur.quorum.call;
 
 import io.murmur.model.CacheSettings;
+import io.murmur.model.CacheSizeLimit.Eviction;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.Marker;
 import io.murmur.model.ReservedKey;
 import io.murmur.model.TagRecord;
 import io.murmur.model.TypedValue;
@@ -13,6 +15,7 @@ import io.murmur.quorum.common.QuorumCounters;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.common.QuorumSettings;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -103,6 +106,27 @@ public final class CallLimits {
                 ? Math.min(defaultTtl.toMillis(), MAX_TTL_MILLIS)
                 : timeToLiveMillis;
         return millis <= 0 ? Cell.NEVER : wallMillis + millis;
+    }
+
+    /**
+     * Returns the cell to store for an atomic update. Under {@link Eviction#WRITTEN}, a changed value does not inherit
+     * the previous expiry time, or it could expire or be evicted before it is in the database.
+     */
+    public Cell.Live updatedCell(Key key, Cell.@Nullable Live previous, Cell.Live next) {
+        if (previous == null
+                || next.expiresAtMillis() == Cell.NEVER
+                || next.expiresAtMillis() != previous.expiresAtMillis()) {
+            return next;
+        }
+        CacheSettings cache = settings.caches().get(key.cache());
+        if (cache == null || cache.sizeLimit().eviction() != Eviction.WRITTEN) {
+            return next;
+        }
+        // Write-behind writes neither leases nor Redis collections, and both depend on their expiry times.
+        byte[] value = TagEnvelope.unwrap(next).value();
+        return Marker.isMarker(value) || TypedValue.isCollection(value) || Arrays.equals(previous.value(), next.value())
+                ? next
+                : new Cell.Live(next.version(), Cell.NEVER, next.value(), next.lastChange());
     }
 
     /** Returns why a client's put must be rejected, or null if it is allowed. */

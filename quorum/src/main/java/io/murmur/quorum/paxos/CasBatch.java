@@ -165,7 +165,8 @@ final class CasBatch {
         switch (operation.step()) {
             case ChangeFunction.Step.Keep<?> ignored -> {}
             case ChangeFunction.Step.Put<?> put -> {
-                state = new Cell.Live(ballot, put.expiresAtMillis(), put.value(), lastChange);
+                Cell.Live next = new Cell.Live(ballot, put.expiresAtMillis(), put.value(), lastChange);
+                state = context.limits().updatedCell(call.trace().key(), held, next);
                 isChanged = true;
             }
             case ChangeFunction.Step.Remove<?> remove -> {

@@ -8,6 +8,7 @@ import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
+import io.murmur.quorum.call.CallLimits;
 import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.quorum.common.QuorumFailures;
 import java.util.ArrayList;
@@ -70,7 +71,7 @@ final class TransactionCall<R> {
      *
      * @param cells the current cells; may include other keys
      */
-    Map<Key, Cell.@Nullable Live> apply(Map<Key, Cell> cells, long wallMillis) {
+    Map<Key, Cell.@Nullable Live> apply(Map<Key, Cell> cells, long wallMillis, CallLimits limits) {
         List<Cell> current = new ArrayList<>();
         keys.forEach(key -> current.add(TagEnvelope.unwrap(Cell.valueOrTombstone(cells.get(key), wallMillis))));
         TransactionFunction.Changed<R> changed = change.apply(Collections.unmodifiableList(current), wallMillis);
@@ -82,10 +83,11 @@ final class TransactionCall<R> {
             boolean isSame = state == current.get(index);
             if (!isSame) {
                 Key key = keys.get(index);
+                Cell.Live previous = Cell.visible(cells.get(key), wallMillis);
                 next.put(
                         key,
                         state instanceof Cell.Live live
-                                ? withTagsOf(Cell.visible(cells.get(key), wallMillis), live)
+                                ? limits.updatedCell(key, previous, withTagsOf(previous, live))
                                 : null);
             }
         }

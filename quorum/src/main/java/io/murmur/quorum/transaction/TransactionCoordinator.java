@@ -572,7 +572,7 @@ public final class TransactionCoordinator {
                 if (expireIfOverdue(call)) {
                     continue;
                 }
-                Map<Key, Cell.@Nullable Live> changed = call.apply(held, wallMillis);
+                Map<Key, Cell.@Nullable Live> changed = call.apply(held, wallMillis, context.limits());
                 Failure rejection = rejection(changed, held);
                 if (rejection != null) {
                     call.fail(rejection);

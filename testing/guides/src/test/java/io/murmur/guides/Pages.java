@@ -113,7 +113,7 @@ public final class Pages {
         public final CacheWriter<String, Long> table = new Table<>();
 
         public WriteBehindPage() {
-            client.createCache("scores", CacheOptions.defaults().noEviction());
+            client.createCache("scores", CacheOptions.defaults().eviction(CacheOptions.Eviction.WRITTEN));
         }
     }
 

@@ -6,6 +6,7 @@ import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.connection.PendingCall;
 import io.murmur.client.internal.connection.Router;
 import io.murmur.client.internal.options.DefaultCacheOptions;
+import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.model.Clock;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientRequest;
@@ -26,6 +27,10 @@ public final class AdminOperations {
         this.router = router;
         this.clock = clock;
         this.requestTimeout = requestTimeout;
+    }
+
+    public AdminOperations(CacheRequests requests) {
+        this(requests.router(), requests.clock(), requests.timeout(DefaultRequestOptions.DEFAULTS));
     }
 
     public List<CacheDescription> list() {

@@ -121,7 +121,7 @@ public final class CacheCodec<K, V> {
         }
     }
 
-    static MurmurException badRequest(String detail, @Nullable RuntimeException cause) {
+    public static MurmurException badRequest(String detail, @Nullable RuntimeException cause) {
         MurmurException bad = new InvalidRequestException("bad request: " + detail, Effect.NONE);
         bad.initCause(cause);
         return bad;

@@ -44,6 +44,7 @@ public record DefaultCacheDescription(
             case LFU -> Optional.of(CacheOptions.Eviction.LFU);
             case LRU -> Optional.of(CacheOptions.Eviction.LRU);
             case TTL -> Optional.of(CacheOptions.Eviction.TTL);
+            case WRITTEN -> Optional.of(CacheOptions.Eviction.WRITTEN);
             case NONE -> Optional.empty();
         };
     }

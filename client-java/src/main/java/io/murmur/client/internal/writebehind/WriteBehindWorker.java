@@ -1,10 +1,14 @@
 package io.murmur.client.internal.writebehind;
 
+import io.murmur.client.CacheDescription;
+import io.murmur.client.CacheOptions;
 import io.murmur.client.ChangeEvent;
 import io.murmur.client.InvalidRequestException;
 import io.murmur.client.MurmurException;
 import io.murmur.client.ReadResult;
 import io.murmur.client.WriteBehind;
+import io.murmur.client.internal.cache.AdminOperations;
+import io.murmur.client.internal.cache.CacheCodec;
 import io.murmur.client.internal.cache.InternalCache;
 import io.murmur.client.internal.feed.DefaultChangeFeed;
 import io.murmur.client.internal.feed.FeedRequests;
@@ -15,6 +19,7 @@ import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -85,9 +90,26 @@ final class WriteBehindWorker {
     }
 
     void start() {
-        calls.checkNoEviction();
+        checkCacheSettings();
         thread.start();
         daemon(this::sendHeartbeats, "murmur-write-behind-heartbeat").start();
+    }
+
+    private void checkCacheSettings() {
+        calls.checkNoEviction();
+        if (options.ttlAfterWrite() != null && !updatesRemoveTtl()) {
+            throw CacheCodec.badRequest(
+                    "with ttlAfterWrite, an updated value of cache '" + cache.name()
+                            + "' may expire before it is written behind; set its eviction to written",
+                    null);
+        }
+    }
+
+    private boolean updatesRemoveTtl() {
+        List<CacheDescription> caches = new AdminOperations(cache.requests()).list();
+        return caches.stream()
+                .filter(found -> found.name().equals(cache.name()))
+                .anyMatch(found -> found.eviction().equals(Optional.of(CacheOptions.Eviction.WRITTEN)));
     }
 
     /** Throws if the cache's settings have changed so that unwritten values could be evicted. */
@@ -120,7 +142,7 @@ final class WriteBehindWorker {
                 if (!isPolling) {
                     feed.heartbeat();
                 }
-                calls.checkNoEviction();
+                checkCacheSettings();
                 rejection = null;
             } catch (MurmurException e) {
                 if (!e.isTransient() && rejection == null) {

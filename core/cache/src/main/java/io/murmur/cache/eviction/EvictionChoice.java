@@ -104,7 +104,7 @@ record EvictionChoice(List<Value> singles, double shareByAge) {
         return switch (eviction) {
             case LFU -> selectByS3Fifo(sample, used, isOnProbation);
             case LRU -> new EvictionChoice(List.of(), excess(used));
-            case TTL, NONE -> {
+            case TTL, WRITTEN, NONE -> {
                 List<Value> expiring = sample.candidates(
                         value -> eviction.mayEvict(value.expiresAtMillis()),
                         Comparator.comparing((Value value) ->

@@ -82,7 +82,7 @@ public final class ChangeJournals {
                 && caches.isBounded(settings)
                 && settings.sizeLimit().eviction().isAccessBased()) {
             callback.accept(new ClientReply.Failed(new Failure.BadRequest("cache '" + cache
-                    + "' may evict a value before it is written behind; set its eviction to ttl or none")));
+                    + "' may evict a value before it is written behind; set its eviction to written or none")));
             return;
         }
         Feed feed = feeds.get(cache);

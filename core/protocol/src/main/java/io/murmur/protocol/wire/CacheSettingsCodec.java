@@ -22,7 +22,8 @@ final class CacheSettingsCodec {
             CacheSizeLimit.Eviction.NONE,
             CacheSizeLimit.Eviction.LRU,
             CacheSizeLimit.Eviction.LFU,
-            CacheSizeLimit.Eviction.TTL);
+            CacheSizeLimit.Eviction.TTL,
+            CacheSizeLimit.Eviction.WRITTEN);
 
     /** Flag in the eviction byte: the letters of the keyspace events follow. */
     private static final int WITH_EVENTS = 0x40;

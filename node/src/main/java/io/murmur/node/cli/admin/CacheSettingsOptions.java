@@ -28,7 +28,7 @@ final class CacheSettingsOptions {
             names = "--eviction",
             paramLabel = "HOW",
             description = "eviction policy: lfu (least frequently used, the default), lru (least recently used),"
-                    + " ttl (only entries with a TTL) or none (reject writes when full)")
+                    + " ttl (only entries with a TTL), written (for write-behind) or none (reject writes when full)")
     private @Nullable String eviction;
 
     @Option(names = "--read", paramLabel = "LEVEL", description = "default read consistency level, such as quorum")

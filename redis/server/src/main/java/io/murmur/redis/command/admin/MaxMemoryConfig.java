@@ -59,22 +59,25 @@ final class MaxMemoryConfig {
     }
 
     String policy() {
-        return policy(caches.isBounded(cache) ? cache.sizeLimit().eviction() : CacheSizeLimit.Eviction.NONE);
+        CacheSizeLimit.Eviction eviction = cache.sizeLimit().eviction();
+        boolean isInEffect = caches.isBounded(cache) || eviction == CacheSizeLimit.Eviction.WRITTEN;
+        return policy(isInEffect ? eviction : CacheSizeLimit.Eviction.NONE);
     }
 
     private static String policy(CacheSizeLimit.Eviction eviction) {
         return switch (eviction) {
             case LFU -> "allkeys-lfu";
             case LRU -> "allkeys-lru";
-            case TTL -> "volatile-ttl";
+            case TTL, WRITTEN -> "volatile-ttl";
             case NONE -> "noeviction";
         };
     }
 
-    private static CacheSizeLimit.Eviction eviction(String policy) {
-        return Stream.of(CacheSizeLimit.Eviction.values())
+    /** Prefers the cache's current policy, because two policies share a Redis name. */
+    private CacheSizeLimit.Eviction eviction(String policy) {
+        return Stream.concat(Stream.of(cache.sizeLimit().eviction()), Stream.of(CacheSizeLimit.Eviction.values()))
                 .filter(eviction -> policy(eviction).equals(policy))
-                .findAny()
+                .findFirst()
                 .orElseThrow(() -> configError(
                         POLICY, "expected allkeys-lfu, allkeys-lru, volatile-ttl or noeviction, not '" + policy + "'"));
     }
