@@ -135,6 +135,20 @@ class MultiRequestOperationsTest {
     }
 
     @Test
+    void computeStartsNoAttemptThatLeavesNoTimeToWrite() {
+        node.when(ClientRequest.Change.class, reply(new ClientReply.Changed(false, null, null)));
+        BiFunction<String, @Nullable String, String> slow = (key, old) -> {
+            clock.advance(client, Duration.ofMillis(890));
+            return "v" + runs.incrementAndGet();
+        };
+
+        assertThatThrownBy(
+                        () -> cache.compute("k", slow, RequestOptions.defaults().timeout(Duration.ofSeconds(1))))
+                .isInstanceOf(RequestTimeoutException.class);
+        assertThat(runs).hasValue(1);
+    }
+
+    @Test
     void computeDoesNotRunAgainAfterAnUnknownOutcome() {
         node.when(ClientRequest.Change.class, node.failure(new Failure.CacheFull("texts")));
         node.when(ClientRequest.Change.class, 1, node.failure(new Failure.Timeout(1, 2, Failure.Effect.UNKNOWN)));

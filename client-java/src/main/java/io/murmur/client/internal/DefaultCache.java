@@ -17,7 +17,7 @@ import io.murmur.client.WriteBehind;
 import io.murmur.client.WriteBehindOptions;
 import io.murmur.client.WriteResult;
 import io.murmur.client.internal.cache.KeyIterator;
-import io.murmur.client.internal.connection.CallingThreadExecutor;
+import io.murmur.client.internal.connection.CallerExecutor;
 import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.feed.DefaultChangeFeed;
 import io.murmur.client.internal.loading.DefaultLoadingCache;
@@ -141,14 +141,14 @@ final class DefaultCache<K, V> implements Cache<K, V> {
     public Optional<V> compute(
             K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function, RequestOptions options) {
         async.checkBlockingAllowed();
-        return CallingThreadExecutor.await(executor -> async.compute(key, function, options, executor));
+        return CallerExecutor.run(executor -> async.compute(key, function, options, executor));
     }
 
     @Override
     public Optional<V> merge(
             K key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> function, RequestOptions options) {
         async.checkBlockingAllowed();
-        return CallingThreadExecutor.await(executor -> async.merge(key, value, function, options, executor));
+        return CallerExecutor.run(executor -> async.merge(key, value, function, options, executor));
     }
 
     @Override

@@ -30,7 +30,7 @@ public final class ComputeOperations<K, V> {
     /** The maximum backoff starts at 2 ms and doubles with each conflict, up to 64 ms. */
     private static final int MAX_BACKOFF_EXPONENT = 6;
 
-    /** No request starts in the last tenth of the timeout, where a write would probably have an unknown outcome. */
+    /** No write starts in the last tenth of the timeout, where it would probably have an unknown outcome. */
     private static final int RESERVE_DIVISOR = 10;
 
     private final CacheRequests requests;
@@ -113,7 +113,9 @@ public final class ComputeOperations<K, V> {
         }
 
         private void attempt() {
-            if (failIfOutOfTime()) {
+            // Leave time for the read. Otherwise, in an overloaded queue, every operation would read and none would
+            // write.
+            if (failIfOutOfTime(2 * timeoutNanos / RESERVE_DIVISOR)) {
                 return;
             }
             Futures.forwardFailure(
@@ -148,7 +150,7 @@ public final class ComputeOperations<K, V> {
         }
 
         private void write(AtomicOperation operation, Optional<V> value) {
-            if (failIfOutOfTime()) {
+            if (failIfOutOfTime(timeoutNanos / RESERVE_DIVISOR)) {
                 return;
             }
             Futures.forwardFailure(
@@ -169,8 +171,8 @@ public final class ComputeOperations<K, V> {
             attemptAfter(ThreadLocalRandom.current().nextLong(Math.min(maxNanos, timeoutNanos / RESERVE_DIVISOR)));
         }
 
-        private boolean failIfOutOfTime() {
-            boolean isOutOfTime = deadlineNanos - requests.clock().monotonicNanos() < timeoutNanos / RESERVE_DIVISOR;
+        private boolean failIfOutOfTime(long reserveNanos) {
+            boolean isOutOfTime = deadlineNanos - requests.clock().monotonicNanos() < reserveNanos;
             if (isOutOfTime) {
                 future.completeExceptionally(new RequestTimeoutException(
                         "timeout: the key was not updated (conflicts with other writers: " + conflicts

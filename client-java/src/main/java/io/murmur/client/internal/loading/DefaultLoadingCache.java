@@ -10,6 +10,7 @@ import io.murmur.client.ReadResult;
 import io.murmur.client.WriteResult;
 import io.murmur.client.internal.cache.CacheRequests;
 import io.murmur.client.internal.cache.InternalCache;
+import io.murmur.client.internal.connection.CallerExecutor;
 import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.near.DefaultNearCache;
 import io.murmur.client.internal.near.NearCacheSource;

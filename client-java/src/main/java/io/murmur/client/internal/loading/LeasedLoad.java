@@ -3,6 +3,7 @@ package io.murmur.client.internal.loading;
 import io.murmur.client.LoadingCache;
 import io.murmur.client.MurmurException;
 import io.murmur.client.ReadResult;
+import io.murmur.client.internal.connection.CallerExecutor;
 import io.murmur.client.internal.loading.InFlightLoads.Load;
 import io.murmur.client.internal.loading.InFlightLoads.Outcome;
 import io.murmur.client.internal.near.NearCacheSource.Found;

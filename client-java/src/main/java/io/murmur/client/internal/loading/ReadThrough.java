@@ -7,6 +7,7 @@ import io.murmur.client.ReadResult;
 import io.murmur.client.RequestOptions;
 import io.murmur.client.WriteResult;
 import io.murmur.client.internal.cache.InternalCache;
+import io.murmur.client.internal.connection.CallerExecutor;
 import io.murmur.client.internal.near.NearCacheSource.Found;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
 import io.murmur.client.internal.options.DefaultRequestOptions;

@@ -4,6 +4,7 @@ import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.LoadingCache;
 import io.murmur.client.ReadResult;
 import io.murmur.client.RequestOptions;
+import io.murmur.client.internal.connection.CallerExecutor;
 import io.murmur.client.internal.near.NearCacheSource.Found;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
 import io.murmur.model.Marker;

@@ -1,5 +1,6 @@
 package io.murmur.client.internal.loading;
 
+import io.murmur.client.internal.connection.CallerExecutor;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,4 +1,4 @@
-package io.murmur.client.internal.loading;
+package io.murmur.client.internal.connection;
 
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the steps of an asynchronous operation on the thread that waits for it. A blocking cache thereby shares the
- * asynchronous lease protocol, while its loader sees the caller's thread-locals, such as a transaction.
+ * asynchronous code, while a loader or function sees the caller's thread-locals, such as a transaction.
  */
-final class CallerExecutor implements Executor {
+public final class CallerExecutor implements Executor {
 
     private final BlockingQueue<Runnable> steps = new LinkedBlockingQueue<>();
 
@@ -22,14 +22,14 @@ final class CallerExecutor implements Executor {
     private CallerExecutor() {}
 
     /** Runs an operation to its end. Throws its failure, wrapped in a {@link CompletionException} if it is checked. */
-    static <T> T run(Function<Executor, CompletableFuture<T>> operation) {
+    public static <T> T run(Function<Executor, CompletableFuture<T>> operation) {
         CallerExecutor executor = new CallerExecutor();
         CompletableFuture<T> result = operation.apply(executor).whenCompleteAsync((value, failure) -> {}, executor);
         while (!result.isDone()) {
             executor.take().run();
         }
         try {
-            return result.join();
+            return Futures.await(result);
         } catch (CompletionException e) {
             if (e.getCause() instanceof Error error) {
                 throw error;
@@ -44,7 +44,7 @@ final class CallerExecutor implements Executor {
     }
 
     /** Makes an interrupt fail the given wait. Requests are not interruptible, so no lease is left behind. */
-    void failOnInterrupt(CompletableFuture<?> wait) {
+    public void failOnInterrupt(CompletableFuture<?> wait) {
         interruptible = wait;
     }
 
