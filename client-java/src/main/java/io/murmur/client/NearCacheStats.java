@@ -6,7 +6,10 @@ public interface NearCacheStats {
     /** Returns the number of lookups that were served from this process, including cached empty results. */
     long hitCount();
 
-    /** Returns the number of lookups that found no usable local copy. */
+    /**
+     * Returns the number of lookups that had to read the underlying cache. An unsuccessful
+     * {@link NearCache#getIfPresent} does not count, because it is usually followed by such a lookup.
+     */
     long missCount();
 
     /** Returns the fraction of lookups that were hits, from 0 to 1, or 1 if there were no lookups. */

@@ -43,6 +43,13 @@ class NearCacheTest {
     }
 
     @Test
+    void localLookupFollowedByReadCountsAsOneMiss() {
+        assertThat(near.getIfPresent("k").or(() -> near.get("k"))).isEmpty();
+
+        assertThat(near.stats().missCount()).isEqualTo(1);
+    }
+
+    @Test
     void localHitSendsNoRequest() {
         cache.put("k", "one");
 

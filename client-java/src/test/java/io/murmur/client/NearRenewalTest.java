@@ -110,6 +110,23 @@ class NearRenewalTest {
     }
 
     @Test
+    void renewalEndsWhenPeriodicReadFindsNoValue() {
+        cache.put("k", "one");
+        NearCache<String, String> near =
+                cache.loading(key -> Optional.of("two")).near(1 << 20, BOUND);
+        assertThat(near.get("k")).contains("one");
+
+        // No change is reported, as if the value came from a replica that had missed a delete.
+        cluster.node(1).cells().clear();
+        for (int bounds = 0; bounds < 33; bounds++) {
+            near.getIfPresent("k");
+            passBoundAndConfirm(Duration.ZERO);
+        }
+
+        assertThat(near.getIfPresent("k")).isEmpty();
+    }
+
+    @Test
     void pollsOnlyWhileInUse() {
         NearCache<String, String> near = cache.near(1 << 20, BOUND);
         near.get("k");

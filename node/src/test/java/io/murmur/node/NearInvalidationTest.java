@@ -7,6 +7,7 @@ import io.murmur.client.Codec;
 import io.murmur.client.LoadingOptions;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.NearCache;
+import io.murmur.fixtures.RespClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -39,8 +40,7 @@ class NearInvalidationTest {
         client.close();
     }
 
-    @Test
-    void pushesEveryKindOfChange() {
+    private NearCache<String, String> subscribedNearCache() {
         NearCache<String, String> near = cache.near(1 << 20, Duration.ofHours(1));
         near.get("probe");
         // The subscription starts in the background, and may miss the first writes.
@@ -48,6 +48,33 @@ class NearInvalidationTest {
             cache.put("probe", "value");
             return near.get("probe").isPresent();
         });
+        return near;
+    }
+
+    @Test
+    void pushesRedisWritesAndTransactions() throws Exception {
+        NearCache<String, String> near = subscribedNearCache();
+        try (RespClient redis = new RespClient(CLUSTER.get().node("b").respPort())) {
+            redis.run("MURMUR CACHE " + cache.name());
+            for (List<String> commands : List.of(
+                    List.of("SET {k} 1"),
+                    List.of("INCR {k}"),
+                    List.of("MULTI", "INCR {k}", "INCR {k}2", "EXEC"),
+                    List.of("RENAME {k}2 {k}"),
+                    List.of("PEXPIRE {k} 0"))) {
+                Optional<String> before = near.get("{k}");
+                for (String command : commands) {
+                    redis.run(command);
+                }
+                await(() -> !near.get("{k}").equals(before));
+                assertThat(near.get("{k}")).isEqualTo(cache.get("{k}"));
+            }
+        }
+    }
+
+    @Test
+    void pushesEveryKindOfChange() {
+        NearCache<String, String> near = subscribedNearCache();
         List<Runnable> changes = List.of(
                 () -> cache.put("k", "one"),
                 () -> cache.compareAndSet("k", "one", "two"),

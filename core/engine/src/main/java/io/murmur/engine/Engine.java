@@ -90,7 +90,7 @@ public final class Engine implements Receiver {
     private final ChangeTracker changes;
     private final ChangeJournals journals;
     private final InvalidationFeeds invalidations;
-    private final SilentPeers silentPeers = new SilentPeers();
+    private final SilentPeers silentPeers = new SilentPeers(this::ring);
     private volatile @Nullable Ring ring;
     private volatile BiConsumer<NodeId, PubSubMessage> pubSubListener = (from, message) -> {};
 
@@ -456,7 +456,7 @@ public final class Engine implements Receiver {
 
     @Override
     public void receive(NodeId from, Message message) {
-        silentPeers.receivedFrom(from);
+        silentPeers.receivedFrom(from, message);
         switch (message) {
             case PeerRequest request -> {
                 if (ring() != null) {

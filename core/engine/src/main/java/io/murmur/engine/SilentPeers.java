@@ -1,10 +1,16 @@
 package io.murmur.engine;
 
+import io.murmur.cluster.message.CompareDigests;
+import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.Message;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Detects messages from nodes that a near-cache subscription assumes to be down (decision 0052). The map is empty while
@@ -14,11 +20,25 @@ final class SilentPeers {
 
     private final Map<NodeId, Long> periods = new ConcurrentHashMap<>();
     private final AtomicLong lastPeriod = new AtomicLong();
+    private final Supplier<@Nullable Ring> rings;
+
+    /** Creates an instance. {@code rings} supplies this node's ring, or null if it has none yet. */
+    SilentPeers(Supplier<@Nullable Ring> rings) {
+        this.rings = rings;
+    }
 
     /** Ends a node's period of silence. Call it before the node's message is processed. */
-    void receivedFrom(NodeId node) {
-        if (!periods.isEmpty()) {
-            periods.remove(node);
+    void receivedFrom(NodeId node, Message message) {
+        if (periods.isEmpty()) {
+            return;
+        }
+        periods.remove(node);
+        if (message instanceof PeerRequest || message instanceof CompareDigests) {
+            Ring ring = rings.get();
+            if (ring == null || ring.member(node) == null) {
+                // A coordinator outside the ring is not polled, so any silent node may be replying to it.
+                periods.clear();
+            }
         }
     }
 

@@ -57,6 +57,14 @@ class AuthorizationTest {
     }
 
     @Test
+    void pollingForInvalidationsRequiresReadPermission() {
+        assertThat(Authorization.of(new ClientRequest.GetInvalidations(1, 1, 0, "readable", 0, 0, 0), USER))
+                .isEqualTo(Authorization.ALLOWED);
+        assertThat(Authorization.of(new ClientRequest.GetInvalidations(1, 1, 0, "writable", 0, 0, 0), USER))
+                .isEqualTo(new Authorization.Denied(new ClientReply.One(1, 0, forbidden("read", "writable"))));
+    }
+
+    @Test
     void readAndWriteAreSeparatePermissions() {
         assertThat(get("readable")).isEqualTo(Authorization.ALLOWED);
         assertThat(put("writable")).isEqualTo(Authorization.ALLOWED);

@@ -13,6 +13,7 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingPlanner;
 import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.NetworkConditions;
@@ -22,6 +23,7 @@ import io.murmur.simulation.Transcript;
 import io.murmur.simulation.World;
 import io.murmur.simulation.WorldSettings;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -38,6 +40,9 @@ class NearCacheBoundTest {
 
     /** Coordinates the reads. */
     private static final NodeId C = new NodeId(3, 3);
+
+    /** Has left the ring, but is still running. */
+    private static final NodeId OUTSIDER = new NodeId(4, 4);
 
     private static final Key KEY = Key.of(ClusterScenario.CACHE.name(), "key");
     private static final Duration SETTLE = Duration.ofSeconds(3);
@@ -98,6 +103,23 @@ class NearCacheBoundTest {
     }
 
     @Test
+    void coordinatorOutsideTheRingPreventsRenewalWhileNodeIsSilent() {
+        Cluster cluster = new Cluster(Mutant.NONE, OUTSIDER);
+        cluster.disconnect(A, C);
+        cluster.disconnect(B, C);
+        cluster.disconnect(A, OUTSIDER);
+        cluster.store(KEY, cluster.update, A);
+        cluster.world.run(SETTLE.multipliedBy(2));
+        cluster.world.runUntil(cluster::isStale, SETTLE);
+        assertThat(cluster.isStale()).isTrue();
+
+        // The copy was read from B and C, although no member receives messages from C.
+        cluster.store(KEY, cluster.update, C);
+        cluster.world.run(MAX_STALENESS);
+        assertThat(cluster.isStale()).isFalse();
+    }
+
+    @Test
     void evictionMarkInvalidatesCopy() {
         assertBoundHoldsUnless(
                 Mutant.OMIT_MARKS_FROM_INVALIDATIONS,
@@ -135,12 +157,17 @@ class NearCacheBoundTest {
         private final Cell update;
 
         Cluster(Mutant mutant) {
+            this(mutant, C);
+        }
+
+        Cluster(Mutant mutant, NodeId coordinator) {
             world = new World(
                     1,
                     WorldSettings.DEFAULT,
                     MurmurProcess.with(mutant, SimulationProfile.HINTS_ALONE),
                     Transcript.NONE);
-            List<Member> members = Stream.of(A, B, C)
+            List<Member> members = Stream.of(A, B, C, coordinator)
+                    .distinct()
                     .map(id -> new Member(id, "n" + id.low(), "host", 7000, "region", "zone", 1))
                     .toList();
             members.forEach(member -> world.addNode(member.id(), member.name()));
@@ -149,13 +176,16 @@ class NearCacheBoundTest {
             world.conditions(new NetworkConditions(0, 0, 200, 200, 0, 200));
             world.startAll();
             world.run(SETTLE);
+            if (coordinator.equals(OUTSIDER)) {
+                world.publish(new Ring(2, 16, 3, members.subList(0, 3), Collections.nCopies(16, List.of(A, B, C))));
+            }
             long nowMillis = world.addClient(new NodeId(9, 9), "writer", (from, reply) -> {})
                     .clock()
                     .wallMillis();
             Version version = new Version(Version.before(nowMillis).timestamp(), A);
             store(KEY, new Cell.Live(version, Cell.NEVER, "old".getBytes(UTF_8)), A, B, C);
             update = new Cell.Live(version.later(1), Cell.NEVER, "new".getBytes(UTF_8));
-            near = new SimulatedNearCache(world, List.of(KEY), () -> A, () -> C);
+            near = new SimulatedNearCache(world, List.of(KEY), () -> A, () -> coordinator);
             world.run(SETTLE);
             assertThat(isStale()).isTrue();
         }

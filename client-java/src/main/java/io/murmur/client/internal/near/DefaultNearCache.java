@@ -147,11 +147,7 @@ public final class DefaultNearCache<K, V> implements NearCache<K, V> {
     @Override
     public Optional<V> getIfPresent(K key) {
         LocalEntry<K, V> entry = entries.get(localKey(key));
-        if (entry != null && isFresh(entry)) {
-            return hit(entry);
-        }
-        misses.increment();
-        return Optional.empty();
+        return entry != null && isFresh(entry) ? hit(entry) : Optional.empty();
     }
 
     private Optional<V> hit(LocalEntry<K, V> entry) {
@@ -168,7 +164,11 @@ public final class DefaultNearCache<K, V> implements NearCache<K, V> {
     /** Tries to renew an old entry, and queues a refresh if needed. Returns whether it is within the bound. */
     private boolean renew(LocalEntry<K, V> entry, long now) {
         poller.markUsed(now);
-        entry.renew();
+        boolean isReadDue = (now - entry.startNanos) / BOUNDS_PER_READ > maxStalenessNanos;
+        // The entry must expire if the periodic read fails or finds no value to replace it.
+        if (!(isReadDue && entry.isRefreshQueued)) {
+            entry.renew();
+        }
         long ageNanos = entry.ageNanos(now);
         if (ageNanos == LocalCopies.Copy.INVALID && discard(entry)) {
             invalidations.increment();
@@ -176,7 +176,7 @@ public final class DefaultNearCache<K, V> implements NearCache<K, V> {
         if (ageNanos >= maxStalenessNanos) {
             return false;
         }
-        if (ageNanos >= refreshAfterNanos || (now - entry.startNanos) / BOUNDS_PER_READ > maxStalenessNanos) {
+        if (ageNanos >= refreshAfterNanos || isReadDue) {
             queueRefresh(entry);
         }
         return true;
