@@ -1,4 +1,4 @@
-/** {@code bench cacheable}: compares {@code @Cacheable} hits with Murmur, Hazelcast, Redisson and Caffeine. */
+/** {@code bench cacheable}: compares {@code @Cacheable} hits and locks with Hazelcast, Redisson and Caffeine. */
 @NullMarked
 package io.murmur.benchmarks.peers.cacheable;
 

@@ -1,0 +1,130 @@
+package io.murmur.benchmarks.peers.cacheable;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.io.Closer;
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import io.murmur.benchmarks.common.RedisProcesses;
+import io.murmur.benchmarks.common.RedisProcesses.Appending;
+import io.murmur.benchmarks.peers.HazelcastServers;
+import io.murmur.benchmarks.peers.hazelcast.HazelcastMember;
+import io.murmur.node.demo.LocalCluster;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The processes of one compared cache: its servers, and a {@link BenchmarkApplication} that uses them. */
+final class CacheProcesses {
+
+    private static final String HOST = "127.0.0.1";
+    private static final int NODES = 3;
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final String cache;
+    private final String classPath;
+    private final int port;
+    private final Closer closer;
+    private final Process application;
+
+    /**
+     * Starts the processes.
+     *
+     * @param port the first of three consecutive ports
+     * @param closer stops the processes and deletes their files
+     */
+    CacheProcesses(String cache, String classPath, int port, int keys, String threadKind, Closer closer)
+            throws IOException, InterruptedException {
+        this.cache = cache;
+        this.classPath = classPath;
+        this.port = port;
+        this.closer = closer;
+        Path folder = Files.createTempDirectory("cacheable");
+        closer.register(() -> MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE));
+        switch (cache) {
+            case "hazelcast", "hazelcast-near" -> startHazelcast();
+            case "redisson" -> startValkey(folder, Appending.NO);
+            case "redisson-fsync" -> startValkey(folder, Appending.ALWAYS);
+            case "caffeine" -> {}
+            default -> startMurmur(folder.resolve("data"));
+        }
+        this.application = java(
+                BenchmarkApplication.class, Redirect.INHERIT, cache, address(0), Integer.toString(keys), threadKind);
+    }
+
+    String cache() {
+        return cache;
+    }
+
+    Measurement measure(String operation, int threads, int seconds) throws IOException {
+        application.outputWriter().write(operation + " " + threads + " " + seconds + "\n");
+        application.outputWriter().flush();
+        // The JVM itself may print to the standard output too.
+        String line = application.inputReader().lines().filter(text -> text.startsWith("{")).findFirst().orElse(null);
+        if (line == null) {
+            throw new IOException("the application that uses " + cache + " failed; see its output above");
+        }
+        return JSON.readValue(line, Measurement.class);
+    }
+
+    /** Starts three nodes with fsync and one shard each. */
+    private void startMurmur(Path folder) throws IOException, InterruptedException {
+        LocalCluster.Hosts hosts = new LocalCluster.Hosts() {
+            @Override
+            public String address(int node) {
+                return HOST;
+            }
+
+            @Override
+            public List<String> run(int node, List<String> command) {
+                List<String> changed = new ArrayList<>(command);
+                changed.set(command.indexOf("-cp") + 1, classPath);
+                return changed;
+            }
+        };
+        LocalCluster cluster =
+                new LocalCluster(folder, port, NODES, NODES, List.of("--set", "shards=1"), List.of(), hosts);
+        closer.register(cluster::close);
+        cluster.prepareFolder();
+        cluster.checkPorts();
+        cluster.startFounders();
+        for (int node = 0; node < NODES; node++) {
+            cluster.awaitReady(node);
+        }
+    }
+
+    /** Starts three members that each store every value in memory. Reads go to the key's primary. */
+    private void startHazelcast() throws IOException {
+        String addresses = String.join(",", address(0), address(1), address(2));
+        List<Process> members = new ArrayList<>();
+        for (int node = 0; node < NODES; node++) {
+            members.add(java(HazelcastMember.class, Redirect.DISCARD, Integer.toString(port + node), addresses));
+        }
+        for (Process member : members) {
+            if (member.inputReader().lines().noneMatch("ready"::equals)) {
+                throw new IOException("a Hazelcast member exited during startup");
+            }
+        }
+    }
+
+    private void startValkey(Path folder, Appending appending) throws IOException, InterruptedException {
+        closer.register(RedisProcesses.one("valkey-server", folder, port, appending)::close);
+    }
+
+    private String address(int node) {
+        return HOST + ":" + (port + node);
+    }
+
+    private Process java(Class<?> main, Redirect errors, String... arguments) throws IOException {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(HazelcastServers.OPENED);
+        command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "-Xmx2g", "-cp", classPath, main.getName()));
+        command.addAll(List.of(arguments));
+        Process process = new ProcessBuilder(command).redirectError(errors).start();
+        closer.register(() -> process.destroyForcibly().onExit().join());
+        return process;
+    }
+}
