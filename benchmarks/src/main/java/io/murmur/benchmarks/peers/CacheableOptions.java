@@ -96,7 +96,9 @@ public final class CacheableOptions {
 
     /** Returns the caches to compare, including {@code baseline} if another checkout is given. */
     public List<String> caches() {
-        return baseline == null ? caches : Stream.concat(caches.stream(), Stream.of("baseline")).toList();
+        return baseline == null
+                ? caches
+                : Stream.concat(caches.stream(), Stream.of("baseline")).toList();
     }
 
     /** Returns the class path of a cache's processes. The baseline runs this build's benchmark on its own libraries. */

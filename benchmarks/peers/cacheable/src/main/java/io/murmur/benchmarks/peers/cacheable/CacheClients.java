@@ -1,5 +1,6 @@
 package io.murmur.benchmarks.peers.cacheable;
 
+import com.google.common.base.Suppliers;
 import com.hazelcast.client.HazelcastClient;
 import com.hazelcast.client.config.ClientConfig;
 import com.hazelcast.config.InMemoryFormat;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.redisson.Redisson;
 import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
@@ -53,7 +55,8 @@ final class CacheClients {
         context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("benchmark", properties));
         AutoConfigurationPackages.register(context, CacheClients.class.getPackageName());
         context.register(MurmurAutoConfiguration.class);
-        return name -> context.getBean(MurmurClient.class); //LOCK
+        Supplier<MurmurClient> client = Suppliers.memoize(() -> context.getBean(MurmurClient.class));
+        return name -> lockAndUnlock(client.get().lock(name));
     }
 
     /** Uses map locks, because Hazelcast's {@code FencedLock} needs the Enterprise edition. */

@@ -62,7 +62,12 @@ final class CacheProcesses {
         application.outputWriter().write(operation + " " + threads + " " + seconds + "\n");
         application.outputWriter().flush();
         // The JVM itself may print to the standard output too.
-        String line = application.inputReader().lines().filter(text -> text.startsWith("{")).findFirst().orElse(null);
+        String line = application
+                .inputReader()
+                .lines()
+                .filter(text -> text.startsWith("{"))
+                .findFirst()
+                .orElse(null);
         if (line == null) {
             throw new IOException("the application that uses " + cache + " failed; see its output above");
         }

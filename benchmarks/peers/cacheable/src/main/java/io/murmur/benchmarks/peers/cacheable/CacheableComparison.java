@@ -34,7 +34,15 @@ final class CacheableComparison {
                 "cacheable " + String.join(" ", arguments),
                 "each row is the median of " + options.rounds() + " alternating rounds");
         results.header(
-                "operation", "threads", "cache", "ops/s", "min, max", "client CPU, µs/op", "p50, µs", "p99, µs", "misses");
+                "operation",
+                "threads",
+                "cache",
+                "ops/s",
+                "min, max",
+                "client CPU, µs/op",
+                "p50, µs",
+                "p99, µs",
+                "misses");
         try (Closer closer = Closer.create()) {
             List<CacheProcesses> caches = new ArrayList<>();
             for (String cache : options.caches()) {
@@ -52,7 +60,8 @@ final class CacheableComparison {
         results.write(options.resultFolder(), "cacheable");
     }
 
-    private static void compare(String operation, List<CacheProcesses> caches, CacheableOptions options, Results results)
+    private static void compare(
+            String operation, List<CacheProcesses> caches, CacheableOptions options, Results results)
             throws IOException {
         for (CacheProcesses cache : caches) {
             cache.measure(operation, Collections.max(options.threads()), options.warmUpSeconds());
