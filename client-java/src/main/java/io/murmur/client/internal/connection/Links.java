@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
 public final class Links {
 
     /**
-     * How long consecutive requests stick to the same replica, so that the client, the node and its peers can batch
+     * How long concurrent requests stick to the same replica, so that the client, the node and its peers can batch
      * system calls.
      */
-    private static final long STICKY_NANOS = 2_000_000;
+    private static final long STICKY_NANOS = 20_000_000;
 
     private final ConnectionSettings settings;
     private final EventLoop loop;
@@ -80,9 +80,11 @@ public final class Links {
      * Selects the connection for a request, or returns null if none is usable. Prefers the key's replicas, especially
      * in the local zone. Possibly stalled nodes and the node of the previous attempt come last. Ties go to the
      * connection that recent requests used, or else round-robin.
+     *
+     * @param isConcurrent whether the client has other pending requests
      */
     @Nullable
-    Link choose(PendingCall call, @Nullable Ring ring, long nowNanos) {
+    Link choose(PendingCall call, @Nullable Ring ring, boolean isConcurrent, long nowNanos) {
         if (ring == null && call.isWrite()) {
             // A write needs a version, which needs the cluster time that arrives with the first ring.
             return null;
@@ -93,7 +95,8 @@ public final class Links {
         }
         Link best = null;
         int bestRank = Integer.MAX_VALUE;
-        Link sticky = call.prefersFirstReplica() ? null : currentStickyLink(nowNanos);
+        boolean mayStick = isConcurrent && !call.prefersFirstReplica() && nowNanos - stickySinceNanos < STICKY_NANOS;
+        Link sticky = mayStick ? stickyLink : null;
         if (sticky == null) {
             roundRobin++;
         }
@@ -115,7 +118,7 @@ public final class Links {
             }
         }
         if (best != null && bestRank < 4) {
-            if (sticky == null) {
+            if (sticky == null && !call.prefersFirstReplica()) {
                 stickyLink = best;
                 stickySinceNanos = nowNanos;
             }
@@ -130,18 +133,6 @@ public final class Links {
             }
         }
         return best;
-    }
-
-    /**
-     * Returns the connection that consecutive requests should reuse for batching, or null if its time slice has ended
-     * or it is idle.
-     */
-    private @Nullable Link currentStickyLink(long nowNanos) {
-        return stickyLink != null
-                        && nowNanos - stickySinceNanos < STICKY_NANOS
-                        && !stickyLink.inFlight().isEmpty()
-                ? stickyLink
-                : null;
     }
 
     @SuppressWarnings("ReferenceEquality") // There is one link per node.

@@ -23,14 +23,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -86,8 +83,7 @@ public final class Router implements Link.Listener {
 
     private final CompletableFuture<Ring> firstRing = new CompletableFuture<>();
 
-    private final Queue<PendingCall> submitted = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean isDrainScheduled = new AtomicBoolean();
+    private final SubmissionQueue<PendingCall> submitted = new SubmissionQueue<>(this::scheduleDrain, Thread::yield);
     private final AtomicInteger pending = new AtomicInteger();
     private final Runnable drain = this::drain;
 
@@ -223,28 +219,28 @@ public final class Router implements Link.Listener {
             return;
         }
         submitted.add(call);
-        if (isDrainScheduled.compareAndSet(false, true)) {
-            try {
-                loop.execute(drain);
-            } catch (RejectedExecutionException e) {
-                // The event loop has shut down.
-                closed = true;
-                drain();
-            }
+    }
+
+    private void scheduleDrain() {
+        try {
+            loop.execute(drain);
+        } catch (RejectedExecutionException e) {
+            // The event loop has shut down.
+            closed = true;
+            drain();
         }
     }
 
     /** Routes the submitted requests. Once the client is closed, fails them instead, and may run on any thread. */
     public void drain() {
-        isDrainScheduled.set(false);
-        for (PendingCall call = submitted.poll(); call != null; call = submitted.poll()) {
+        submitted.drain(call -> {
             if (closed) {
                 failClosed(call);
             } else {
                 retryBudget.recordRequest();
                 route(call);
             }
-        }
+        });
     }
 
     private void failClosed(PendingCall call) {
@@ -276,7 +272,7 @@ public final class Router implements Link.Listener {
                 call.assignVersion(
                         call.isAtomic() ? versions.nextOperationId(now) : versions.next(versionNodeId(call), now), now);
             }
-            Link link = links.choose(call, known.ring(), now);
+            Link link = links.choose(call, known.ring(), pending.get() > 1, now);
             call.setSendBufferFull(
                     link != null && !link.send(call, known.epoch(), now, attemptTimeoutNanos(call, left)));
             if (link == null || call.wasSendBufferFull()) {
@@ -460,6 +456,7 @@ public final class Router implements Link.Listener {
 
     /** Runs periodically to handle timeouts and late replies, probe suspect nodes and refresh the ring. */
     void sweep() {
+        drain();
         long now = clock.monotonicNanos();
         boolean hasClientStalled = now - sweptNanos > CLIENT_STALL_NANOS;
         sweptNanos = now;

@@ -2,6 +2,8 @@ package io.murmur.client.internal.options;
 
 import io.murmur.client.RequestOptions;
 import io.murmur.model.Level;
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.Set;
 
 /** Declares which {@link RequestOptions} apply to each operation. A timeout applies to all of them. */
@@ -48,12 +50,12 @@ public enum CacheOperation {
 
     private final String methodName;
 
-    @SuppressWarnings("ImmutableEnumChecker") // Set.of is immutable.
-    private final Set<Option> supported;
+    @SuppressWarnings("ImmutableEnumChecker") // Only the constructor modifies it.
+    private final Set<Option> supported = EnumSet.noneOf(Option.class);
 
     CacheOperation(String methodName, Option... supported) {
         this.methodName = methodName;
-        this.supported = Set.of(supported);
+        Collections.addAll(this.supported, supported);
     }
 
     /**
