@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.cache.Cache;
@@ -56,27 +55,25 @@ public final class MurmurCacheManager implements CacheManager, DisposableBean {
         this.serializers = serializers;
         // Reject an unknown default serializer at startup, instead of on the first use of a cache.
         Optional.ofNullable(properties.getDefaults().getSerializer()).ifPresent(serializers::get);
-        properties.getCaches().keySet().forEach(name -> {
-            SpringCache cache = new SpringCache(name, client, properties, serializers, threads);
-            caches.put(name, cache);
-            cache.create();
-        });
+        properties.getCaches().keySet().forEach(this::open);
     }
 
+    /** Returns a cache. While it is being created in the cluster, every caller waits for up to the configured timeout. */
     @Override
     public Cache getCache(String name) {
         SpringCache known = caches.get(name);
-        if (known != null) {
-            return known;
-        }
+        SpringCache cache = known != null ? known : open(name);
+        cache.awaitCreation();
+        return cache;
+    }
+
+    private SpringCache open(String name) {
         SpringCache created = new SpringCache(name, client, properties, serializers, threads);
         SpringCache before = caches.putIfAbsent(name, created);
         if (before != null) {
             return before;
         }
-        created.create()
-                .completeOnTimeout(null, properties.getTimeout().toMillis(), TimeUnit.MILLISECONDS)
-                .join();
+        created.startCreation(properties.getTimeout());
         listeners.forEach(listener -> listener.accept(created));
         return created;
     }

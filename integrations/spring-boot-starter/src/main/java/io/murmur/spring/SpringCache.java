@@ -53,6 +53,7 @@ final class SpringCache extends AbstractValueAdaptingCache {
     private final @Nullable CacheOptions sizeLimits;
     private final Cache<Object, Object> atomic;
     private final SpringThreads threads;
+    private final CompletableFuture<Void> creationWait = new CompletableFuture<>();
     private final AtomicBoolean isCreating = new AtomicBoolean();
     private final AtomicLong warnedNanos = new AtomicLong(System.nanoTime() - WARNING_PAUSE_NANOS);
     private final LongAdder atomicPuts = new LongAdder();
@@ -103,11 +104,22 @@ final class SpringCache extends AbstractValueAdaptingCache {
         return treatsFailureAsMiss ? chosen : chosen.failWhenUnavailable();
     }
 
+    /** Starts to create the cache in the cluster. The timeout limits only {@link #awaitCreation}, not the attempts. */
+    void startCreation(Duration timeout) {
+        creationWait.completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS);
+        create().thenRun(() -> creationWait.complete(null));
+    }
+
+    /** Waits until the first attempt to create the cache has ended or timed out. */
+    void awaitCreation() {
+        creationWait.join();
+    }
+
     /**
      * Creates the cache in the cluster if it is absent, and applies the configured size limits. The future completes
      * normally after the first attempt; transient failures are retried in the background.
      */
-    CompletableFuture<Void> create() {
+    private CompletableFuture<Void> create() {
         return CompletableFuture.runAsync(this::createOrResize, threads.calls()).exceptionally(failure -> {
             warn(
                     "cannot create or resize the cache '{}': {}",

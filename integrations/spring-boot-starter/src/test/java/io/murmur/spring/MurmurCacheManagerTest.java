@@ -14,13 +14,16 @@ import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.testsupport.EmbeddedMurmur;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -158,6 +161,41 @@ class MurmurCacheManagerTest {
         assertThat(near().putIfAbsent("free", "ours")).isNull();
 
         assertThat(near().get("free", String.class)).isEqualTo("ours");
+    }
+
+    @Test
+    void everyFirstCallerWaitsForCreation() throws Exception {
+        CompletableFuture<Void> mayCreate = new CompletableFuture<>();
+        MurmurClient delayed = (MurmurClient) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {MurmurClient.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("createCacheIfAbsent")) {
+                        mayCreate.join();
+                    }
+                    return method.invoke(client, arguments);
+                });
+        MurmurProperties properties = new MurmurProperties();
+        properties.setTimeout(Duration.ofMinutes(1));
+        properties.setCaches(Map.of("listed", new MurmurProperties.CacheProperties()));
+        MurmurCacheManager manager = new MurmurCacheManager(delayed, properties);
+        List<FutureTask<Boolean>> callers = new ArrayList<>();
+        try {
+            for (String name : List.of("listed", "unlisted", "unlisted")) {
+                FutureTask<Boolean> caller = new FutureTask<>(() -> {
+                    manager.getCache(name);
+                    return mayCreate.isDone() && client.describeCache(name).isPresent();
+                });
+                callers.add(caller);
+                Thread thread = Thread.ofPlatform().daemon().start(caller);
+                await(() -> caller.isDone() || thread.getState() == Thread.State.WAITING);
+            }
+            mayCreate.complete(null);
+
+            for (FutureTask<Boolean> caller : callers) {
+                assertThat(caller.get()).isTrue();
+            }
+        } finally {
+            manager.destroy();
+        }
     }
 
     @Test

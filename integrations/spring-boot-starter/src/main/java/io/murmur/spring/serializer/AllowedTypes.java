@@ -3,6 +3,8 @@ package io.murmur.spring.serializer;
 import java.util.Collection;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.springframework.util.LinkedCaseInsensitiveMap;
 
 /** The allow-list of classes in stored values. A class is checked by name, before it is loaded. Immutable. */
 final class AllowedTypes {
@@ -19,7 +21,8 @@ final class AllowedTypes {
 
     AllowedTypes(ClassLoader classLoader, Collection<String> names) {
         this.classLoader = classLoader;
-        this.names = names.stream()
+        // Spring JDBC returns rows in this map class.
+        this.names = Stream.concat(names.stream(), Stream.of(LinkedCaseInsensitiveMap.class.getName()))
                 .map(name -> name.replaceFirst("\\.\\**$", "").replace('$', '.'))
                 .toList();
     }

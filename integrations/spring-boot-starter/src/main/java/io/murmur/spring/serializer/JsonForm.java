@@ -20,7 +20,7 @@ sealed interface JsonForm {
     /**
      * A JSON object with one property for each field.
      *
-     * @param indexes the position of each name in {@code fields}
+     * @param indexes the position in {@code fields} for each property name, in ascending order
      */
     record Fields(List<Field> fields, Map<String, Integer> indexes, Creator creator) implements JsonForm {}
 

@@ -25,6 +25,7 @@ import java.time.Year;
 import java.time.YearMonth;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
+import java.util.AbstractMap.SimpleImmutableEntry;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -60,6 +61,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.objenesis.ObjenesisStd;
 import org.springframework.objenesis.instantiator.ObjectInstantiator;
+import org.springframework.util.LinkedCaseInsensitiveMap;
 import org.springframework.util.ReflectionUtils;
 
 /** Selects the {@link JsonForm} of each class. */
@@ -69,7 +71,7 @@ final class JsonForms {
     private static final Set<String> SERIALIZATION_METHODS =
             Set.of("writeObject", "readObject", "writeReplace", "readResolve", "writeExternal");
 
-    private static final Map<Class<?>, JsonForm> JDK_FORMS = new HashMap<>();
+    private static final Map<Class<?>, JsonForm> BUILT_IN = new HashMap<>();
 
     static {
         scalar(String.class, text -> text);
@@ -121,7 +123,7 @@ final class JsonForms {
         elements(
                 Map.Entry.class,
                 entry -> Arrays.asList(entry.getKey(), entry.getValue()),
-                list -> Map.entry(list.get(0), list.get(1)));
+                list -> new SimpleImmutableEntry<>(list.get(0), list.get(1)));
 
         collection(ArrayList.class, list -> list);
         collection(LinkedList.class, LinkedList::new);
@@ -137,6 +139,7 @@ final class JsonForms {
         map(TreeMap.class, TreeMap::new);
         map(ConcurrentHashMap.class, ConcurrentHashMap::new);
         map(EnumMap.class, JsonForms::enumMap);
+        map(LinkedCaseInsensitiveMap.class, JsonForms::caseInsensitiveMap);
     }
 
     private JsonForms() {}
@@ -146,20 +149,20 @@ final class JsonForms {
     }
 
     private static <T> void scalar(Class<T> type, Function<T, String> format, Function<String, Object> parse) {
-        JDK_FORMS.put(type, new Scalar(value -> format.apply(type.cast(value)), parse));
+        BUILT_IN.put(type, new Scalar(value -> format.apply(type.cast(value)), parse));
     }
 
     private static <T> void elements(
             Class<T> type, Function<T, Collection<?>> split, Function<List<Object>, Object> join) {
-        JDK_FORMS.put(type, new Elements(Object.class, value -> split.apply(type.cast(value)), join));
+        BUILT_IN.put(type, new Elements(Object.class, value -> split.apply(type.cast(value)), join));
     }
 
     private static void collection(Class<?> type, Function<List<Object>, Object> copy) {
-        JDK_FORMS.put(type, new Elements(Object.class, value -> (Collection<?>) value, copy));
+        BUILT_IN.put(type, new Elements(Object.class, value -> (Collection<?>) value, copy));
     }
 
     private static void map(Class<?> type, Function<Map<Object, Object>, Object> copy) {
-        JDK_FORMS.put(type, new Elements(Object.class, JsonForms::splitMap, list -> copy.apply(joinMap(list))));
+        BUILT_IN.put(type, new Elements(Object.class, JsonForms::splitMap, list -> copy.apply(joinMap(list))));
     }
 
     private static List<?> splitMap(Object map) {
@@ -187,6 +190,12 @@ final class JsonForms {
         return new EnumMap(entries);
     }
 
+    private static Object caseInsensitiveMap(Map<Object, Object> entries) {
+        Map<String, Object> map = new LinkedCaseInsensitiveMap<>();
+        entries.forEach((key, value) -> map.put((String) key, value));
+        return map;
+    }
+
     /**
      * Returns the class that a value is stored as, or {@code Serializable} if only Java serialization preserves it. A
      * collection becomes a standard one if the application can refer to it only by its interface, like the result of
@@ -207,7 +216,7 @@ final class JsonForms {
                 || (value instanceof SortedMap<?, ?> sortedMap && sortedMap.comparator() != null)) {
             return Serializable.class;
         }
-        Class<?> standard = JDK_FORMS.containsKey(type) ? null : standardCollection(value);
+        Class<?> standard = BUILT_IN.containsKey(type) ? null : standardCollection(value);
         if (standard == null || !declared.isAssignableFrom(standard)) {
             return type;
         }
@@ -230,8 +239,8 @@ final class JsonForms {
 
     /** Returns the form of a class, or null if its fields are inaccessible or do not describe its instances. */
     static @Nullable JsonForm of(Class<?> type) {
-        if (JDK_FORMS.containsKey(type)) {
-            return JDK_FORMS.get(type);
+        if (BUILT_IN.containsKey(type)) {
+            return BUILT_IN.get(type);
         } else if (type.isEnum()) {
             return new Scalar(constant -> ((Enum<?>) constant).name(), name -> enumConstant(type, name));
         } else if (type.isArray()) {
@@ -278,12 +287,16 @@ final class JsonForms {
 
     private static @Nullable JsonForm fieldsForm(Class<?> type) {
         List<Field> fields = ClassShape.fields(type);
-        Map<String, Integer> indexes = new HashMap<>();
+        Map<String, Integer> indexes = new LinkedHashMap<>();
         for (Field field : fields) {
-            boolean isShadowed = indexes.put(field.getName(), indexes.size()) != null;
-            if (isShadowed || field.isSynthetic() || !field.trySetAccessible()) {
+            if (field.isSynthetic() || !field.trySetAccessible()) {
                 return null;
             }
+            // A subclass may declare a field with the same name.
+            String qualifier = indexes.containsKey(field.getName())
+                    ? field.getDeclaringClass().getName() + "."
+                    : "";
+            indexes.put(qualifier + field.getName(), indexes.size());
         }
         return new Fields(fields, indexes, creator(type, fields));
     }

@@ -139,9 +139,10 @@ final class JsonSerializer implements Codec<Object> {
 
     private void writeContent(JsonGenerator out, Object value, JsonForm form) {
         if (form instanceof Fields object) {
-            for (Field field : object.fields()) {
-                write(out.writeName(field.getName()), ReflectionUtils.getField(field, value), field.getType());
-            }
+            object.indexes().forEach((name, index) -> {
+                Field field = object.fields().get(index);
+                write(out.writeName(name), ReflectionUtils.getField(field, value), field.getType());
+            });
         } else if (form instanceof Elements elements) {
             out.writeStartArray();
             for (Object element : elements.split().apply(value)) {

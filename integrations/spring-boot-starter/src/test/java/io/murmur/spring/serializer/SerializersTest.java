@@ -18,9 +18,11 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Date;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -39,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.util.LinkedCaseInsensitiveMap;
 import org.springframework.util.LinkedMultiValueMap;
 
 /** Tests that values come back equal, or are rejected with a clear error. */
@@ -120,6 +123,7 @@ class SerializersTest {
                 Set.of(1, 1L),
                 Map.of("@type", "value"),
                 Map.entry(1L, CARD),
+                List.copyOf(new HashMap<>(Collections.singletonMap(1, null)).entrySet()),
                 EnumSet.of(Size.SMALL),
                 EnumSet.noneOf(Size.class),
                 new Declared(CARD, Map.of(1L, List.of(CARD, new Cash())), Locale.UK, 1L, '1', 1, ZoneOffset.UTC, null),
@@ -173,6 +177,41 @@ class SerializersTest {
 
         assertThat(copy.id).isEqualTo(7);
         assertThat(copy.orders).containsExactly(CARD);
+    }
+
+    @SuppressWarnings("HidingField")
+    private static final class Supplier extends Entity {
+        private final String id;
+
+        Supplier(long number, String id) {
+            super(number);
+            this.id = id;
+        }
+    }
+
+    @Test
+    void storesFieldThatSubclassDeclaresAgain() {
+        Supplier copy = (Supplier) json.decode(json.encode(new Supplier(7, "acme")));
+
+        assertThat(copy.id).isEqualTo("acme");
+        assertThat(((Entity) copy).id).isEqualTo(7);
+    }
+
+    private record Report(Map<String, Object> totals, List<Map<String, Object>> rows) implements Serializable {}
+
+    @ParameterizedTest
+    @ValueSource(strings = {"json", "java"})
+    void jdbcRowsAndSortedMapsStayCaseInsensitive(String name) {
+        Codec<Object> codec = codec(name, LOADER, "io.murmur.spring");
+        for (Map<String, Object> row : List.<Map<String, Object>>of(
+                new LinkedCaseInsensitiveMap<>(), new TreeMap<>(String.CASE_INSENSITIVE_ORDER))) {
+            row.put("PRICE", BigDecimal.TEN);
+
+            Report copy = (Report) codec.decode(codec.encode(new Report(row, List.of(row))));
+
+            assertThat(copy.totals().get("price")).isEqualTo(BigDecimal.TEN);
+            assertThat(copy.rows().get(0).get("price")).isEqualTo(BigDecimal.TEN);
+        }
     }
 
     @Test
