@@ -41,7 +41,10 @@ public interface AsyncCacheLoader<K, V> {
         Map<K, V> values = new ConcurrentHashMap<>();
         List<CompletableFuture<?>> loads = new ArrayList<>();
         for (K key : keys) {
-            loads.add(load(key).thenAccept(loaded -> loaded.ifPresent(value -> values.put(key, value))));
+            loads.add(Objects.requireNonNull(load(key), "the loader returned null instead of a future")
+                    .thenApply(
+                            loaded -> Objects.requireNonNull(loaded, "the loader returned null instead of an Optional"))
+                    .thenAccept(loaded -> loaded.ifPresent(value -> values.put(key, value))));
         }
         return CompletableFuture.allOf(loads.toArray(CompletableFuture<?>[]::new))
                 .thenApply(ignored -> values);
@@ -58,7 +61,8 @@ public interface AsyncCacheLoader<K, V> {
 
             @Override
             public CompletableFuture<Map<K, V>> loadAll(Set<K> keys) {
-                return function.apply(keys);
+                return Objects.requireNonNull(function.apply(keys), "the loader returned null instead of a future")
+                        .thenApply(map -> Objects.requireNonNull(map, "the loader returned null instead of a map"));
             }
         };
     }

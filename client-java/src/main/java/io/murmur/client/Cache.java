@@ -203,7 +203,7 @@ public interface Cache<K, V> {
      * of the entries or none are invalidated.
      *
      * @param tag 1 to 255 bytes in UTF-8; it need not be in use
-     * @param options may set a timeout and tracing
+     * @param options may set level SERIAL, tracing and a timeout
      * @throws IllegalArgumentException if the tag is invalid or any other option is set
      * @throws MurmurException if the request fails
      */
@@ -616,7 +616,7 @@ public interface Cache<K, V> {
      * Returns a near cache, which also stores recently read values in this process. Create one instance and share it.
      *
      * @param maxBytes the approximate size limit of the local copies, at least 1
-     * @param maxStaleness at least 1 ms; a read sees every write that completed at least this long ago
+     * @param maxStaleness from 1 ms to 36,525 days; a read sees every write that completed at least this long ago
      * @throws IllegalArgumentException if an argument is out of range
      */
     NearCache<K, V> near(long maxBytes, Duration maxStaleness);

@@ -33,7 +33,8 @@ public interface CacheLoader<K, V> {
     default Map<K, V> loadAll(Set<K> keys) throws Exception {
         Map<K, V> values = new HashMap<>();
         for (K key : keys) {
-            load(key).ifPresent(value -> values.put(key, value));
+            Objects.requireNonNull(load(key), "the loader returned null instead of an Optional")
+                    .ifPresent(value -> values.put(key, value));
         }
         return values;
     }
@@ -49,7 +50,7 @@ public interface CacheLoader<K, V> {
 
             @Override
             public Map<K, V> loadAll(Set<K> keys) {
-                return function.apply(keys);
+                return Objects.requireNonNull(function.apply(keys), "the loader returned null instead of a map");
             }
         };
     }

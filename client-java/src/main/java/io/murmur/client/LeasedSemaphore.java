@@ -44,7 +44,7 @@ public interface LeasedSemaphore {
 
     /**
      * Waits up to {@code timeout} for permits; empty if too few became free. A slow cluster can extend the wait by the
-     * request timeout.
+     * request timeout. A zero or negative timeout does not wait.
      *
      * @throws IllegalArgumentException if {@code permits} is not from 1 to the semaphore's number of permits
      * @throws MurmurException if the last request fails

@@ -25,7 +25,11 @@ public interface LoadingCache<K, V> {
     /** Returns a write-through view, which passes each put and delete to the writer before it updates the cache. */
     LoadingCache<K, V> writeThrough(CacheWriter<? super K, ? super V> writer);
 
-    /** Returns a near cache in front of this cache; see {@link Cache#near}. Create one instance and share it. */
+    /**
+     * Returns a near cache in front of this cache. Create one instance and share it.
+     *
+     * @throws IllegalArgumentException if an argument is outside the range given in {@link Cache#near}
+     */
     NearCache<K, V> near(long maxBytes, Duration maxStaleness);
 
     /**

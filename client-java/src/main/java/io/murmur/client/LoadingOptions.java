@@ -47,7 +47,7 @@ public interface LoadingOptions {
     /**
      * Sets the age after which a read triggers a background reload. Disabled by default.
      *
-     * @param duration at least 1 ms
+     * @param duration from 1 ms to 36,525 days
      * @throws IllegalArgumentException if the argument is out of range
      */
     LoadingOptions refreshAfterWrite(Duration duration);

@@ -3,7 +3,11 @@ package io.murmur.client;
 import io.murmur.client.internal.options.DefaultLockOptions;
 import java.time.Duration;
 
-/** The lease settings of a {@link FencedLock} or {@link LeasedSemaphore}. Immutable: each method returns a copy. */
+/**
+ * The lease settings of a {@link FencedLock} or {@link LeasedSemaphore}.
+ *
+ * <p>Immutable and thread-safe: each setter returns a modified copy. Applications must not implement this interface.
+ */
 public interface LockOptions {
     /** Returns the default options: a lease of 30 s that is renewed automatically. */
     static LockOptions defaults() {

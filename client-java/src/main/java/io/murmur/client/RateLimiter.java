@@ -27,7 +27,7 @@ public interface RateLimiter {
 
     /**
      * Reserves permits and waits for them. Returns false without waiting if they will not be available within
-     * {@code timeout}. Callers are served in order of arrival.
+     * {@code timeout}. Callers are served in order of arrival. A negative timeout counts as zero.
      *
      * @throws IllegalArgumentException if {@code permits} is not from 1 to the size of the bucket
      * @throws InterruptedException if the thread is interrupted; reserved permits are not returned

@@ -2,7 +2,7 @@ package io.murmur.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** Observes a client's operations, for metrics and tracing. Implementations must not block or throw. */
+/** Observes a client's operations, for metrics and tracing. Must be thread-safe, and must not block or throw. */
 @FunctionalInterface
 public interface RequestObserver {
 

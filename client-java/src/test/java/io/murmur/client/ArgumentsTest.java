@@ -3,6 +3,7 @@ package io.murmur.client;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.protocol.ClientRequest;
 import java.lang.reflect.InvocationTargetException;
@@ -175,12 +176,33 @@ class ArgumentsTest {
         assertRejected("sloppy quorum", () -> async.put("k", "v", sloppySerial));
         assertRejected("at most 36,525 days", () -> async.put("k", "v", Duration.ofSeconds(Long.MAX_VALUE)));
         assertRejected("at most 36,525 days", () -> LoadingOptions.defaults().ttl(Duration.ofDays(36_526)));
+        assertRejected("at most 36,525 days", () -> cache.near(1, Duration.ofSeconds(Long.MAX_VALUE)));
+        assertRejected(
+                "at most 36,525 days",
+                () -> LoadingOptions.defaults().refreshAfterWrite(Duration.ofSeconds(Long.MAX_VALUE)));
         assertRejected("at least 1 ms", () -> async.expire("k", Duration.ZERO));
         assertRejected("needs a TTL", () -> async.expire("k", RequestOptions.defaults()));
         assertRejected("needs a TTL", () -> async.getAndTouch("k", RequestOptions.defaults()));
         assertRejected("use clear()", () -> async.deleteByPrefix(""));
         assertRejected("must not exceed", () -> async.deleteByPrefix("k".repeat(1 << 20)));
         assertRejected("does not support prefixes", () -> jsonKeys.deleteByPrefix("k"));
+    }
+
+    @Test
+    @SuppressWarnings("NullAway")
+    void namesTheCallbackThatReturnedNull() {
+        CacheLoader<String, String> noValue = key -> null;
+        AsyncCacheLoader<String, String> noFuture = key -> null;
+        AsyncCacheLoader<String, String> noResult = key -> CompletableFuture.completedFuture(null);
+        String message = "the loader returned null";
+
+        assertThatThrownBy(() -> noValue.loadAll(Set.of("k"))).hasMessageContaining(message);
+        assertThatThrownBy(() -> noFuture.loadAll(Set.of("k"))).hasMessageContaining(message);
+        assertThatThrownBy(() -> noResult.loadAll(Set.of("k")).join()).hasMessageContaining(message);
+        assertThatThrownBy(() -> CacheLoader.bulk(keys -> null).load("k")).hasMessageContaining(message);
+        assertThatThrownBy(() -> AsyncCacheLoader.bulk(keys -> null).load("k")).hasMessageContaining(message);
+        assertThatThrownBy(() -> cache.loading(noValue).tagged(key -> null).put("k", "v"))
+                .hasMessageContaining("the tag function returned null");
     }
 
     private static void assertRejected(String message, Runnable operation) {

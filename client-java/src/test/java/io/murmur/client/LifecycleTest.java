@@ -177,7 +177,18 @@ class LifecycleTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "localhost", ":7101", "localhost:", "localhost:x", "localhost:0", "localhost:65536"})
+    @ValueSource(
+            strings = {
+                "",
+                "localhost",
+                ":7101",
+                "localhost:",
+                "localhost:x",
+                "localhost:0",
+                "localhost:65536",
+                "redis://a:6379",
+                "a:1,b:1"
+            })
     void rejectsMalformedSeed(String address) {
         assertThatThrownBy(() -> MurmurClient.builder().seed(address))
                 .isInstanceOf(IllegalArgumentException.class)

@@ -58,6 +58,10 @@ public final class DefaultClientBuilder implements MurmurClient.Builder {
     @Override
     public DefaultClientBuilder seed(String address) {
         Objects.requireNonNull(address, "address");
+        if (address.contains("/") || address.contains(",")) {
+            throw new IllegalArgumentException("a seed must be host:port, not a URL or a list, but was '" + address
+                    + "'; add each node separately, with its client port (7101 by default)");
+        }
         int colon = address.lastIndexOf(':');
         String port = address.substring(colon + 1);
         if (colon < 1 || !port.matches("\\d{1,5}") || Integer.parseInt(port) < 1 || Integer.parseInt(port) > 65535) {

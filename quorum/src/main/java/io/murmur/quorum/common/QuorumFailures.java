@@ -74,7 +74,7 @@ public final class QuorumFailures {
 
     /** Returns the failure for a request that names a cache that does not exist. */
     public static Failure unknownCache(String name) {
-        return new Failure.BadRequest(
-                "there is no cache '" + name + "'; create it with './murmur cache create " + name + "'");
+        return new Failure.BadRequest("there is no cache '" + name
+                + "'; create it with MurmurClient.createCache or './murmur cache create " + name + "'");
     }
 }

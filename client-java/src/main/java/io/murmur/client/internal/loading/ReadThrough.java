@@ -52,7 +52,9 @@ final class ReadThrough<K, V> {
     }
 
     ReadThrough<K, V> tagged(Function<? super K, ? extends Collection<String>> tagsOfKey) {
-        return new ReadThrough<>(keyCodec, store, Objects.requireNonNull(tagsOfKey, "tags"));
+        Objects.requireNonNull(tagsOfKey, "tags");
+        return new ReadThrough<>(
+                keyCodec, store, key -> Objects.requireNonNull(tagsOfKey.apply(key), "the tag function returned null"));
     }
 
     Collection<String> tagsOf(K key) {

@@ -8,6 +8,7 @@ import io.murmur.client.NearCacheStats;
 import io.murmur.client.internal.near.NearCacheSource.Found;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
 import io.murmur.client.internal.options.DefaultRequestOptions;
+import io.murmur.client.internal.options.Durations;
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
@@ -98,10 +99,10 @@ public final class DefaultNearCache<K, V> implements NearCache<K, V> {
     }
 
     public DefaultNearCache(NearCacheSource<K, V> source, long maxBytes, Duration maxStaleness) {
-        if (maxBytes < 1 || maxStaleness.toMillis() < 1) {
-            throw new IllegalArgumentException("maxBytes and maxStaleness must be at least 1 byte and 1 ms, not "
-                    + maxBytes + " bytes and " + maxStaleness);
+        if (maxBytes < 1) {
+            throw new IllegalArgumentException("maxBytes must be at least 1 byte, not " + maxBytes);
         }
+        Durations.checkTtl("maxStaleness", maxStaleness);
         this.source = source;
         this.clock = source.requests().clock();
         this.copies = new LocalCopies(source.requests().cacheName(), maxStaleness);

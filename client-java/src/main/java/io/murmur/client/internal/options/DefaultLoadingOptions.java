@@ -109,7 +109,7 @@ public final class DefaultLoadingOptions implements LoadingOptions {
 
     @Override
     public LoadingOptions refreshAfterWrite(Duration duration) {
-        return with(copy -> copy.refreshAfterWrite = Durations.checkPositive("refreshAfterWrite", duration));
+        return with(copy -> copy.refreshAfterWrite = Durations.checkTtl("refreshAfterWrite", duration));
     }
 
     public @Nullable Duration refreshAfterWrite() {

@@ -20,7 +20,7 @@ public final class Durations {
     }
 
     /** Requires 1 ms to {@link CacheSettings#MAX_TIME_TO_LIVE}. */
-    static Duration checkTtl(String name, Duration value) {
+    public static Duration checkTtl(String name, Duration value) {
         if (checkPositive(name, value).compareTo(CacheSettings.MAX_TIME_TO_LIVE) > 0) {
             throw new IllegalArgumentException(name + " must be at most 36,525 days, not " + value);
         }
