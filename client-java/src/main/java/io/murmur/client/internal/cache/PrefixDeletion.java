@@ -5,17 +5,29 @@ import io.murmur.client.internal.connection.PendingCall;
 import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
+import io.murmur.model.Slots;
+import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One {@code deleteByPrefix} operation. It lists a page of matching keys, which the coordinator filters, deletes them,
- * and continues with the next page. Only one request is in flight at a time.
+ * One {@code deleteByPrefix} operation. Each round lists one page of matching keys from several slot ranges
+ * concurrently, and then deletes them one batch at a time. No deletion is therefore in flight when a listing fails.
  */
 public final class PrefixDeletion {
+
+    /** A page covers at most one partition, so a single range would need a round trip for each partition. */
+    private static final int MAX_RANGES = 16;
+
+    private static final int MAX_BATCH_BYTES = 1 << 20;
+
+    /** The unlisted rest of a slot range. {@code after} and {@code endSlot} are exclusive. */
+    private record Range(int slot, @Nullable Key after, int endSlot) {}
 
     private final CacheRequests requests;
     private final byte[] prefix;
@@ -40,11 +52,37 @@ public final class PrefixDeletion {
     /** Starts the deletion. The future's result is the number of deleted keys. */
     public CompletableFuture<Long> start() {
         requests.router().observed("deleteByPrefix", requests.cacheName(), future);
-        list(0, null);
+        Ring ring = requests.router().ring();
+        int count = ring == null ? 1 : Math.min(MAX_RANGES, ring.partitions());
+        int slots = Slots.COUNT / count;
+        startRound(IntStream.range(0, count)
+                .mapToObj(index -> new Range(index * slots, null, (index + 1) * slots))
+                .toList());
         return future;
     }
 
-    private void list(int slot, @Nullable Key after) {
+    private void startRound(List<Range> ranges) {
+        List<CompletableFuture<ClientReply.Keys>> pages =
+                ranges.stream().map(this::list).toList();
+        CompletableFuture<Void> listed = CompletableFuture.allOf(pages.toArray(CompletableFuture<?>[]::new));
+        Futures.forwardFailure(
+                listed.thenRun(() -> {
+                    List<Key> keys = new ArrayList<>();
+                    List<Range> remaining = new ArrayList<>();
+                    for (int i = 0; i < ranges.size(); i++) {
+                        ClientReply.Keys page = pages.get(i).join();
+                        int endSlot = ranges.get(i).endSlot();
+                        keys.addAll(page.live());
+                        if (page.nextSlot() != ClientReply.Keys.NO_SLOT && page.nextSlot() < endSlot) {
+                            remaining.add(new Range(page.nextSlot(), page.after(), endSlot));
+                        }
+                    }
+                    resume(keys, remaining);
+                }),
+                future);
+    }
+
+    private CompletableFuture<ClientReply.Keys> list(Range range) {
         String cache = requests.cacheName();
         PendingCall call = call(
                 Key.of(cache, ""),
@@ -54,39 +92,42 @@ public final class PrefixDeletion {
                         epoch,
                         deadline,
                         cache,
-                        slot,
-                        after,
+                        range.slot(),
+                        range.after(),
                         ClientRequest.MAX_BATCH,
                         options.wireLevel(),
                         0,
                         prefix));
-        Futures.forwardFailure(requests.send(call).thenAccept(page -> resume(CacheCodec.keys(page), 0)), future);
+        return requests.send(call).thenApply(CacheCodec::keys);
     }
 
-    private void resume(ClientReply.Keys page, int index) {
-        if (index < page.live().size()) {
-            delete(page, index, Math.min(page.live().size(), index + ClientRequest.MAX_BATCH));
-        } else if (page.nextSlot() != ClientReply.Keys.NO_SLOT) {
-            list(page.nextSlot(), page.after());
+    private void resume(List<Key> keys, List<Range> remaining) {
+        if (!keys.isEmpty()) {
+            int count = 0;
+            for (long bytes = 0;
+                    count < Math.min(keys.size(), ClientRequest.MAX_BATCH) && bytes < MAX_BATCH_BYTES;
+                    count++) {
+                bytes += keys.get(count).bytes().length;
+            }
+            List<Key> rest = keys.subList(count, keys.size());
+            Futures.forwardFailure(delete(keys.subList(0, count)).thenRun(() -> resume(rest, remaining)), future);
+        } else if (!remaining.isEmpty()) {
+            startRound(remaining);
         } else {
             future.complete(deleted);
         }
     }
 
-    private void delete(ClientReply.Keys page, int from, int to) {
-        List<Key> keys = page.live().subList(from, to);
+    private CompletableFuture<Void> delete(List<Key> keys) {
         PendingCall call = call(keys.get(0), true, BatchOperations.deleteRequest(keys, options));
-        Futures.forwardFailure(
-                call.reply().thenAccept(reply -> {
-                    for (int i = 0; i < keys.size(); i++) {
-                        // Throws the key's failure, if any.
-                        CacheCodec.resultAt(i, reply, null, call);
-                    }
-                    deleted += keys.size();
-                    resume(page, to);
-                }),
-                future);
         requests.router().submit(call);
+        return call.reply().thenAccept(reply -> {
+            for (int i = 0; i < keys.size(); i++) {
+                // Throws the key's failure, if any.
+                CacheCodec.resultAt(i, reply, null, call);
+            }
+            deleted += keys.size();
+        });
     }
 
     private PendingCall call(Key routingKey, boolean isWrite, PendingCall.RequestFactory request) {
