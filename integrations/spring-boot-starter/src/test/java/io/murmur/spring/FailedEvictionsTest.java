@@ -7,8 +7,8 @@ import io.murmur.client.Codec;
 import io.murmur.client.InvalidRequestException;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
+import io.murmur.client.MurmurException.Effect;
 import io.murmur.client.UnauthorizedException;
-import java.lang.reflect.Constructor;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,8 +52,8 @@ class FailedEvictionsTest {
     }
 
     @Test
-    void retriesAfterAuthenticationFailure() throws ReflectiveOperationException {
-        FailedEvictions evictions = failingOnceWith(failure(AuthenticationException.class));
+    void retriesAfterAuthenticationFailure() {
+        FailedEvictions evictions = failingOnceWith(new AuthenticationException("rejected", Effect.NONE));
         evictions.add("key");
 
         retries.remove().run();
@@ -66,13 +66,13 @@ class FailedEvictionsTest {
     }
 
     @Test
-    void abandonsForbiddenEviction() throws ReflectiveOperationException {
-        assertGivenUp(failure(UnauthorizedException.class));
+    void abandonsForbiddenEviction() {
+        assertGivenUp(new UnauthorizedException("rejected", Effect.NONE, null));
     }
 
     @Test
-    void abandonsInvalidEviction() throws ReflectiveOperationException {
-        assertGivenUp(failure(InvalidRequestException.class));
+    void abandonsInvalidEviction() {
+        assertGivenUp(new InvalidRequestException("rejected", Effect.NONE));
     }
 
     private void assertGivenUp(MurmurException rejection) {
@@ -98,14 +98,6 @@ class FailedEvictionsTest {
                 () -> {},
                 rejections::add,
                 retries::add);
-    }
-
-    /** Only the client may call these constructors. They take a message and an effect, which does not matter here. */
-    private static MurmurException failure(Class<? extends MurmurException> kind) throws ReflectiveOperationException {
-        Constructor<?> constructor = kind.getDeclaredConstructors()[0];
-        constructor.setAccessible(true);
-        Object effect = constructor.getParameterTypes()[1].getEnumConstants()[0];
-        return kind.cast(constructor.newInstance("refused", effect));
     }
 
     private static MurmurException failureOfAClosedClient() {
