@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -57,16 +58,18 @@ record PeerModule(String folder) {
         return benchmarks().resolve("peers").resolve(folder).resolve("target");
     }
 
-    /** Finds the {@code benchmarks} directory from the location of this class in {@code benchmarks/target}. */
+    /** Finds the {@code benchmarks} directory above the JAR or directory that contains this class. */
     private static Path benchmarks() {
         try {
-            return Path.of(PeerModule.class
-                            .getProtectionDomain()
-                            .getCodeSource()
-                            .getLocation()
-                            .toURI())
-                    .resolve("../..")
-                    .normalize();
+            Path location = Path.of(PeerModule.class
+                    .getProtectionDomain()
+                    .getCodeSource()
+                    .getLocation()
+                    .toURI());
+            return Stream.iterate(location, Objects::nonNull, Path::getParent)
+                    .filter(path -> path.endsWith("benchmarks"))
+                    .findFirst()
+                    .orElseThrow();
         } catch (URISyntaxException e) {
             throw new IllegalStateException(e);
         }
