@@ -224,6 +224,8 @@ final class SocketKeeperProcess {
         synchronized (this) {
             sockets = List.copyOf(held.values());
         }
+        // Creating channels is slow. A client should see the close before other nodes report this node as failed.
+        sockets.forEach(SocketKeeperProcess::shutdownOutput);
         List<Channel> clients = new ArrayList<>();
         for (FileDescriptor socket : sockets) {
             clients.add(closeGracefully(socket.intValue()));

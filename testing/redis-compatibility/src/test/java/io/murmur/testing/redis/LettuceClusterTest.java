@@ -67,17 +67,22 @@ class LettuceClusterTest extends ClientContract {
 
     @Override
     boolean isUnavoidableClientError(Throwable error) {
-        return isConnectionReset(error);
+        return isDroppedCommand(error);
     }
 
-    /** Returns whether the error is a connection reset, after which Lettuce does not retry the in-flight command. */
-    static boolean isConnectionReset(Throwable error) {
+    /**
+     * Returns whether Lettuce failed an in-flight command instead of retrying it. It does so after a reset, and when a
+     * topology refresh drops the dead node first ({@code findings/lettuce-fails-commands-in-flight.sh}).
+     */
+    static boolean isDroppedCommand(Throwable error) {
         Throwable cause = error;
         while (cause.getCause() != null) {
             cause = cause.getCause();
         }
+        String message = String.valueOf(cause.getMessage());
         return cause instanceof IOException
-                && String.valueOf(cause.getMessage()).contains("Connection reset");
+                ? message.contains("Connection reset")
+                : message.equals("Connection closed");
     }
 
     static List<String> owners(Partitions partitions) {

@@ -44,7 +44,7 @@ class SpringDataRedisTest extends ClientContract {
 
     @Override
     boolean isUnavoidableClientError(Throwable error) {
-        return LettuceClusterTest.isConnectionReset(error);
+        return LettuceClusterTest.isDroppedCommand(error);
     }
 
     private RedisCacheManager caches(LettuceConnectionFactory factory) {
