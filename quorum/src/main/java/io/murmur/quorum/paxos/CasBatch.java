@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * the current cell includes any queued operation. Such an operation gets its original result and is not applied again.
  * A retry records its result even if it changes nothing, because the previous attempt could otherwise still take
  * effect. The outcome is unknown if a plain write has replaced a cell that may contain the operation
- * ({@link PeerReply.History}).
+ * ({@link PeerReply.History}), or if the replicas no longer have its result.
  */
 final class CasBatch {
 
@@ -235,10 +235,12 @@ final class CasBatch {
      * @param isSettled whether every later operation is certain to see the current cell
      */
     List<Link> lineage(Cell result, boolean isSettled, PrepareResponses promised) {
-        List<PeerReply.AppliedOperation> done = operations().stream()
-                .map(Applied::deduplicationRecord)
-                .filter(Objects::nonNull)
-                .toList();
+        List<PeerReply.AppliedOperation> done = PeerReply.AppliedOperation.fitInMessage(
+                operations().stream()
+                        .map(Applied::deduplicationRecord)
+                        .filter(Objects::nonNull)
+                        .iterator(),
+                result);
         List<Link> lineage = new ArrayList<>();
         Link link = new Link(result.version(), current == null ? null : current.version(), done);
         while (link != null && lineage.size() <= CasAcceptor.MAX_ANCESTOR_LINKS) {

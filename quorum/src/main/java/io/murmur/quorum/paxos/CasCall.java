@@ -128,9 +128,7 @@ public final class CasCall<R> {
             if (origin == null || (step instanceof ChangeFunction.Step.Keep<?> && !origin.isRetry())) {
                 return null;
             }
-            byte[] value = call.change.encodeResult(step.result());
-            boolean isWhole = value == null || value.length <= PeerReply.MAX_RESULT_BYTES;
-            return new PeerReply.AppliedOperation(origin.version(), isWhole, isWhole ? value : null);
+            return new PeerReply.AppliedOperation(origin.version(), true, call.change.encodeResult(step.result()));
         }
 
         void complete(@Nullable Version version, int holders, int required) {

@@ -127,9 +127,9 @@ record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl,
         };
     }
 
-    /** Returns whether a result is too large to record, and the client can get it by repeating the operation. */
+    /** Returns whether a result is large and need not be recorded, because the client can repeat the operation. */
     private boolean isOmittedFromRetries(byte[] value) {
-        return operation instanceof AtomicOperation.GetAndTouch && 1 + value.length > PeerReply.MAX_RESULT_BYTES;
+        return operation instanceof AtomicOperation.GetAndTouch && 1 + value.length > PeerReply.MAX_SMALL_RESULT_BYTES;
     }
 
     private static byte[] encoded(byte kind, byte[] rest) {

@@ -70,16 +70,18 @@ final class PrepareResponses {
 
     /** Returns the recorded result of an operation that {@code current} includes, or null if no replica reported it. */
     PeerReply.@Nullable AppliedOperation recordedResult(Cell current, Version operationId) {
+        PeerReply.AppliedOperation recorded = null;
         for (PeerReply.Promised promised : promises) {
             if (holds(promised, current)) {
                 for (PeerReply.AppliedOperation done : promised.applied()) {
-                    if (done.name().equals(operationId)) {
-                        return done;
+                    // One replica may still have a large result that another has evicted.
+                    if (done.name().equals(operationId) && (recorded == null || !recorded.hasFullResult())) {
+                        recorded = done;
                     }
                 }
             }
         }
-        return null;
+        return recorded;
     }
 
     /** Returns whether any replica reported the operation as applied or as possibly applied. */

@@ -87,6 +87,8 @@ public final class CasAcceptor implements PaxosPromises {
     /** Maps each operation id to the version of the last cell proposed with it; oldest entry first. */
     private final Map<OperationKey, Version> cellsByOperation = new LinkedHashMap<>();
 
+    private final LargeResults largeResults = new LargeResults();
+
     private record OperationKey(Key key, Version operation) {}
 
     /**
@@ -368,7 +370,7 @@ public final class CasAcceptor implements PaxosPromises {
         for (Link link : links) {
             LineageEntry previous = known.get(link.version());
             boolean isAccepted = link.version().equals(accepted) || (previous != null && previous.isAccepted);
-            known.put(link.version(), new LineageEntry(link, isAccepted));
+            known.put(link.version(), new LineageEntry(largeResults.extract(key, link), isAccepted));
             link.operations().forEach(done -> recordOperation(new OperationKey(key, done.name()), link.version()));
         }
         while (known.size() > MAX_LINEAGE_LENGTH) {
@@ -488,7 +490,7 @@ public final class CasAcceptor implements PaxosPromises {
             }
             for (PeerReply.AppliedOperation applied : known.link.operations()) {
                 if (applied.name().equals(operationId)) {
-                    done.add(applied);
+                    done.add(largeResults.restore(key, at, applied));
                     return;
                 }
             }

@@ -85,7 +85,12 @@ final class ParkedRequests {
             case PeerRequest.Read ignored -> 0;
             case PeerRequest.ReadDigest ignored -> 0;
             case PeerRequest.Prepare ignored -> 0;
-            case PeerRequest.Accept accept -> bytes(accept.cell());
+            case PeerRequest.Accept accept ->
+                bytes(accept.cell())
+                        + accept.links().stream()
+                                .flatMap(link -> link.operations().stream())
+                                .mapToInt(PeerReply.AppliedOperation::resultBytes)
+                                .sum();
         };
     }
 

@@ -304,7 +304,7 @@ public final class Replica {
                         found.cell(),
                         acceptor.settledState(prepare.key(), found.cell()) == PeerReply.SettledState.SETTLED,
                         acceptor.links(prepare.key(), prepare.since()),
-                        done,
+                        PeerReply.AppliedOperation.fitInMessage(done.iterator(), found.cell()),
                         forgotten,
                         history(prepare, found.cell()));
             }

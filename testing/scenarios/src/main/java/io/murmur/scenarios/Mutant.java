@@ -1220,6 +1220,26 @@ enum Mutant {
         }
     },
 
+    /** Large results do not reach the other replicas, so they are lost with the coordinator. */
+    DROP_LARGE_RESULTS(Scenario.ATOMIC) {
+        @Override
+        PeerRequest mutatePeerRequest(PeerRequest request, RingSource rings) {
+            if (!(request instanceof PeerRequest.Accept it)) {
+                return request;
+            }
+            List<PeerReply.Link> links = it.links().stream()
+                    .map(link -> new PeerReply.Link(
+                            link.version(),
+                            link.basis(),
+                            link.operations().stream()
+                                    .map(done -> done.isLarge() ? done.withoutResult() : done)
+                                    .toList()))
+                    .toList();
+            return new PeerRequest.Accept(
+                    it.id(), it.epoch(), it.deadlineNanos(), it.key(), it.cell(), links, it.next());
+        }
+    },
+
     /** Operations that start within the same 16 ms get the same ID, even if they come from different clients. */
     COLLIDING_OPERATION_IDS(Scenario.ATOMIC) {
         @Override

@@ -47,6 +47,7 @@ class MutantsTest {
                 // Killed by TtlOperationsTest.
                 Mutant.REPLACE_DROPS_TTL,
                 Mutant.REPEAT_RETRIED_TOUCH,
+                Mutant.DROP_LARGE_RESULTS,
                 // Killed by ConflictingSettingsTest.
                 Mutant.USE_CONFIGURED_CACHES,
                 Mutant.OMIT_FIXED_SETTINGS,

@@ -5,6 +5,9 @@ import io.murmur.model.Digest;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Message;
+import io.murmur.protocol.wire.MessageCodec;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -150,13 +153,51 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
      * A client operation that was applied in a cell, and takes effect if that cell is committed.
      *
      * @param name the operation's id, which is the version of its {@link Origin}
-     * @param hasFullResult whether {@code value} is the complete result; large results are not stored
+     * @param hasFullResult whether {@code value} is the complete result; false if the result was omitted or evicted
      * @param value the operation's result, or null if there is none
      */
-    record AppliedOperation(Version name, boolean hasFullResult, byte @Nullable [] value) {}
+    record AppliedOperation(Version name, boolean hasFullResult, byte @Nullable [] value) {
 
-    /** Maximum size of a result stored in an {@link AppliedOperation}. */
-    int MAX_RESULT_BYTES = 256;
+        /** Returns the size of the result, in bytes. */
+        public int resultBytes() {
+            return value == null ? 0 : value.length;
+        }
+
+        /** Returns whether the result exceeds {@link #MAX_SMALL_RESULT_BYTES}. */
+        public boolean isLarge() {
+            return resultBytes() > MAX_SMALL_RESULT_BYTES;
+        }
+
+        /** Returns a record that still prevents the operation from being applied again, but cannot answer a retry. */
+        public AppliedOperation withoutResult() {
+            return new AppliedOperation(name, false, null);
+        }
+
+        /** Returns the operations without the large results that do not fit in one message with {@code cell}. */
+        public static List<AppliedOperation> fitInMessage(Iterator<AppliedOperation> operations, @Nullable Cell cell) {
+            // The last quarter of the message is reserved for the lineage and the small results.
+            long freeBytes = MessageCodec.MAX_BODY_BYTES / 4 * 3L - (cell == null ? 0 : cell.weightBytes());
+            long remainingBytes = Math.clamp(freeBytes, 0, MAX_RESULT_BYTES);
+            List<AppliedOperation> fitted = new ArrayList<>();
+            while (operations.hasNext()) {
+                AppliedOperation operation = operations.next();
+                int bytes = operation.isLarge() ? operation.resultBytes() : 0;
+                if (bytes <= remainingBytes) {
+                    remainingBytes -= bytes;
+                    fitted.add(operation);
+                } else {
+                    fitted.add(operation.withoutResult());
+                }
+            }
+            return List.copyOf(fitted);
+        }
+    }
+
+    /** Maximum size of a result that replicas keep for as long as its {@link Link}. */
+    int MAX_SMALL_RESULT_BYTES = 256;
+
+    /** Maximum size of one result, and of all large results in one message. */
+    int MAX_RESULT_BYTES = 4 << 20;
 
     /** Maximum number of links in one message. */
     int MAX_LINKS = 256;

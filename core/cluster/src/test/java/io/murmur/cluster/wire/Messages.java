@@ -436,7 +436,8 @@ final class Messages {
     }
 
     private static Arbitrary<List<PeerReply.AppliedOperation>> appliedOperations() {
-        Arbitrary<byte[]> values = Arbitraries.bytes().array(byte[].class).ofMaxSize(PeerReply.MAX_RESULT_BYTES);
+        Arbitrary<byte[]> values =
+                Arbitraries.bytes().array(byte[].class).ofMaxSize(2 * PeerReply.MAX_SMALL_RESULT_BYTES);
         return Combinators.combine(versions(), booleans(), values.injectNull(0.5))
                 .as(PeerReply.AppliedOperation::new)
                 .list()

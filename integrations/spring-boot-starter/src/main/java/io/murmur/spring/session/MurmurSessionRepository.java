@@ -82,6 +82,6 @@ public final class MurmurSessionRepository implements SessionRepository<Session>
     /** Deletes a session, if it exists. Requests that are still using the session cannot restore it. */
     @Override
     public void deleteById(String id) {
-        SessionCache.retryIfIndeterminate(() -> cache.delete(id));
+        cache.delete(id);
     }
 }

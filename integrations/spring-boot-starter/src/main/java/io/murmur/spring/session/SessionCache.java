@@ -10,7 +10,6 @@ import io.murmur.client.InvalidRequestException;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
 import io.murmur.client.RequestOptions;
-import io.murmur.client.RequestTimeoutException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -23,7 +22,6 @@ final class SessionCache {
 
     private static final Logger LOG = LoggerFactory.getLogger(SessionCache.class);
     private static final int MAX_ID_LENGTH = 1024;
-    private static final int MAX_ATTEMPTS = 10;
 
     /** Prevents a forged cookie from addressing any other entry of the cache. */
     private static final String KEY_PREFIX = "session:";
@@ -71,15 +69,14 @@ final class SessionCache {
      * Atomically changes a session, unless it no longer exists.
      *
      * @param expected the state that the caller last saw, which saves a read if it is still current
-     * @param change must be idempotent, because it is applied again if the outcome of an attempt is unknown
      */
     void update(String id, StoredSession expected, UnaryOperator<StoredSession> change) {
         Optional<StoredSession> current = Optional.of(expected);
         while (current.isPresent()) {
             byte[] before = current.get().encode();
             StoredSession after = change.apply(current.get());
-            ConditionalResult<byte[]> result = request(() -> retryIfIndeterminate(
-                    () -> cache.compareAndSet(KEY_PREFIX + id, before, after.encode(), expiryOf(after))));
+            ConditionalResult<byte[]> result =
+                    request(() -> cache.compareAndSet(KEY_PREFIX + id, before, after.encode(), expiryOf(after)));
             if (result.applied()) {
                 return;
             }
@@ -99,23 +96,6 @@ final class SessionCache {
         return timeout.isNegative()
                 ? RequestOptions.defaults().noExpiry()
                 : RequestOptions.defaults().ttl(timeout.plus(StoredSession.accessResolution(timeout)));
-    }
-
-    /**
-     * Repeats an idempotent operation if the replicas responded but no longer knew its result. They do not keep large
-     * results, such as a session, for the client's own retries. Other failures have already used up the timeout.
-     */
-    static <T> T retryIfIndeterminate(Supplier<T> operation) {
-        for (int attempt = 1; ; attempt++) {
-            try {
-                return operation.get();
-            } catch (RequestTimeoutException e) {
-                boolean haveReplicasResponded = e.required() > 0 && e.received() >= e.required();
-                if (!haveReplicasResponded || attempt == MAX_ATTEMPTS) {
-                    throw e;
-                }
-            }
-        }
     }
 
     private <T> T request(Supplier<T> request) {

@@ -1,0 +1,66 @@
+package io.murmur.quorum.replica;
+
+import io.murmur.cluster.message.PeerReply.AppliedOperation;
+import io.murmur.cluster.message.PeerReply.Link;
+import io.murmur.model.Key;
+import io.murmur.model.Version;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+
+/**
+ * Stores the most recent {@linkplain AppliedOperation#isLarge large results} of one shard's atomic operations, for
+ * retries. The lineage keeps only the ids of these operations, so an operation whose result has been evicted is still
+ * never applied again. Not thread-safe.
+ */
+final class LargeResults {
+
+    /** Maximum heap usage, in bytes. */
+    static final int MAX_BYTES = 8 << 20;
+
+    private static final int ENTRY_OVERHEAD_BYTES = 256;
+
+    /** Includes the cell, because an operation can have different results in competing proposals. */
+    private record ResultId(Key key, Version cell, Version operation) {}
+
+    private final SequencedMap<ResultId, AppliedOperation> results = new LinkedHashMap<>();
+    private long bytes;
+
+    /** Stores the large results of a link, and returns the link without them. */
+    Link extract(Key key, Link link) {
+        if (link.operations().stream().noneMatch(AppliedOperation::isLarge)) {
+            return link;
+        }
+        List<AppliedOperation> operations = new ArrayList<>();
+        for (AppliedOperation operation : link.operations()) {
+            if (operation.isLarge()) {
+                add(new ResultId(key, link.version(), operation.name()), operation);
+                operations.add(operation.withoutResult());
+            } else {
+                operations.add(operation);
+            }
+        }
+        return new Link(link.version(), link.basis(), operations);
+    }
+
+    /** Returns an operation of {@code cell} with its large result, or unchanged if none is stored. */
+    AppliedOperation restore(Key key, Version cell, AppliedOperation operation) {
+        return results.getOrDefault(new ResultId(key, cell, operation.name()), operation);
+    }
+
+    private void add(ResultId id, AppliedOperation operation) {
+        if (results.putIfAbsent(id, operation) == null) {
+            bytes += weightBytes(id, operation);
+        }
+        while (bytes > MAX_BYTES) {
+            Map.Entry<ResultId, AppliedOperation> oldest = results.pollFirstEntry();
+            bytes -= weightBytes(oldest.getKey(), oldest.getValue());
+        }
+    }
+
+    private static int weightBytes(ResultId id, AppliedOperation operation) {
+        return ENTRY_OVERHEAD_BYTES + id.key().bytes().length + operation.resultBytes();
+    }
+}

@@ -1,0 +1,98 @@
+package io.murmur.scenarios;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.RingPlanner;
+import io.murmur.protocol.AtomicOperation;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientReply.Changed;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Message;
+import io.murmur.protocol.Origin;
+import io.murmur.simulation.ClientEnvironment;
+import io.murmur.simulation.ClusterScenario;
+import io.murmur.simulation.Transcript;
+import io.murmur.simulation.World;
+import io.murmur.simulation.WorldSettings;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Accesses one key of a new simulated cluster, through a different coordinator for each request. */
+final class SingleKeyClient {
+
+    private static final List<Member> MEMBERS = IntStream.rangeClosed(1, 3)
+            .mapToObj(n -> new Member(new NodeId(n, n), "node" + n, "host" + n, 7000, "region", "zone", 1))
+            .toList();
+    private static final Key KEY = Key.of(ClusterScenario.CACHE.name(), "session");
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final NodeId ID = new NodeId(9, 9);
+
+    private final Queue<Message> replies = new ArrayDeque<>();
+    private final List<Member> coordinators = new ArrayList<>(MEMBERS);
+    private final World world;
+    private final ClientEnvironment environment;
+    private int lastId;
+
+    SingleKeyClient(Mutant mutant) {
+        world = new World(
+                1, WorldSettings.DEFAULT, MurmurProcess.with(mutant, SimulationProfile.BRIEF), Transcript.NONE);
+        MEMBERS.forEach(member -> world.addNode(member.id(), member.name()));
+        world.publish(RingPlanner.first(16, 3, MEMBERS));
+        environment = world.addClient(ID, "client", (from, reply) -> replies.add(reply));
+        world.startAll();
+        world.run(Duration.ofSeconds(3));
+    }
+
+    Origin newOrigin() {
+        Version id =
+                new Version(Version.before(environment.clock().wallMillis()).timestamp(), ID);
+        return new Origin(id, environment.clock().monotonicNanos(), false);
+    }
+
+    Changed apply(AtomicOperation operation, @Nullable Origin origin) {
+        ClientReply.Result result = attempt(operation, origin);
+        assertThat(result).matches(it -> it instanceof Changed changed && changed.applied(), "applied");
+        return (Changed) result;
+    }
+
+    ClientReply.Result attempt(AtomicOperation operation, @Nullable Origin origin) {
+        return send(new ClientRequest.Change(++lastId, 0, deadline(), KEY, operation, false, origin));
+    }
+
+    void advance(Duration duration) {
+        world.run(duration);
+    }
+
+    void crashLastCoordinator() {
+        world.crash(coordinators.remove(lastId % coordinators.size()).id());
+    }
+
+    byte @Nullable [] read() {
+        ClientReply.Result result = send(new ClientRequest.Get(++lastId, 0, deadline(), KEY, Level.SERIAL));
+        Cell.Live cell = ((ClientReply.Value) result).cell();
+        return cell == null ? null : cell.value();
+    }
+
+    private long deadline() {
+        return environment.clock().monotonicNanos() + TIMEOUT.toNanos();
+    }
+
+    private ClientReply.Result send(ClientRequest request) {
+        environment
+                .network()
+                .send(coordinators.get(lastId % coordinators.size()).id(), request);
+        assertThat(world.runUntil(() -> !replies.isEmpty(), TIMEOUT)).isTrue();
+        return ((ClientReply.One) replies.remove()).result();
+    }
+}
