@@ -71,7 +71,8 @@ public final class SsTable {
             long fileBytes,
             int fileChecksum,
             TombstoneTimes tombstoneTimes,
-            SsTableCaches caches) {}
+            SsTableCaches caches,
+            CellSample sample) {}
 
     public static String fileOf(long number) {
         return String.format(Locale.ROOT, "%s/%012d.mapdb", FOLDER, number);

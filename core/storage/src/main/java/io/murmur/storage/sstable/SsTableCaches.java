@@ -33,8 +33,7 @@ public record SsTableCaches(List<CacheSummary> summaries, List<Entry> marks) {
         }
     }
 
-    byte[] toBytes() {
-        WireWriter out = new WireWriter();
+    void write(WireWriter out) {
         out.writeInt(summaries.size());
         for (CacheSummary summary : summaries) {
             // The cache name is encoded as an empty key.
@@ -47,13 +46,9 @@ public record SsTableCaches(List<CacheSummary> summaries, List<Entry> marks) {
             CellCodec.writeKey(out, mark.key());
             CellCodec.writeCell(out, mark.cell());
         }
-        byte[] bytes = new byte[out.size()];
-        System.arraycopy(out.array(), 0, bytes, 0, bytes.length);
-        return bytes;
     }
 
-    static SsTableCaches of(byte[] bytes) {
-        WireReader in = new WireReader(bytes, 0, bytes.length);
+    static SsTableCaches read(WireReader in) {
         List<CacheSummary> summaries = new ArrayList<>();
         for (int left = in.readInt(); left > 0; left--) {
             summaries.add(new CacheSummary(CellCodec.readKey(in).cache(), in.readLong(), in.readLong()));

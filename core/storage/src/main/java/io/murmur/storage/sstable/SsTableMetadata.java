@@ -1,6 +1,8 @@
 package io.murmur.storage.sstable;
 
 import io.murmur.cluster.Disk;
+import io.murmur.protocol.wire.WireReader;
+import io.murmur.protocol.wire.WireWriter;
 import io.murmur.storage.cell.TombstoneTimes;
 import io.murmur.storage.file.DiskFiles;
 import java.io.ByteArrayOutputStream;
@@ -16,7 +18,7 @@ import java.util.zip.CRC32C;
  *   magic 8 | CRC32C of the rest 4 | entries 8 | first slot 4 | last slot 4 | highest timestamp 8 | largest cell 4
  *           | data file length 8 | data file CRC32C 4
  *           | tombstones and expiring cells 8 | earliest deletion time 8 | samples 4 | each: slot 2, time 8
- *           | length of the cache statistics 4 | {@link SsTableCaches} | {@link BlockedBloomFilter}
+ *           | length of the next two 4 | {@link SsTableCaches} | {@link CellSample} | {@link BlockedBloomFilter}
  * </pre>
  */
 record SsTableMetadata(SsTable.Stats stats, BlockedBloomFilter filter) {
@@ -36,9 +38,11 @@ record SsTableMetadata(SsTable.Stats stats, BlockedBloomFilter filter) {
         out.writeLong(stats.fileBytes());
         out.writeInt(stats.fileChecksum());
         write(out, stats.tombstoneTimes());
-        byte[] caches = stats.caches().toBytes();
-        out.writeInt(caches.length);
-        out.write(caches);
+        WireWriter section = new WireWriter();
+        stats.caches().write(section);
+        stats.sample().write(section);
+        out.writeInt(section.size());
+        out.write(section.toByteArray());
         filter.write(out);
         CRC32C crc = new CRC32C();
         crc.update(bytes.toByteArray());
@@ -75,10 +79,29 @@ record SsTableMetadata(SsTable.Stats stats, BlockedBloomFilter filter) {
         return new TombstoneTimes(count, oldest, slots, deletionTimes);
     }
 
-    private static SsTableCaches readCaches(ByteBuffer in) {
+    private static SsTable.Stats readStats(ByteBuffer in) {
+        long entries = in.getLong();
+        int firstSlot = in.getInt();
+        int lastSlot = in.getInt();
+        long greatestTimestamp = in.getLong();
+        int largestCellBytes = in.getInt();
+        long fileBytes = in.getLong();
+        int fileChecksum = in.getInt();
+        TombstoneTimes tombstoneTimes = readTombstoneTimes(in);
         byte[] bytes = new byte[in.getInt()];
         in.get(bytes);
-        return SsTableCaches.of(bytes);
+        WireReader section = new WireReader(bytes);
+        return new SsTable.Stats(
+                entries,
+                firstSlot,
+                lastSlot,
+                greatestTimestamp,
+                largestCellBytes,
+                fileBytes,
+                fileChecksum,
+                tombstoneTimes,
+                SsTableCaches.read(section),
+                CellSample.read(section));
     }
 
     static SsTableMetadata read(Disk disk, String name) throws IOException {
@@ -97,16 +120,6 @@ record SsTableMetadata(SsTable.Stats stats, BlockedBloomFilter filter) {
         if (magic != MAGIC) {
             throw new IOException(name + " is damaged: wrong magic");
         }
-        SsTable.Stats stats = new SsTable.Stats(
-                in.getLong(),
-                in.getInt(),
-                in.getInt(),
-                in.getLong(),
-                in.getInt(),
-                in.getLong(),
-                in.getInt(),
-                readTombstoneTimes(in),
-                readCaches(in));
-        return new SsTableMetadata(stats, BlockedBloomFilter.read(in));
+        return new SsTableMetadata(readStats(in), BlockedBloomFilter.read(in));
     }
 }

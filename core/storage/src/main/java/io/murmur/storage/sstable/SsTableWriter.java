@@ -38,6 +38,7 @@ public final class SsTableWriter {
     private final WireWriter row = new WireWriter();
     private final TombstoneTimes.Builder tombstoneTimes = new TombstoneTimes.Builder();
     private final SsTableCaches.Builder caches = new SsTableCaches.Builder();
+    private final CellSample.Builder sample = new CellSample.Builder();
     private long entries;
     private int firstSlot = -1;
     private int lastSlot = -1;
@@ -80,6 +81,7 @@ public final class SsTableWriter {
         largestCellBytes = Math.max(largestCellBytes, entry.cell().weightBytes());
         tombstoneTimes.add(entry.key().slot(), entry.cell());
         caches.add(entry);
+        sample.add(entry);
     }
 
     /** Returns the number of entries added. */
@@ -107,7 +109,8 @@ public final class SsTableWriter {
                 sum.bytes(),
                 sum.checksum(),
                 tombstoneTimes.build(),
-                caches.build());
+                caches.build(),
+                sample.build());
         SsTableMetadata.write(disk, temporary(metadataFile), stats, filter);
         disk.rename(temporary(file), file);
         disk.rename(temporary(metadataFile), metadataFile);
