@@ -6,6 +6,7 @@ import io.murmur.model.Key;
 import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.AtomicOperation;
@@ -477,7 +478,8 @@ public final class FakeNode implements AutoCloseable {
                 Message customReply = handshakeReply;
                 from.reply(
                         customReply == null
-                                ? new Handshake.Welcome(MessageCodec.PROTOCOL, "test", id, name, epoch(), null)
+                                ? new Handshake.Welcome(
+                                        ClusterVersion.SUPPORTED.newest(), "test", id, name, epoch(), null)
                                 : customReply);
             } else if (message instanceof ClientRequest request) {
                 received.add(request);

@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.murmur.client.MurmurException.Effect;
 import io.murmur.client.internal.DefaultClientBuilder;
 import io.murmur.client.internal.DefaultMurmurClient;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Handshake;
-import io.murmur.protocol.wire.MessageCodec;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.time.Duration;
@@ -110,17 +110,15 @@ class LifecycleTest {
 
     @Test
     void rejectsSeedWithOtherProtocolVersion() {
-        node.replyToHandshakeWith(new Handshake.Welcome(MessageCodec.PROTOCOL + 1, "test", node.id(), "n1", 1, null));
+        node.replyToHandshakeWith(new Handshake.Welcome(99, "test", node.id(), "n1", 1, null));
 
-        assertStartFails(
-                seeded(),
-                "it speaks protocol version %d, not %d".formatted(MessageCodec.PROTOCOL + 1, MessageCodec.PROTOCOL));
+        assertStartFails(seeded(), "it speaks protocol version 99, not " + ClusterVersion.CLIENT_PROTOCOLS);
         assertThat(node.received(ClientRequest.GetRing.class)).isEmpty();
     }
 
     @Test
     void rejectsSeedThatEchoesHandshake() {
-        node.replyToHandshakeWith(new Handshake.Hello(1, "", null, "echo"));
+        node.replyToHandshakeWith(new Handshake.Hello(ClusterVersion.SUPPORTED, "", null, "echo"));
 
         assertStartFails(seeded(), "unexpected handshake reply");
     }

@@ -16,6 +16,7 @@ import io.murmur.cluster.message.GossipMessage.Pong;
 import io.murmur.cluster.message.GossipMessage.Syn;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.protocol.Message;
 import java.time.Duration;
@@ -62,7 +63,9 @@ final class GossipFixture implements Clock, Timers, Network, GossipListener {
         EndpointState state() {
             Member member = new Member(node, "actor-" + node.low(), "host", 7000, "east", "a", 100);
             return new EndpointState(
-                    digest(), new EndpointAttributes(member, 8000, 6379, status, EndpointLoad.NONE, "test", 1));
+                    digest(),
+                    new EndpointAttributes(
+                            member, 8000, 6379, status, EndpointLoad.NONE, "test", ClusterVersion.SUPPORTED));
         }
     }
 

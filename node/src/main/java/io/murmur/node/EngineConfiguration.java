@@ -8,6 +8,7 @@ import io.murmur.handoff.HintSettings;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.Caches;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.memory.HeapShares;
@@ -77,7 +78,8 @@ final class EngineConfiguration {
                 configuration.join(),
                 configuration.replace(),
                 caches,
-                GossipSettings.DEFAULT);
+                GossipSettings.DEFAULT,
+                ClusterVersion.SUPPORTED);
     }
 
     private StoreSettings store() {

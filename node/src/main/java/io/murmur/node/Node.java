@@ -9,6 +9,7 @@ import io.murmur.engine.EngineTestHooks;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Caches;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.control.CacheAdmin;
@@ -36,7 +37,6 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;
-import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.protocol.wire.WireWriter;
 import io.murmur.redis.RespPort;
 import io.murmur.redis.RespSettings;
@@ -146,6 +146,7 @@ public final class Node implements NodeView, AutoCloseable {
         try {
             this.disk = FileDisk.open(configuration.data());
             teardown.add(disk::close);
+            Engine.checkVersion(disk, fatal);
             this.security = configuration.security() == null
                     ? null
                     : Security.open(configuration.security(), configuration.name(), clock);
@@ -424,7 +425,7 @@ public final class Node implements NodeView, AutoCloseable {
     private Handshake.Hello hello() {
         Ring ring = engine.ring();
         return new Handshake.Hello(
-                MessageCodec.PROTOCOL,
+                ClusterVersion.SUPPORTED,
                 configuration.cluster(),
                 self,
                 configuration.name(),

@@ -14,6 +14,7 @@ import io.murmur.handoff.HintedNode;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Caches;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingPlanner;
@@ -142,6 +143,6 @@ final class FakeClusterState {
                         EndpointStatus.UP,
                         loads.getOrDefault(member.id(), EndpointLoad.NONE),
                         "test",
-                        1));
+                        ClusterVersion.SUPPORTED));
     }
 }

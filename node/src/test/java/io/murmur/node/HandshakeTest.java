@@ -6,9 +6,10 @@ import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Key;
 import io.murmur.model.Level;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.model.ring.VersionRange;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.Handshake;
-import io.murmur.protocol.wire.MessageCodec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -75,11 +76,11 @@ class HandshakeTest {
     @Test
     void welcomeContainsNodeNameAndEpoch() throws IOException {
         try (RawConnection connection = new RawConnection(port)) {
-            connection.send(new Handshake.Hello(MessageCodec.PROTOCOL, "", null, "any cluster will do"));
+            connection.send(new Handshake.Hello(ClusterVersion.SUPPORTED, "", null, "any cluster will do"));
 
             assertThat(connection.receive())
                     .isEqualTo(new Handshake.Welcome(
-                            MessageCodec.PROTOCOL,
+                            ClusterVersion.SUPPORTED.newest(),
                             "murmur",
                             node.self(),
                             "a",
@@ -119,16 +120,16 @@ class HandshakeTest {
 
     @Test
     void rejectsWrongClusterName() throws IOException {
-        assertThat(rejectionReason(new Handshake.Hello(MessageCodec.PROTOCOL, "other", null, "x")))
+        assertThat(rejectionReason(new Handshake.Hello(ClusterVersion.SUPPORTED, "other", null, "x")))
                 .contains("'murmur'")
                 .contains("'other'");
     }
 
     @Test
-    void rejectsOlderProtocolAndReportsBothVersions() throws IOException {
-        assertThat(rejectionReason(new Handshake.Hello(0, "murmur", null, "x")))
-                .contains("version 0")
-                .contains(Integer.toString(MessageCodec.PROTOCOL));
+    void rejectsUnsupportedProtocolAndReportsBothVersions() throws IOException {
+        assertThat(rejectionReason(new Handshake.Hello(new VersionRange(98, 99), "murmur", null, "x")))
+                .contains("version 98 to 99")
+                .contains("supports " + ClusterVersion.CLIENT_PROTOCOLS);
     }
 
     @Test
@@ -207,7 +208,7 @@ class HandshakeTest {
     @Test
     void ignoresRequestsAfterRejectedHandshake() throws IOException {
         try (RawConnection connection = new RawConnection(port)) {
-            byte[] wrong = RawConnection.frame(new Handshake.Hello(MessageCodec.PROTOCOL, "other", null, "x"));
+            byte[] wrong = RawConnection.frame(new Handshake.Hello(ClusterVersion.SUPPORTED, "other", null, "x"));
             byte[] right = RawConnection.frame(RawConnection.hello(null, "x"));
             byte[] put = RawConnection.frame(Requests.put(2, "behind{slot}", new byte[] {1}, Level.ONE));
 

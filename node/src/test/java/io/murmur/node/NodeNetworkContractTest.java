@@ -6,6 +6,7 @@ import io.murmur.engine.Receiver;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingPlanner;
 import io.murmur.node.config.NodeConfiguration;
@@ -16,7 +17,6 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;
-import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.protocol.wire.WireWriter;
 import io.murmur.simulation.contract.NetworkContract;
 import io.murmur.storage.file.FileDisk;
@@ -112,7 +112,7 @@ class NodeNetworkContractTest extends NetworkContract {
                     new ClientBuffers(1 << 20, System::nanoTime, line -> {}),
                     DescriptorShares.ofThisProcess(1, 0, 0, () -> 2));
             Handshake.Hello hello =
-                    new Handshake.Hello(MessageCodec.PROTOCOL, configuration.cluster(), id, configuration.name());
+                    new Handshake.Hello(ClusterVersion.SUPPORTED, configuration.cluster(), id, configuration.name());
             Bootstrap bootstrap = new Bootstrap().channel(Transport.channel());
             links = new PeerLinks(
                     id,

@@ -2,6 +2,7 @@ package io.murmur.node;
 
 import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.wire.MessageCodec;
@@ -53,7 +54,7 @@ public final class RawConnection implements AutoCloseable {
     }
 
     static Handshake.Hello hello(@Nullable NodeId node, String name) {
-        return new Handshake.Hello(MessageCodec.PROTOCOL, "murmur", node, name);
+        return new Handshake.Hello(ClusterVersion.SUPPORTED, "murmur", node, name);
     }
 
     /** Encodes a message as a frame. Deadlines use the system clock, which all nodes in a test share. */

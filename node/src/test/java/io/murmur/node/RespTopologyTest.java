@@ -11,6 +11,7 @@ import io.murmur.engine.ClusterView;
 import io.murmur.gossip.EndpointView;
 import io.murmur.gossip.LivenessState;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.redis.ClusterAdapter;
@@ -31,8 +32,8 @@ class RespTopologyTest {
     }
 
     private static EndpointView gossiped(Member member, LivenessState liveness) {
-        EndpointAttributes attributes =
-                new EndpointAttributes(member, 8000, 6379, EndpointStatus.UP, EndpointLoad.NONE, "test", 1);
+        EndpointAttributes attributes = new EndpointAttributes(
+                member, 8000, 6379, EndpointStatus.UP, EndpointLoad.NONE, "test", ClusterVersion.SUPPORTED);
         return new EndpointView(
                 new EndpointState(new EndpointDigest(member.id(), 1, 1, 1, 1), attributes), liveness, 0, 0);
     }

@@ -4,10 +4,10 @@ import io.murmur.cluster.message.ClockMessage;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;
-import io.murmur.protocol.wire.MessageCodec;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -42,7 +42,7 @@ final class SilentPeer implements AutoCloseable {
                     continue;
                 }
                 connections.add(connection);
-                connection.send(new Handshake.Welcome(MessageCodec.PROTOCOL, "murmur", id, name, 0, null));
+                connection.send(new Handshake.Welcome(ClusterVersion.SUPPORTED.newest(), "murmur", id, name, 0, null));
             }
         } catch (IOException e) {
             // The test has closed this peer.

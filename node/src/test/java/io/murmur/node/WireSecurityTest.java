@@ -13,9 +13,9 @@ import io.murmur.client.RequestOptions;
 import io.murmur.client.UnauthorizedException;
 import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;
-import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.protocol.wire.WireWriter;
 import io.murmur.transport.ClientTlsFactory;
 import io.murmur.transport.Connection;
@@ -374,7 +374,7 @@ class WireSecurityTest {
         EventLoopGroup loops = Transport.loops(1, "dialling");
         BlockingQueue<String> outcomes = new LinkedBlockingQueue<>();
         Bootstrap bootstrap = new Bootstrap().channel(Transport.channel());
-        Handshake.Hello hello = new Handshake.Hello(MessageCodec.PROTOCOL, "murmur", nodeId, "visitor");
+        Handshake.Hello hello = new Handshake.Hello(ClusterVersion.SUPPORTED, "murmur", nodeId, "visitor");
         Connection connection = new Connection(
                 address,
                 new ConnectionSettings(

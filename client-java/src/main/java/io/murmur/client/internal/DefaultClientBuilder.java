@@ -12,6 +12,7 @@ import io.murmur.client.internal.connection.Router;
 import io.murmur.client.internal.options.DefaultCredentials;
 import io.murmur.client.internal.options.Durations;
 import io.murmur.model.Clock;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.protocol.wire.WireWriter;
@@ -201,7 +202,7 @@ public final class DefaultClientBuilder implements MurmurClient.Builder {
         if (seeds.isEmpty()) {
             throw new IllegalArgumentException("no seed is configured; add at least one, as host:port");
         }
-        Handshake.Hello hello = new Handshake.Hello(MessageCodec.PROTOCOL, "", null, clientName);
+        Handshake.Hello hello = new Handshake.Hello(ClusterVersion.CLIENT_PROTOCOLS, "", null, clientName);
         ClientLoop loop = sharedGroup == null ? ClientLoop.create() : ClientLoop.of(sharedGroup);
         Bootstrap bootstrap = new Bootstrap()
                 .channel(loop.channelType())

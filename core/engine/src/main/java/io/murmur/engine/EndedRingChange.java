@@ -36,6 +36,9 @@ public record EndedRingChange(Ring ring, RingChange change, long epoch, boolean 
 
     /** Describes the difference between two consecutive rings, for the log. */
     public static String describe(@Nullable Ring previous, Ring next) {
+        if (previous != null && previous.version() != next.version()) {
+            return "cluster version " + next.version();
+        }
         Transition transition = next.transition();
         if (previous != null
                 && !(previous.caches().equals(next.caches())

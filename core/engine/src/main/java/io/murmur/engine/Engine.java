@@ -6,6 +6,7 @@ import io.murmur.cache.feed.ChangeJournals;
 import io.murmur.cache.feed.ChangeTracker;
 import io.murmur.cache.feed.InvalidationFeeds;
 import io.murmur.cluster.ClockStatus;
+import io.murmur.cluster.Disk;
 import io.murmur.cluster.Fatal;
 import io.murmur.cluster.Loop;
 import io.murmur.cluster.RingSource;
@@ -24,6 +25,7 @@ import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.cluster.message.VersionMessage;
 import io.murmur.cluster.message.WritesStored;
 import io.murmur.engine.EngineEnvironment.ControlEnvironment;
 import io.murmur.engine.clock.ClockMonitor;
@@ -34,6 +36,7 @@ import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.CacheChange;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
@@ -105,7 +108,9 @@ public final class Engine implements Receiver {
         this.fatal = environment.fatal();
         this.control = environment.control().loop();
         DiskRingStore ringStore = new DiskRingStore(environment.disk(), environment.reads(), control, fatal);
-        Ring storedRing = environment.control().ring() == null ? RingConsensus.storedRing(ringStore) : null;
+        Ring storedRing = environment.control().ring() == null
+                ? RingConsensus.storedRing(ringStore, settings.membership().versions())
+                : null;
         checkSettings(storedRing);
         this.clocks = clockMonitor(environment);
         this.clock = testHooks.clock(clocks.clock());
@@ -184,6 +189,17 @@ public final class Engine implements Receiver {
                 this::isDown,
                 settings.membership().caches(),
                 isForChangeFeed);
+    }
+
+    /**
+     * Verifies that this build supports a data directory, without changing it. Call it before opening any other file,
+     * whose format may be newer and would then appear to be damaged. Blocks.
+     *
+     * @throws IOException if the directory's cluster version is unsupported, or its ring is corrupt
+     */
+    public static void checkVersion(Disk disk, Fatal fatal) throws IOException {
+        RingConsensus.storedRing(
+                new DiskRingStore(disk, Runnable::run, Runnable::run, fatal), ClusterVersion.SUPPORTED);
     }
 
     /** Refuses to start if the settings conflict with the stored ring. */
@@ -437,6 +453,14 @@ public final class Engine implements Receiver {
         control.run(() -> membership().change(change, callback));
     }
 
+    /**
+     * Finalizes a rolling upgrade. The callback runs on the control thread, and receives either a ring with the new
+     * cluster version or the reason for the failure.
+     */
+    public void finalizeUpgrade(BiConsumer<@Nullable Ring, @Nullable String> callback) {
+        control.run(() -> membership().finalizeUpgrade(callback));
+    }
+
     // ---- incoming messages
 
     /**
@@ -497,6 +521,7 @@ public final class Engine implements Receiver {
                     invalidations.receive(from, report);
                 });
             case GossipMessage gossip -> control.run(() -> membership().receive(from, gossip));
+            case VersionMessage version -> control.run(() -> membership().receive(from, version));
             case ClockMessage time -> control.run(() -> clocks.receive(from, time));
             case RingMessage ringMessage -> control.run(() -> membership().receive(from, ringMessage));
             case ClientRequest ignored -> LOG.error("ignoring a client request sent by a node: {}", message);

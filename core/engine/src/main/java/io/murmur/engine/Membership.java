@@ -9,6 +9,7 @@ import io.murmur.cluster.message.EndpointState;
 import io.murmur.cluster.message.EndpointStatus;
 import io.murmur.cluster.message.GossipMessage;
 import io.murmur.cluster.message.RingMessage;
+import io.murmur.cluster.message.VersionMessage;
 import io.murmur.gossip.EndpointView;
 import io.murmur.gossip.GossipEnvironment;
 import io.murmur.gossip.GossipListener;
@@ -26,6 +27,7 @@ import io.murmur.membership.PreviousIdentity;
 import io.murmur.membership.RingChangeResult;
 import io.murmur.membership.RingConsensus;
 import io.murmur.membership.RingStore;
+import io.murmur.membership.UpgradeProtocol;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.CacheChange;
@@ -34,6 +36,7 @@ import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
 import io.murmur.model.ring.Transition;
+import io.murmur.model.ring.VersionRange;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -88,6 +91,7 @@ public final class Membership {
      * @param joins whether to join an existing cluster automatically
      * @param replaces name or id of the dead member to replace, or empty
      * @param caches the cache definitions
+     * @param versions the cluster versions that this node supports
      */
     public record Settings(
             Member self,
@@ -101,7 +105,8 @@ public final class Membership {
             boolean joins,
             String replaces,
             Caches caches,
-            GossipSettings gossip) {
+            GossipSettings gossip,
+            VersionRange versions) {
 
         /**
          * Returns a message for the operator if these settings differ from those fixed in {@code ring}, otherwise null.
@@ -111,7 +116,8 @@ public final class Membership {
             Map<String, String> local = allFixed(partitions, replicas, fixedSettings);
             List<String> conflicts = new ArrayList<>();
             allFixed(ring.partitions(), ring.replicas(), ring.fixedSettings()).forEach((key, agreed) -> {
-                if (!agreed.equals(local.get(key))) {
+                // A newer build may have founded the cluster with settings that this build does not have.
+                if (!agreed.equals(local.getOrDefault(key, agreed))) {
                     conflicts.add(key + " is " + local.get(key) + " on this node but " + agreed + " in the cluster");
                 }
             });
@@ -139,6 +145,7 @@ public final class Membership {
     private final MembershipListener listener;
     private final RingConsensus consensus;
     private final ClusterFounding founding;
+    private final UpgradeProtocol upgrade;
     private final BootstrapScheduler bootstrap;
     private final NodeIdentities identities;
     private @Nullable Gossiper gossiper;
@@ -166,6 +173,13 @@ public final class Membership {
         this.consensus = RingConsensus.open(
                 self,
                 MembershipSettings.DEFAULT,
+                environment.store(),
+                environment.network(),
+                environment.timers(),
+                environment.random());
+        this.upgrade = new UpgradeProtocol(
+                settings.versions(),
+                consensus,
                 environment.store(),
                 environment.network(),
                 environment.timers(),
@@ -287,7 +301,9 @@ public final class Membership {
         }
         List<Member> ringless = new ArrayList<>();
         boolean isRingKnown = false;
+        int version = settings.versions().newest();
         for (EndpointView view : gossiper.endpoints()) {
+            version = Math.min(version, view.state().attributes().versions().newest());
             if (view.state().digest().ringEpoch() > 0) {
                 isRingKnown = true;
             } else if (view.liveness() != LivenessState.DEAD) {
@@ -295,11 +311,13 @@ public final class Membership {
             }
         }
         Set<NodeId> seeds = new LinkedHashSet<>(environment.seeds().get());
+        // Every seed must read the first ring, so wait until gossip has reported its versions.
+        seeds.removeIf(seed -> gossiper().endpoint(seed) == null);
         if (settings.isSeed()) {
             seeds.add(settings.self().id());
         }
         listener.onWaiting("no ring yet: "
-                + founding.proposeIfReady(new ClusterFounding.Discovered(ringless, seeds, isRingKnown)));
+                + founding.proposeIfReady(new ClusterFounding.Discovered(ringless, seeds, isRingKnown, version)));
     }
 
     /** Gossips with a node immediately, outside the regular rounds. */
@@ -432,6 +450,17 @@ public final class Membership {
         if (gossiper != null && !stopped) {
             consensus.receive(from, message);
         }
+    }
+
+    public void receive(NodeId from, VersionMessage message) {
+        if (gossiper != null && !stopped) {
+            upgrade.receive(from, message);
+        }
+    }
+
+    /** Raises the cluster version, and reports the outcome like {@link #change(RingChange, BiConsumer)}. */
+    public void finalizeUpgrade(BiConsumer<@Nullable Ring, @Nullable String> callback) {
+        upgrade.finalizeUpgrade(result -> reportResult(result, callback));
     }
 
     /** Fetches the ring from a node that is known to have a newer one. */

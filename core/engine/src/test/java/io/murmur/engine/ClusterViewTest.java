@@ -10,6 +10,7 @@ import io.murmur.cluster.message.EndpointStatus;
 import io.murmur.gossip.EndpointView;
 import io.murmur.gossip.LivenessState;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingPlanner;
@@ -30,8 +31,8 @@ class ClusterViewTest {
     }
 
     private static EndpointView endpoint(Member member, long ringEpoch, LivenessState liveness) {
-        EndpointAttributes attributes =
-                new EndpointAttributes(member, 8000, 6379, EndpointStatus.UP, EndpointLoad.NONE, "test", 1);
+        EndpointAttributes attributes = new EndpointAttributes(
+                member, 8000, 6379, EndpointStatus.UP, EndpointLoad.NONE, "test", ClusterVersion.SUPPORTED);
         return new EndpointView(
                 new EndpointState(new EndpointDigest(member.id(), 1, 1, 1, ringEpoch), attributes), liveness, 0, 0);
     }

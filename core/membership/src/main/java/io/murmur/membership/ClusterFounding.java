@@ -60,8 +60,10 @@ public final class ClusterFounding {
      * @param nodesWithoutRing the nodes that have no ring, including this node
      * @param seeds the discovered seeds, including this node if it is a seed
      * @param isRingKnown whether any node is known to have a ring
+     * @param version the newest cluster version that all these nodes support
      */
-    public record Discovered(Collection<Member> nodesWithoutRing, Collection<NodeId> seeds, boolean isRingKnown) {}
+    public record Discovered(
+            Collection<Member> nodesWithoutRing, Collection<NodeId> seeds, boolean isRingKnown, int version) {}
 
     /** The next action of a node that has no ring. */
     public sealed interface Decision {
@@ -136,6 +138,7 @@ public final class ClusterFounding {
                     + settings.initialNodes() + " initial nodes");
         }
         Ring first = RingPlanner.first(settings.partitions(), settings.replicas(), byName.values())
+                .withVersion(discovered.version())
                 .withCaches(settings.caches(), List.of())
                 .withFixedSettings(settings.fixedSettings());
         return new Decision.Propose(first, List.copyOf(seeds));

@@ -5,9 +5,11 @@ import io.murmur.cluster.Timers;
 import io.murmur.cluster.message.RingMessage;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.CacheChange;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
+import io.murmur.model.ring.VersionRange;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -127,10 +129,7 @@ public final class RingConsensus {
             throws IOException {
         Ring ring = RingFiles.loadRing(store);
         long next = ring == null ? 1 : ring.epoch() + 1;
-        Vote vote = RingFiles.loadVote(store);
-        if (vote == null || vote.epoch() < next) {
-            vote = Vote.none(next);
-        }
+        Vote vote = RingFiles.loadVote(store, ring, ClusterVersion.SUPPORTED);
         if (vote.epoch() > next) {
             throw new IOException("ring/" + RingFiles.DECIDED + " in the data directory has epoch " + (next - 1)
                     + ", but this node has voted under a newer ring: the file is an old copy; copy it from a node"
@@ -148,10 +147,18 @@ public final class RingConsensus {
      * Reads the ring that {@link #open} would start with. Performs blocking I/O.
      *
      * @return null if no ring is stored
-     * @throws IOException if the stored ring is damaged
+     * @throws IOException if the stored ring is damaged, or the data directory needs a version outside
+     *     {@code supported}
      */
-    public static @Nullable Ring storedRing(RingStore store) throws IOException {
-        return RingFiles.loadRing(store);
+    public static @Nullable Ring storedRing(RingStore store, VersionRange supported) throws IOException {
+        Ring ring = RingFiles.loadRing(store, supported);
+        int pledged = ring == null ? 0 : RingFiles.loadPledge(store).versionFor(ring);
+        if (pledged > supported.newest()) {
+            throw new IOException(ClusterVersion.unsupported(
+                    "the upgrade that was being finalized when this node stopped", pledged, supported));
+        }
+        RingFiles.loadVote(store, ring, supported);
+        return ring;
     }
 
     /** Returns the newest adopted ring, or null if there is none yet. Thread-safe. */
@@ -187,7 +194,7 @@ public final class RingConsensus {
         change(new RingUpdate.Caches(change), callback);
     }
 
-    private void change(RingUpdate step, Consumer<RingChangeResult> callback) {
+    void change(RingUpdate step, Consumer<RingChangeResult> callback) {
         if (ring == null) {
             callback.accept(new RingChangeResult.Refused("this node has no ring yet; retry on a cluster member", true));
         } else {
@@ -212,6 +219,11 @@ public final class RingConsensus {
      */
     void reportCaughtUp(Ring joint) {
         proposer.proposeUntilApplied(new RingUpdate.Synced(self, RingUpdate.changeStartEpoch(joint)));
+    }
+
+    /** Ends the epoch of {@code current} by proposing an unchanged ring, until any later ring is adopted. */
+    void endEpoch(Ring current) {
+        proposer.proposeUntilApplied(new RingUpdate.Finish(ClusterVersion.nextRing(current, current.version())));
     }
 
     /**

@@ -2,13 +2,14 @@ package io.murmur.membership;
 
 import io.murmur.cluster.message.Ballot;
 import io.murmur.cluster.wire.RingMessageCodec;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.VersionRange;
 import io.murmur.protocol.wire.MalformedException;
 import io.murmur.protocol.wire.RingCodec;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import java.io.IOException;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Defines the names and binary formats of the files in a {@link RingStore}. Each file starts with a format version. */
@@ -26,7 +27,10 @@ final class RingFiles {
     /** The file that records whether this node has left the ring. */
     static final String LEFT = "left";
 
-    private static final byte FORMAT = 4;
+    /** The file that holds this node's latest {@link VersionPledge}. */
+    static final String PLEDGE = "pledge";
+
+    private static final byte FORMAT = 5;
 
     private RingFiles() {}
 
@@ -37,7 +41,32 @@ final class RingFiles {
     }
 
     static @Nullable Ring loadRing(RingStore store) throws IOException {
-        return load(store, DECIDED, RingCodec::readRing);
+        return loadRing(store, ClusterVersion.SUPPORTED);
+    }
+
+    static @Nullable Ring loadRing(RingStore store, VersionRange supported) throws IOException {
+        return load(store, DECIDED, in -> readRing(in, supported));
+    }
+
+    private static Ring readRing(WireReader in, VersionRange supported) throws IOException {
+        int version = in.readCount(Integer.MAX_VALUE);
+        if (!supported.contains(version)) {
+            throw new IOException(ClusterVersion.unsupported("the data directory", version, supported));
+        }
+        return RingCodec.readRing(in, version);
+    }
+
+    static byte[] pledge(VersionPledge pledge) {
+        WireWriter out = newWriter();
+        out.writeVarint(pledge.epoch());
+        out.writeVarint(pledge.version());
+        return out.toByteArray();
+    }
+
+    static VersionPledge loadPledge(RingStore store) throws IOException {
+        VersionPledge pledge =
+                load(store, PLEDGE, in -> new VersionPledge(in.readVarint(), in.readCount(Integer.MAX_VALUE)));
+        return pledge == null ? VersionPledge.NONE : pledge;
     }
 
     static byte[] vote(Vote vote) {
@@ -54,17 +83,25 @@ final class RingFiles {
         return out.toByteArray();
     }
 
-    static @Nullable Vote loadVote(RingStore store) throws IOException {
-        return load(store, VOTE, in -> {
+    /** Returns the vote on the ring that follows {@code ring}, or on a later one. */
+    static Vote loadVote(RingStore store, @Nullable Ring ring, VersionRange supported) throws IOException {
+        Vote none = Vote.none(ring == null ? 1 : ring.epoch() + 1);
+        Vote vote = load(store, VOTE, in -> {
             long epoch = in.readVarint();
+            if (epoch < none.epoch()) {
+                // An obsolete vote may hold a ring of a newer version that was never decided.
+                in.skipRemaining();
+                return none;
+            }
             Ballot promised = RingMessageCodec.readBallot(in);
             boolean hasAccepted = in.readBoolean();
             return new Vote(
                     epoch,
                     promised,
                     hasAccepted ? RingMessageCodec.readBallot(in) : null,
-                    hasAccepted ? RingCodec.readRing(in) : null);
+                    hasAccepted ? readRing(in, supported) : null);
         });
+        return vote == null ? none : vote;
     }
 
     static byte[] round(long round) {
@@ -95,8 +132,11 @@ final class RingFiles {
         return out;
     }
 
-    private static <T> @Nullable T load(RingStore store, String name, Function<WireReader, T> content)
-            throws IOException {
+    private interface Decoder<T> {
+        T read(WireReader in) throws IOException;
+    }
+
+    private static <T> @Nullable T load(RingStore store, String name, Decoder<T> content) throws IOException {
         byte[] bytes = store.load(name);
         if (bytes == null) {
             return null;
@@ -107,9 +147,9 @@ final class RingFiles {
             if (format != FORMAT) {
                 throw new IOException("ring/" + name + " in the data directory has format " + format
                         + ", but this build reads only format " + FORMAT
-                        + "; use the build that wrote it, or start with an empty data directory");
+                        + "; use the build that wrote it, which is " + (format > FORMAT ? "newer" : "older"));
             }
-            T value = content.apply(in);
+            T value = content.read(in);
             in.expectEnd();
             return value;
         } catch (MalformedException e) {

@@ -3,12 +3,14 @@ package io.murmur.membership;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.CacheChange;
 import io.murmur.model.ring.CacheSteps;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
 import io.murmur.model.ring.RingSteps;
 import io.murmur.model.ring.Transition;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -133,6 +135,19 @@ sealed interface RingUpdate {
         }
     }
 
+    /** Raises the cluster version; see {@link UpgradeProtocol}. */
+    record Finalize(long pledgedEpoch, int version) implements RingUpdate {
+        @Override
+        public boolean isApplied(@Nullable Ring ring) {
+            return ring != null && ring.version() >= version;
+        }
+
+        @Override
+        public Ring applyTo(@Nullable Ring ring) throws RingSteps.Refused {
+            return ClusterVersion.finalized(Objects.requireNonNull(ring), pledgedEpoch, version);
+        }
+    }
+
     /** Creates the first ring of a cluster. */
     record CreateCluster(Ring first, List<NodeId> seeds) implements RingUpdate {
 
@@ -147,7 +162,7 @@ sealed interface RingUpdate {
         }
     }
 
-    /** Completes the decision for a ring that was accepted but whose outcome is unknown. */
+    /** Forces a decision for one epoch, such as that of an accepted ring whose outcome is unknown. */
     record Finish(Ring accepted) implements RingUpdate {
 
         @Override

@@ -3,6 +3,7 @@ package io.murmur.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingPlanner;
@@ -30,7 +31,10 @@ class ClusterFoundingTest {
     @Test
     void seedProposesRingOfAllDiscoveredNodes() {
         ClusterFounding.Decision decision = ClusterFounding.decide(
-                Nodes.id(0), THREE, new ClusterFounding.Discovered(Nodes.members(4), Nodes.ids(2), false));
+                Nodes.id(0),
+                THREE,
+                new ClusterFounding.Discovered(
+                        Nodes.members(4), Nodes.ids(2), false, ClusterVersion.SUPPORTED.newest()));
 
         assertThat(decision)
                 .isEqualTo(new ClusterFounding.Decision.Propose(
@@ -39,20 +43,30 @@ class ClusterFoundingTest {
 
     @Test
     void reportsReasonForWaiting() {
-        assertWaits(0, new ClusterFounding.Discovered(Nodes.members(4), Nodes.ids(2), true), "the cluster has a ring");
         assertWaits(
                 0,
-                new ClusterFounding.Discovered(Nodes.members(4), Nodes.ids(1), false),
+                new ClusterFounding.Discovered(Nodes.members(4), Nodes.ids(2), true, ClusterVersion.SUPPORTED.newest()),
+                "the cluster has a ring");
+        assertWaits(
+                0,
+                new ClusterFounding.Discovered(
+                        Nodes.members(4), Nodes.ids(1), false, ClusterVersion.SUPPORTED.newest()),
                 "waiting to reach 1 of 2 seeds");
         assertWaits(
                 0,
-                new ClusterFounding.Discovered(Nodes.members(4), Nodes.ids(3), false),
+                new ClusterFounding.Discovered(
+                        Nodes.members(4), Nodes.ids(3), false, ClusterVersion.SUPPORTED.newest()),
                 "a seed lost its data directory");
         assertWaits(
                 0,
-                new ClusterFounding.Discovered(Nodes.members(1), Nodes.ids(2), false),
+                new ClusterFounding.Discovered(
+                        Nodes.members(1), Nodes.ids(2), false, ClusterVersion.SUPPORTED.newest()),
                 "waiting for 2 more of 3 initial nodes");
-        assertWaits(3, new ClusterFounding.Discovered(Nodes.members(4), Nodes.ids(2), false), "waiting for a seed");
+        assertWaits(
+                3,
+                new ClusterFounding.Discovered(
+                        Nodes.members(4), Nodes.ids(2), false, ClusterVersion.SUPPORTED.newest()),
+                "waiting for a seed");
     }
 
     @Test
@@ -60,7 +74,10 @@ class ClusterFoundingTest {
         List<Member> members = new ArrayList<>(Nodes.members(3));
         members.add(new Member(Nodes.id(9), "b", "elsewhere", 1, "region", "zone-0", 1));
 
-        assertWaits(0, new ClusterFounding.Discovered(members, Nodes.ids(2), false), "two nodes are named 'b'");
+        assertWaits(
+                0,
+                new ClusterFounding.Discovered(members, Nodes.ids(2), false, ClusterVersion.SUPPORTED.newest()),
+                "two nodes are named 'b'");
     }
 
     private static void assertWaits(int self, ClusterFounding.Discovered discovered, String reason) {
@@ -100,9 +117,18 @@ class ClusterFoundingTest {
 
     @Test
     void seedsWithDifferentViewsCreateOneCluster() {
-        add(0, new ClusterFounding.Discovered(Nodes.members(3), Nodes.ids(2), false));
-        add(1, new ClusterFounding.Discovered(Nodes.members(4), Nodes.ids(2), false));
-        add(2, new ClusterFounding.Discovered(Nodes.members(4), Nodes.ids(2), false));
+        add(
+                0,
+                new ClusterFounding.Discovered(
+                        Nodes.members(3), Nodes.ids(2), false, ClusterVersion.SUPPORTED.newest()));
+        add(
+                1,
+                new ClusterFounding.Discovered(
+                        Nodes.members(4), Nodes.ids(2), false, ClusterVersion.SUPPORTED.newest()));
+        add(
+                2,
+                new ClusterFounding.Discovered(
+                        Nodes.members(4), Nodes.ids(2), false, ClusterVersion.SUPPORTED.newest()));
         world.startAll();
 
         world.run(Duration.ofSeconds(5));
@@ -114,7 +140,10 @@ class ClusterFoundingTest {
     void oneIntactSeedPreventsSecondCluster() {
         terms = new ClusterFounding.InitialSettings(Nodes.PARTITIONS, 3, 3, 3, List.of(), Map.of());
         for (int node = 0; node < 3; node++) {
-            add(node, new ClusterFounding.Discovered(Nodes.members(3), Nodes.ids(3), false));
+            add(
+                    node,
+                    new ClusterFounding.Discovered(
+                            Nodes.members(3), Nodes.ids(3), false, ClusterVersion.SUPPORTED.newest()));
         }
         world.startAll();
         world.run(Duration.ofSeconds(5));
@@ -126,7 +155,10 @@ class ClusterFoundingTest {
         }
         List<NodeId> seeds = List.of(Nodes.id(5), Nodes.id(6), Nodes.id(2));
         ClusterFounding.Discovered others = new ClusterFounding.Discovered(
-                List.of(Nodes.member(5), Nodes.member(6), Nodes.member(7)), seeds, false);
+                List.of(Nodes.member(5), Nodes.member(6), Nodes.member(7)),
+                seeds,
+                false,
+                ClusterVersion.SUPPORTED.newest());
         add(5, others);
         add(6, others);
         world.start(Nodes.id(5));
@@ -142,7 +174,8 @@ class ClusterFoundingTest {
 
     @Test
     void unreachableSeedBlocksClusterCreation() {
-        ClusterFounding.Discovered all = new ClusterFounding.Discovered(Nodes.members(3), Nodes.ids(2), false);
+        ClusterFounding.Discovered all = new ClusterFounding.Discovered(
+                Nodes.members(3), Nodes.ids(2), false, ClusterVersion.SUPPORTED.newest());
         add(0, all);
         add(1, all);
         add(2, all);

@@ -14,6 +14,7 @@ import io.murmur.cluster.message.GossipMessage.Ping;
 import io.murmur.cluster.message.GossipMessage.Pong;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.protocol.IdentityClaim;
 import java.time.Duration;
@@ -58,7 +59,8 @@ class IdentityVerifierTest {
                 HOME,
                 new EndpointState(
                         new EndpointDigest(NODE, GENERATION, 1, 1, 1),
-                        new EndpointAttributes(member, 0, 0, EndpointStatus.UP, EndpointLoad.NONE, "", 1)),
+                        new EndpointAttributes(
+                                member, 0, 0, EndpointStatus.UP, EndpointLoad.NONE, "", ClusterVersion.SUPPORTED)),
                 isConnected,
                 Duration.ofHours(1));
     }

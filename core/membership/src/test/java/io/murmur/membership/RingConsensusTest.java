@@ -7,10 +7,12 @@ import io.murmur.cluster.message.Ballot;
 import io.murmur.cluster.message.RingMessage;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.ClusterId;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
 import io.murmur.model.ring.RingPlanner;
 import io.murmur.model.ring.RingSteps;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -197,7 +199,7 @@ class RingConsensusTest {
     }
 
     @ParameterizedTest
-    @ValueSource(bytes = {1, 3, 5})
+    @ValueSource(bytes = {1, 4, 6})
     void rejectsRingFileOfAnotherFormatVersion(byte format) {
         byte[] file = RingFiles.ring(FIRST);
         file[0] = format;
@@ -208,12 +210,39 @@ class RingConsensusTest {
     }
 
     @Test
+    void refusesRingOfNewerVersion() {
+        fixture.store.saved.put(RingFiles.DECIDED, RingFiles.ring(FIRST.withVersion(99)));
+
+        assertThatThrownBy(fixture::restart)
+                .hasMessageContaining("version 99, which is newer")
+                .hasMessageNotContaining("damaged");
+    }
+
+    @Test
+    void refusesPledgeAndVoteForNewerVersionOnlyUntilTheirEpochEnds() throws IOException {
+        Vote vote = Vote.none(2).accept(Ballot.ZERO, ClusterVersion.nextRing(FIRST, 99));
+        fixture.store.saved.put(RingFiles.DECIDED, RingFiles.ring(FIRST));
+        fixture.store.saved.put(RingFiles.VOTE, RingFiles.vote(vote));
+        assertThatThrownBy(() -> RingConsensus.storedRing(fixture.store, ClusterVersion.SUPPORTED))
+                .hasMessageContaining("newer");
+        fixture.store.saved.put(RingFiles.PLEDGE, RingFiles.pledge(new VersionPledge(1, 99)));
+        assertThatThrownBy(() -> RingConsensus.storedRing(fixture.store, ClusterVersion.SUPPORTED))
+                .hasMessageContainingAll("being finalized", "newer");
+
+        Ring unchanged = ClusterVersion.nextRing(FIRST, FIRST.version());
+        fixture.store.saved.put(RingFiles.DECIDED, RingFiles.ring(unchanged));
+
+        assertThat(RingConsensus.storedRing(fixture.store, ClusterVersion.SUPPORTED))
+                .isEqualTo(unchanged);
+    }
+
+    @Test
     void namesDamagedFileAndItsRemedy() {
-        fixture.store.saved.put(RingFiles.DECIDED, new byte[] {4, 1});
+        fixture.store.saved.put(RingFiles.DECIDED, new byte[] {5, 1});
         assertThatThrownBy(fixture::restart).hasMessageContainingAll("ring/decided", "damaged", "copy it from a node");
 
         fixture.store.saved.remove(RingFiles.DECIDED);
-        fixture.store.saved.put(RingFiles.VOTE, new byte[] {4});
+        fixture.store.saved.put(RingFiles.VOTE, new byte[] {5});
         assertThatThrownBy(fixture::restart).hasMessageContainingAll("ring/vote", "do not delete");
     }
 

@@ -6,6 +6,7 @@ import io.murmur.model.Durability;
 import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.CacheChange;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
@@ -131,7 +132,8 @@ final class RingScenario {
                 ringless.add(Nodes.member(node));
             }
         }
-        return new ClusterFounding.Discovered(ringless, nodes.subList(0, seeds), false);
+        return new ClusterFounding.Discovered(
+                ringless, nodes.subList(0, seeds), false, ClusterVersion.SUPPORTED.newest());
     }
 
     private List<Violation> run() {

@@ -40,7 +40,12 @@ public sealed interface ClientReply extends Message.Reply {
      * @param wallMillis the cluster time in milliseconds since the Unix epoch, from which clients generate versions
      * @param leadMillis how far {@code wallMillis}, versions and expiry times are ahead of the real time; usually 0
      */
-    record RingReply(long id, long epoch, Ring ring, long wallMillis, long leadMillis) implements ClientReply {}
+    record RingReply(long id, long epoch, Ring ring, long wallMillis, long leadMillis) implements ClientReply {
+        @Override
+        public int sinceVersion() {
+            return ring.version();
+        }
+    }
 
     /** Lists the settings of all open caches in the node's ring. */
     record CachesReply(long id, long epoch, List<CacheSettings> caches) implements ClientReply {}

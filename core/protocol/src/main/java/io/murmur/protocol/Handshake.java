@@ -2,11 +2,12 @@ package io.murmur.protocol;
 
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.ClusterId;
+import io.murmur.model.ring.VersionRange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages that open a connection or announce a graceful shutdown. Their leading fields never change and new fields
- * are optional and appended, so any two protocol versions can detect a mismatch.
+ * The messages that open a connection or announce a graceful shutdown. Their format never changes, so that any two
+ * releases can negotiate a version or report a mismatch.
  */
 public sealed interface Handshake extends Message {
 
@@ -18,7 +19,7 @@ public sealed interface Handshake extends Message {
     /**
      * The first message from the side that opened the connection.
      *
-     * @param protocol the newest protocol version that the sender supports
+     * @param versions the cluster versions that a node supports, or the protocol versions that a client supports
      * @param cluster the expected cluster name, or empty if a client accepts any cluster
      * @param node the sender's node id, or null for a client
      * @param name the display name of the node or client
@@ -26,7 +27,7 @@ public sealed interface Handshake extends Message {
      * @param claim distinguishes a node from its clones and from nodes of other clusters; null for a client
      */
     record Hello(
-            int protocol,
+            VersionRange versions,
             String cluster,
             @Nullable NodeId node,
             String name,
@@ -42,24 +43,25 @@ public sealed interface Handshake extends Message {
 
         /** Creates a client's Hello, which has no identity claim. */
         public Hello(
-                int protocol,
+                VersionRange versions,
                 String cluster,
                 @Nullable NodeId node,
                 String name,
                 @Nullable WireCredentials credentials) {
-            this(protocol, cluster, node, name, credentials, null);
+            this(versions, cluster, node, name, credentials, null);
         }
 
         /** Creates a Hello without credentials or identity claim. */
-        public Hello(int protocol, String cluster, @Nullable NodeId node, String name) {
-            this(protocol, cluster, node, name, null);
+        public Hello(VersionRange versions, String cluster, @Nullable NodeId node, String name) {
+            this(versions, cluster, node, name, null);
         }
     }
 
     /**
      * Accepts a connection.
      *
-     * @param protocol the protocol version used from now on
+     * @param protocol the newest version that both sides support; a client uses it from now on, whereas nodes use the
+     *     version of their ring
      * @param node the accepting node
      * @param epoch the epoch of the node's ring, or 0 if it has none yet
      * @param clusterId the node's cluster, or null if it has no ring yet
@@ -96,7 +98,9 @@ public sealed interface Handshake extends Message {
         /** Another process has this node id. The connecting process runs on a copied data directory and must stop. */
         COPIED_IDENTITY,
         /** Another process may have this node id, and is being probed. */
-        DOUBTED_IDENTITY
+        DOUBTED_IDENTITY,
+        /** The connecting node does not support the cluster's version, which is newer, and must stop. */
+        OUTDATED_BUILD
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.murmur.protocol;
 
 import io.murmur.model.Key;
+import io.murmur.model.ring.ClusterVersion;
 import java.util.List;
 
 /**
@@ -23,6 +24,14 @@ public interface Message {
      */
     default List<Key> orderingKeys() {
         return List.of();
+    }
+
+    /**
+     * Returns the oldest {@link ClusterVersion}, or client protocol version, that includes everything in this message.
+     * Override it in each message that a later version adds or extends.
+     */
+    default int sinceVersion() {
+        return ClusterVersion.V1;
     }
 
     /** A message that expects a reply before a deadline. */

@@ -1,5 +1,6 @@
 package io.murmur.transport;
 
+import io.murmur.model.ring.VersionRange;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.WireCredentials;
@@ -51,7 +52,9 @@ public final class Connection {
         /** The remote node has detected that the local node runs on a copied data directory. */
         COPIED_IDENTITY,
         /** The remote node is checking whether the local node runs on a copied data directory. */
-        DOUBTED_IDENTITY
+        DOUBTED_IDENTITY,
+        /** The cluster's version is newer than the local node supports. */
+        OUTDATED_BUILD
     }
 
     /** Receives a connection's state changes and messages. */
@@ -325,7 +328,7 @@ public final class Connection {
             // With TLS, the Hello is sent only after the server's certificate has been verified.
             Handshake.Hello hello = settings.hello().get();
             if (credentials != null) {
-                hello = new Handshake.Hello(hello.protocol(), hello.cluster(), hello.node(), hello.name(), credentials);
+                hello = new Handshake.Hello(hello.versions(), hello.cluster(), hello.node(), hello.name(), credentials);
             }
             fresh.send(hello);
             scheduleWhileOpen(ctx, () -> checkTlsTimeout(ctx), HANDSHAKE_TIMEOUT_MILLIS);
@@ -369,10 +372,10 @@ public final class Connection {
 
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) {
-            if (message instanceof Handshake.Welcome welcome && welcome.protocol() != MessageCodec.PROTOCOL) {
+            if (message instanceof Handshake.Welcome welcome && !versions().contains(welcome.protocol())) {
                 closeWithReason(
                         ctx,
-                        "it speaks protocol version " + welcome.protocol() + ", not " + MessageCodec.PROTOCOL,
+                        "it speaks protocol version " + welcome.protocol() + ", not " + versions(),
                         FailureKind.TRANSIENT);
             } else if (message instanceof Handshake.Welcome welcome) {
                 String rejection = settings.welcomeValidator().apply(welcome);
@@ -394,6 +397,7 @@ public final class Connection {
                             case OTHER_CLUSTER -> FailureKind.OTHER_CLUSTER;
                             case COPIED_IDENTITY -> FailureKind.COPIED_IDENTITY;
                             case DOUBTED_IDENTITY -> FailureKind.DOUBTED_IDENTITY;
+                            case OUTDATED_BUILD -> FailureKind.OUTDATED_BUILD;
                         });
             } else if (message instanceof Handshake.GoAway) {
                 reason = "it is stopping";
@@ -404,6 +408,10 @@ public final class Connection {
             } else {
                 listener.onMessage((Message) message);
             }
+        }
+
+        private VersionRange versions() {
+            return settings.hello().get().versions();
         }
 
         /** Rejects a node of another cluster and sends it the reason, because its operator may need to act. */

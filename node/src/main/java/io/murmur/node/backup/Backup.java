@@ -21,6 +21,7 @@ import java.util.regex.Pattern;
  * The manifest of a backup.
  *
  * @param name the start time in UTC; the backup contains every write acknowledged before it
+ * @param clusterVersion the cluster's version, which determines the formats of the files
  * @param files the SSTable files of all nodes, as named in the backup location; each data file is followed by its
  *     metadata file
  * @param caches the cache definitions, in the format of the {@code /caches} endpoint
@@ -29,10 +30,14 @@ import java.util.regex.Pattern;
 public record Backup(
         String name,
         String cluster,
+        int clusterVersion,
         List<SavedFile> files,
         ArrayNode caches,
         BackupOwners owners,
         Duration snapshotDuration) {
+
+    /** The JSON field that the manifests of all versions have. */
+    static final String CLUSTER_VERSION = "clusterVersion";
 
     /** Matches the name of a backup file: node id, checksum and original file name. */
     private static final Pattern FILE = Pattern.compile("(.+)-[0-9a-f]{8}-[^-]+");
@@ -87,6 +92,7 @@ public record Backup(
     ObjectNode toJson() {
         ObjectNode json =
                 JsonNodeFactory.instance.objectNode().put("backup", name).put("cluster", cluster);
+        json.put(CLUSTER_VERSION, clusterVersion);
         json.put("spreadMillis", snapshotDuration.toMillis());
         json.set("caches", caches);
         json.set("owners", owners.toJson());
@@ -112,6 +118,7 @@ public record Backup(
         return new Backup(
                 json.path("backup").asText(),
                 json.path("cluster").asText(),
+                json.path(CLUSTER_VERSION).asInt(),
                 files,
                 caches,
                 BackupOwners.of(json.path("owners")),

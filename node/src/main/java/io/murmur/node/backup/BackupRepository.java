@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.io.CountingOutputStream;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.storage.BackupSsTables;
 import io.murmur.storage.file.FileDisk;
 import io.murmur.storage.sstable.SavedFile;
@@ -126,7 +127,7 @@ public final class BackupRepository {
      * Reads the manifest of a backup.
      *
      * @param name the backup's name, or null for the latest backup
-     * @throws IOException if the backup does not exist or its manifest is damaged
+     * @throws IOException if the backup does not exist, has an unsupported version, or its manifest is damaged
      */
     public Backup read(@Nullable String name) throws IOException {
         List<String> names = names();
@@ -141,10 +142,16 @@ public final class BackupRepository {
         try {
             if (JSON.readTree(store.read(manifest)) instanceof ObjectNode json) {
                 JsonNode expectedChecksum = json.remove(CHECKSUM);
+                if (expectedChecksum == null || expectedChecksum.asLong() != checksum(json)) {
+                    throw damaged(manifest, null);
+                }
+                int version = json.path(Backup.CLUSTER_VERSION).asInt();
+                if (!ClusterVersion.SUPPORTED.contains(version)) {
+                    throw new IOException(
+                            ClusterVersion.unsupported(store.locate(manifest), version, ClusterVersion.SUPPORTED));
+                }
                 Backup backup = Backup.of(json);
-                if (expectedChecksum != null
-                        && expectedChecksum.asLong() == checksum(json)
-                        && backup.files().stream().allMatch(BackupRepository::hasSafeName)) {
+                if (backup.files().stream().allMatch(BackupRepository::hasSafeName)) {
                     return backup;
                 }
             }

@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 public record ChangeSegment(
         ChangeArchive archive, long number, Instant savedAt, Instant completeUntil, boolean startsSnapshot) {
 
+    private static final int FORMAT = 1;
+
     private static final Pattern NAME = Pattern.compile("(\\d{12})-(\\d{1,15})-(\\d{1,15})(-all)?\\.gz");
 
     /**
@@ -85,6 +87,7 @@ public record ChangeSegment(
     void write(Content content) throws IOException {
         ByteArrayOutputStream compressed = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(new GZIPOutputStream(compressed)))) {
+            out.writeByte(FORMAT);
             write(out, content.position.getBytes(StandardCharsets.UTF_8));
             for (State state : content.states) {
                 write(out, state.key);
@@ -106,25 +109,31 @@ public record ChangeSegment(
     /**
      * Reads the segment's content.
      *
-     * @throws IOException if the file is damaged
+     * @throws IOException if the file is damaged or has another format
      */
     Content read() throws IOException {
+        int format;
         try (InputStream compressed = new ByteArrayInputStream(archive.store().read(file()));
                 InputStream decompressed = new GZIPInputStream(compressed)) {
             DataInputStream in = new DataInputStream(new ByteArrayInputStream(decompressed.readAllBytes()));
-            String position = new String(in.readNBytes(in.readInt()), StandardCharsets.UTF_8);
-            List<State> states = new ArrayList<>();
-            while (in.available() > 0) {
-                states.add(new State(
-                        in.readNBytes(in.readInt()),
-                        in.readBoolean() ? in.readNBytes(in.readInt()) : null,
-                        in.readLong()));
+            format = in.readUnsignedByte();
+            if (format == FORMAT) {
+                String position = new String(in.readNBytes(in.readInt()), StandardCharsets.UTF_8);
+                List<State> states = new ArrayList<>();
+                while (in.available() > 0) {
+                    states.add(new State(
+                            in.readNBytes(in.readInt()),
+                            in.readBoolean() ? in.readNBytes(in.readInt()) : null,
+                            in.readLong()));
+                }
+                return new Content(position, states);
             }
-            return new Content(position, states);
         } catch (BackupStore.Unavailable e) {
             throw e;
         } catch (IOException e) {
             throw new IOException(location() + " is damaged", e);
         }
+        throw new IOException(location() + " has format " + format + ", but this build reads only format " + FORMAT
+                + "; use the build that wrote it, which is " + (format > FORMAT ? "newer" : "older"));
     }
 }

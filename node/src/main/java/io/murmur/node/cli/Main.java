@@ -11,6 +11,7 @@ import io.murmur.node.cli.admin.RepairCommand;
 import io.murmur.node.cli.admin.ReplaceCommand;
 import io.murmur.node.cli.admin.RingCommand;
 import io.murmur.node.cli.admin.StatusCommand;
+import io.murmur.node.cli.admin.UpgradeCommand;
 import io.murmur.node.cli.admin.WatchCommand;
 import io.murmur.node.cli.shell.ShellCommand;
 import io.murmur.node.demo.DemoCommand;
@@ -53,6 +54,7 @@ import picocli.CommandLine.Spec;
             ReplaceCommand.class,
             MoveCommand.class,
             AbortCommand.class,
+            UpgradeCommand.class,
             ConfigCommand.class,
             UserCommand.class,
             DemoCommand.class,

@@ -47,6 +47,9 @@ public final class ConfigurationReader {
 
     private final Map<Setting, SettingValue> values = new EnumMap<>(Setting.class);
 
+    /** The error message for each unknown setting, by {@linkplain #normalized normalized} key. */
+    private final Map<String, String> unknown = new LinkedHashMap<>();
+
     private ConfigurationReader() {}
 
     /**
@@ -65,7 +68,20 @@ public final class ConfigurationReader {
         }
         reader.readEnvironment(environment);
         flags.forEach((key, value) -> reader.set(key, value, "the command line"));
+        reader.rejectUnknown();
         return reader.validate();
+    }
+
+    private void rejectUnknown() {
+        Setting.list(raw(Setting.IGNORE_UNKNOWN_SETTINGS)).forEach(key -> unknown.remove(normalized(key)));
+        if (!unknown.isEmpty()) {
+            throw new ConfigurationException(unknown.values().iterator().next());
+        }
+    }
+
+    /** Replaces dots with hyphens, because the name of an environment variable does not distinguish them. */
+    private static String normalized(String key) {
+        return key.replace('.', '-');
     }
 
     private void readFile(Path file) {
@@ -138,10 +154,13 @@ public final class ConfigurationReader {
                         .toLowerCase(Locale.ROOT)
                         .replace('_', '-');
                 String suggestion = Setting.nearest(key);
-                throw new ConfigurationException("the environment contains " + name
-                        + ", which is not a known setting; did you mean "
-                        + Objects.requireNonNull(Setting.ofKey(suggestion)).environmentVariable()
-                        + "? './murmur config' lists all settings");
+                unknown.put(
+                        key,
+                        "the environment contains " + name
+                                + ", which is not a known setting; did you mean "
+                                + Objects.requireNonNull(Setting.ofKey(suggestion))
+                                        .environmentVariable()
+                                + "? './murmur config' lists all settings");
             }
         }
     }
@@ -149,11 +168,13 @@ public final class ConfigurationReader {
     private void set(String key, String value, String source) {
         Setting setting = Setting.ofKey(key);
         if (setting == null) {
-            throw new ConfigurationException(
+            unknown.put(
+                    normalized(key),
                     "'" + key + "' (from " + source + ") is not a known setting; did you mean '" + Setting.nearest(key)
                             + "'? './murmur config' lists all settings");
+        } else {
+            values.put(setting, new SettingValue(setting, value, source));
         }
-        values.put(setting, new SettingValue(setting, value, source));
     }
 
     private String raw(Setting setting) {

@@ -63,6 +63,11 @@ public enum Setting {
     INITIAL_NODES("initial-nodes", "0", "number of nodes required to form a new cluster; 0 means the number of seeds"),
     JOIN("join", "true", "whether to join an existing cluster automatically; if false, the node waits for 'replace'"),
     REPLACE("replace", "", "the name or id of a dead member that this node replaces"),
+    IGNORE_UNKNOWN_SETTINGS(
+            "ignore-unknown-settings",
+            "",
+            "comma-separated names of settings to skip if this release does not have them, so that two releases"
+                    + " can share one configuration during an upgrade"),
     PARTITIONS("partitions", "1024", "number of partitions in the ring, a power of two up to 16384"),
     REPLICAS("replicas", "3", "number of replicas of each partition in each region, 1 to 16"),
     SHARDS(

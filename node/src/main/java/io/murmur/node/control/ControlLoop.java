@@ -12,6 +12,7 @@ import io.murmur.engine.Membership;
 import io.murmur.engine.MembershipListener;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.config.NodeConfiguration;
@@ -22,7 +23,6 @@ import io.murmur.node.net.Server;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.IdentityClaim;
 import io.murmur.protocol.Message;
-import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.storage.identity.GenerationHistory;
 import io.murmur.transport.Connection;
 import io.murmur.transport.ConnectionSettings;
@@ -56,7 +56,7 @@ public final class ControlLoop implements MembershipListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(ControlLoop.class);
     private static final int LOAD_REPORT_INTERVAL_SECONDS = 5;
-    public static final String RELEASE = "0.1.0";
+    public static final String RELEASE = "0.1.0-rc.1";
 
     private final NodeConfiguration configuration;
     private final NodeId self;
@@ -167,7 +167,7 @@ public final class ControlLoop implements MembershipListener {
                                 EndpointStatus.JOINING,
                                 EndpointLoad.NONE,
                                 RELEASE,
-                                MessageCodec.PROTOCOL));
+                                ClusterVersion.SUPPORTED));
             } catch (IOException e) {
                 onJoinRejected(String.valueOf(e.getMessage()));
             }
@@ -206,6 +206,7 @@ public final class ControlLoop implements MembershipListener {
     private void onPeerConnectionFailed(String address, Connection.FailureKind cause, String reason) {
         switch (cause) {
             case COPIED_IDENTITY -> onDuplicateIdentity(reason);
+            case OUTDATED_BUILD -> fatal.stop(reason, new OperatorError("see docs/guides/upgrades.md"));
             case DOUBTED_IDENTITY -> identityChallenge(address, reason);
             case OTHER_CLUSTER -> {
                 if (server != null) {
@@ -317,6 +318,8 @@ public final class ControlLoop implements MembershipListener {
             // Peers that connected before this node knew its cluster id may belong to another cluster.
             links.resendHandshakes();
             server.revalidatePeers();
+        } else if (server != null && before != null && before.version() != next.version()) {
+            server.revalidatePeers();
         }
         ringAddresses.accept(ringAddresses(next));
     }
@@ -414,18 +417,15 @@ public final class ControlLoop implements MembershipListener {
                 + " nodes a different 'cluster' name";
         isCopy = true;
         identityChallenge = message;
-        fatal.stop(message, new CopiedFolderException());
+        fatal.stop(message, new OperatorError("each node needs its own data directory"));
     }
 
-    /**
-     * Signals that this node runs on a copy of another node's data directory. Has no stack trace, because the message
-     * fully explains this operator error.
-     */
-    private static final class CopiedFolderException extends Exception {
+    /** Signals that this node was started incorrectly. Has no stack trace, because the message explains the error. */
+    private static final class OperatorError extends Exception {
         private static final long serialVersionUID = 1L;
 
-        CopiedFolderException() {
-            super("each node needs its own data directory", null, false, false);
+        OperatorError(String advice) {
+            super(advice, null, false, false);
         }
     }
 

@@ -5,7 +5,9 @@ import io.murmur.engine.Receiver;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.ClusterId;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.VersionRange;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.IdentityClaim;
@@ -267,13 +269,23 @@ public final class Server implements PeerLinks.InboundConnections {
         return connections.size();
     }
 
-    /** Returns an error message if the handshake's protocol version is unsupported, otherwise null. */
-    @Nullable
-    String checkProtocolVersion(Handshake.Hello hello) {
-        return hello.protocol() < MessageCodec.PROTOCOL
-                ? "protocol version " + hello.protocol() + " is too old; " + configuration.name() + " uses version "
-                        + MessageCodec.PROTOCOL
-                : null;
+    private static VersionRange versionsFor(Handshake.Hello hello) {
+        return hello.node() == null ? ClusterVersion.CLIENT_PROTOCOLS : ClusterVersion.SUPPORTED;
+    }
+
+    /** Returns the rejection for a client or node whose release is incompatible, otherwise null. */
+    private Handshake.@Nullable Rejected checkVersions(Handshake.Hello hello) {
+        Ring current = ring.get();
+        VersionRange offered = hello.versions();
+        if (hello.node() != null && current != null && !offered.contains(current.version())) {
+            return new Handshake.Rejected(
+                    ClusterVersion.unsupported("the cluster", current.version(), offered),
+                    current.version() > offered.newest() ? Handshake.Cause.OUTDATED_BUILD : Handshake.Cause.OTHER);
+        }
+        return versionsFor(hello).newestInCommon(offered) > 0
+                ? null
+                : new Handshake.Rejected("'" + hello.name() + "' supports protocol version " + offered + ", but '"
+                        + configuration.name() + "' supports " + versionsFor(hello) + "; upgrade the older of the two");
     }
 
     /** Returns the rejection for an authenticated handshake, or null if it is acceptable. */
@@ -281,6 +293,10 @@ public final class Server implements PeerLinks.InboundConnections {
         String mismatch = checkCluster(hello);
         if (mismatch != null) {
             return new Handshake.Rejected(mismatch, Handshake.Cause.OTHER_CLUSTER);
+        }
+        Handshake.Rejected incompatible = checkVersions(hello);
+        if (incompatible != null) {
+            return incompatible;
         }
         if (draining) {
             return new Handshake.Rejected(configuration.name() + " is stopping; use another node");
@@ -337,7 +353,7 @@ public final class Server implements PeerLinks.InboundConnections {
         identityCheck.verify(node, claim, callback);
     }
 
-    /** Disconnects peers that belong to another cluster. Call it once this node knows its cluster id. Thread-safe. */
+    /** Disconnects peers that belong to another cluster or do not support its version. Thread-safe. */
     public void revalidatePeers() {
         connections.forEach(ServerConnection::revalidatePeer);
     }
@@ -371,10 +387,10 @@ public final class Server implements PeerLinks.InboundConnections {
         return ring.get() != null;
     }
 
-    Handshake.Welcome welcome() {
+    Handshake.Welcome welcome(Handshake.Hello hello) {
         Ring current = ring.get();
         return new Handshake.Welcome(
-                MessageCodec.PROTOCOL,
+                versionsFor(hello).newestInCommon(hello.versions()),
                 configuration.cluster(),
                 self,
                 configuration.name(),

@@ -213,20 +213,17 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         }
         cancelHandshakeTimeout();
         Handshake.Hello hello = new Handshake.Hello(
-                received.protocol(),
+                received.versions(),
                 printable(received.cluster()),
                 received.node(),
                 printable(received.name()),
                 received.credentials(),
                 received.claim());
         Security security = server.security();
-        String rejection = server.checkProtocolVersion(hello);
-        if (rejection != null) {
-            rejectHandshake(ctx, hello, new Handshake.Rejected(rejection));
-        } else if (security == null) {
+        if (security == null) {
             admit(ctx, hello);
         } else if (hello.node() != null) {
-            rejection = security.peerRejectionReason(ctx.channel());
+            String rejection = security.peerRejectionReason(ctx.channel());
             if (rejection == null) {
                 admit(ctx, hello);
             } else {
@@ -307,7 +304,8 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         lastHello = hello;
         stage = Stage.ESTABLISHED;
         name = hello.name();
-        send(server.welcome());
+        Handshake.Welcome welcome = server.welcome(hello);
+        send(welcome);
         if (peer == null) {
             ClientCalls clientCalls = new ClientCalls(server, receiver, ctx.channel(), Objects.requireNonNull(outbox));
             calls = clientCalls;
@@ -333,8 +331,8 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Disconnects the peer if it belongs to another cluster. Called after either side has learned its cluster id.
-     * Thread-safe.
+     * Disconnects the peer if it belongs to another cluster or does not support its version. Called after either side
+     * has learned its cluster id, and after an upgrade. Thread-safe.
      */
     void revalidatePeer() {
         Channel currentChannel = channel;
@@ -347,7 +345,9 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
                 return;
             }
             Handshake.Rejected rejection = server.checkHandshake(received);
-            if (rejection != null && rejection.cause() == Handshake.Cause.OTHER_CLUSTER) {
+            if (rejection != null
+                    && (rejection.cause() == Handshake.Cause.OTHER_CLUSTER
+                            || rejection.cause() == Handshake.Cause.OUTDATED_BUILD)) {
                 rejectHandshake(currentChannel.pipeline().context(this), received, rejection);
             }
         });

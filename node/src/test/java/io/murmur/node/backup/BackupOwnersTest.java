@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.storage.sstable.SavedFile;
 import java.time.Duration;
 import java.util.List;
@@ -54,7 +55,13 @@ class BackupOwnersTest {
         JsonNode cache =
                 JsonNodeFactory.instance.objectNode().put("name", "sessions").put("replicas", 1);
         Backup backup = new Backup(
-                "now", "murmur", List.of(), JsonNodeFactory.instance.arrayNode().add(cache), owners(), Duration.ZERO);
+                "now",
+                "murmur",
+                ClusterVersion.V1,
+                List.of(),
+                JsonNodeFactory.instance.arrayNode().add(cache),
+                owners(),
+                Duration.ZERO);
         Key key = ClearMark.key("sessions", 0, 1);
         SavedFile ofFirst = new SavedFile(Backup.nameOf("1-a", 7, "12.mapdb"), 1, 7);
         SavedFile ofSecond = new SavedFile(Backup.nameOf("1-b", -7, "12.mapdb"), 1, -7);

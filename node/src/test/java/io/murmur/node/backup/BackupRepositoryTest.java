@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.storage.sstable.SavedFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,6 +37,7 @@ class BackupRepositoryTest {
         return new Backup(
                 Backup.nameAt(Instant.ofEpochSecond(second)),
                 "murmur",
+                ClusterVersion.V1,
                 List.of(new SavedFile(file, 2, 0)),
                 JsonNodeFactory.instance.arrayNode(),
                 new BackupOwners(List.of()),

@@ -332,4 +332,16 @@ class ConfigurationReaderTest {
                     .isEqualTo(flags());
         }
     }
+
+    @Test
+    void skipsOnlyUnknownSettingsThatAreListed() {
+        Map<String, String> environment = Map.of(
+                "MURMUR_IGNORE_UNKNOWN_SETTINGS", "later.first-key, later.second, name", "MURMUR_LATER_FIRST_KEY", "1");
+
+        assertThat(ConfigurationReader.read(null, environment, Map.of("later.second", "2", "name", "a"))
+                        .name())
+                .isEqualTo("a");
+        assertThatThrownBy(() -> ConfigurationReader.read(null, environment, Map.of("later.third", "3")))
+                .hasMessageContaining("'later.third'");
+    }
 }

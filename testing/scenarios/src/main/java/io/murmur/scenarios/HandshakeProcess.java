@@ -13,6 +13,7 @@ import io.murmur.membership.IdentityVerifier;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.ClusterId;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
@@ -107,10 +108,11 @@ final class HandshakeProcess implements SimulatedProcess {
                         true,
                         "",
                         Caches.of(Map.of()),
-                        GossipSettings.DEFAULT),
+                        GossipSettings.DEFAULT,
+                        ClusterVersion.SUPPORTED),
                 new Listener());
-        membership.start(
-                member -> new EndpointAttributes(member, 0, 0, EndpointStatus.UP, EndpointLoad.NONE, "simulated", 1));
+        membership.start(member -> new EndpointAttributes(
+                member, 0, 0, EndpointStatus.UP, EndpointLoad.NONE, "simulated", ClusterVersion.SUPPORTED));
         dial();
     }
 
@@ -186,7 +188,11 @@ final class HandshakeProcess implements SimulatedProcess {
         for (String address : addresses) {
             NodeId machine = plan.machineAt().apply(address);
             if (machine != null && !machine.equals(environment.id()) && !outbound.containsValue(machine)) {
-                environment.network().send(machine, new Handshake.Hello(1, "murmur", self, "", null, claim()));
+                environment
+                        .network()
+                        .send(
+                                machine,
+                                new Handshake.Hello(ClusterVersion.SUPPORTED, "murmur", self, "", null, claim()));
             }
         }
         environment.timers().after(DIAL_INTERVAL, this::dial);

@@ -36,6 +36,7 @@ import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.Caches;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
@@ -140,8 +141,8 @@ final class MurmurProcess implements SimulatedProcess {
         requireNoDamage(engine.store());
         this.calls = new AtomicCalls(engine, environment, profile == SimulationProfile.YOUNG_MARKS);
         this.clientCache = new SimulatedClientCache(engine, environment);
-        engine.start(
-                member -> new EndpointAttributes(member, 0, 0, EndpointStatus.UP, EndpointLoad.NONE, "simulated", 1));
+        engine.start(member -> new EndpointAttributes(
+                member, 0, 0, EndpointStatus.UP, EndpointLoad.NONE, "simulated", ClusterVersion.SUPPORTED));
         if (plan == null) {
             onFirstRing();
         }
@@ -402,7 +403,8 @@ final class MurmurProcess implements SimulatedProcess {
                     true,
                     "",
                     caches,
-                    GossipSettings.DEFAULT);
+                    GossipSettings.DEFAULT,
+                    ClusterVersion.SUPPORTED);
         }
         return new Membership.Settings(
                 known.self(),
@@ -419,7 +421,8 @@ final class MurmurProcess implements SimulatedProcess {
                 true,
                 known.replaces() == null ? "" : known.replaces().toString(),
                 caches,
-                GossipSettings.DEFAULT);
+                GossipSettings.DEFAULT,
+                ClusterVersion.SUPPORTED);
     }
 
     private StoreSettings store(int partitions) {

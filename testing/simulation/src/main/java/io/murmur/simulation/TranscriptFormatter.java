@@ -9,6 +9,7 @@ import io.murmur.cluster.message.RingMessage;
 import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
+import io.murmur.cluster.message.VersionMessage;
 import io.murmur.cluster.message.WritesStored;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
@@ -72,6 +73,7 @@ final class TranscriptFormatter {
             case SyncRequest request -> of(request);
             case SyncReply reply -> of(reply);
             case RingMessage ring -> of(ring);
+            case VersionMessage version -> version.toString();
             default -> message.toString();
         };
     }

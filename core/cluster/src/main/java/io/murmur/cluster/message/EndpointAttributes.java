@@ -1,6 +1,7 @@
 package io.murmur.cluster.message;
 
 import io.murmur.model.ring.Member;
+import io.murmur.model.ring.VersionRange;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -12,7 +13,7 @@ import java.nio.charset.StandardCharsets;
  * @param status the node's lifecycle state
  * @param load the node's load statistics
  * @param release the software version for display, at most {@link Member#MAX_TEXT_BYTES} bytes of UTF-8
- * @param protocol the newest wire protocol version that the node supports
+ * @param versions the cluster versions that the node supports
  */
 public record EndpointAttributes(
         Member member,
@@ -21,7 +22,7 @@ public record EndpointAttributes(
         EndpointStatus status,
         EndpointLoad load,
         String release,
-        int protocol) {
+        VersionRange versions) {
 
     public EndpointAttributes {
         if (httpPort < 0 || httpPort > 65535) {
@@ -30,19 +31,16 @@ public record EndpointAttributes(
         if (respPort < 0 || respPort > 65535) {
             throw new IllegalArgumentException("resp port must be 0 to 65535: " + respPort);
         }
-        if (protocol < 0) {
-            throw new IllegalArgumentException("negative protocol: " + protocol);
-        }
         if (release.getBytes(StandardCharsets.UTF_8).length > Member.MAX_TEXT_BYTES) {
             throw new IllegalArgumentException("release name exceeds " + Member.MAX_TEXT_BYTES + " bytes: " + release);
         }
     }
 
     public EndpointAttributes withStatus(EndpointStatus next) {
-        return new EndpointAttributes(member, httpPort, respPort, next, load, release, protocol);
+        return new EndpointAttributes(member, httpPort, respPort, next, load, release, versions);
     }
 
     public EndpointAttributes withLoad(EndpointLoad next) {
-        return new EndpointAttributes(member, httpPort, respPort, status, next, release, protocol);
+        return new EndpointAttributes(member, httpPort, respPort, status, next, release, versions);
     }
 }

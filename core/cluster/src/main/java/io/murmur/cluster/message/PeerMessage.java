@@ -13,6 +13,7 @@ public sealed interface PeerMessage extends Message
                 SyncRequest,
                 SyncReply,
                 RingMessage,
+                VersionMessage,
                 GossipMessage,
                 ClockMessage,
                 TrackingMessage,

@@ -1,5 +1,6 @@
 package io.murmur.cluster.message;
 
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
 import org.jspecify.annotations.Nullable;
@@ -30,10 +31,20 @@ public sealed interface RingMessage extends PeerMessage {
                 throw new IllegalArgumentException("accepted ring and ballot must both be set or both be null");
             }
         }
+
+        @Override
+        public int sinceVersion() {
+            return accepted == null ? ClusterVersion.V1 : accepted.version();
+        }
     }
 
     /** Phase 2a: proposes a ring. Its epoch identifies the Paxos instance. */
-    record Accept(long id, Ballot ballot, Ring ring) implements RingMessage {}
+    record Accept(long id, Ballot ballot, Ring ring) implements RingMessage {
+        @Override
+        public int sinceVersion() {
+            return ring.version();
+        }
+    }
 
     /** Phase 2b: confirms that the voter has durably accepted the ring. */
     record Accepted(long id, long epoch, Ballot ballot) implements RingMessage {}
@@ -54,10 +65,20 @@ public sealed interface RingMessage extends PeerMessage {
      * Carries a decided ring. Sent as an announcement, or in reply to a {@link FetchRing} or an outdated Prepare or
      * Accept.
      */
-    record Decided(long id, Ring ring) implements RingMessage {}
+    record Decided(long id, Ring ring) implements RingMessage {
+        @Override
+        public int sinceVersion() {
+            return ring.version();
+        }
+    }
 
     /** Asks a member to propose a ring change. */
-    record Change(long id, RingChange change) implements RingMessage {}
+    record Change(long id, RingChange change) implements RingMessage {
+        @Override
+        public int sinceVersion() {
+            return change.sinceVersion();
+        }
+    }
 
     /**
      * The reply to a {@link Change}.

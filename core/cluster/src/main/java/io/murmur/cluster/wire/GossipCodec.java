@@ -10,6 +10,7 @@ import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.Member;
 import io.murmur.protocol.wire.CellCodec;
+import io.murmur.protocol.wire.FieldCodec;
 import io.murmur.protocol.wire.MalformedException;
 import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.protocol.wire.WireReader;
@@ -140,7 +141,8 @@ public final class GossipCodec {
                 + 1
                 + loadBytes(attributes.load())
                 + textBytes(attributes.release())
-                + varintBytes(attributes.protocol());
+                + varintBytes(attributes.versions().oldest())
+                + varintBytes(attributes.versions().newest());
     }
 
     private static void writeHeader(WireWriter out, int type, GossipMessage message) {
@@ -209,7 +211,7 @@ public final class GossipCodec {
         out.writeByte(STATUSES.indexOf(attributes.status()));
         writeLoad(out, attributes.load());
         out.writeText(attributes.release(), Member.MAX_TEXT_BYTES);
-        out.writeCount(attributes.protocol(), Integer.MAX_VALUE);
+        FieldCodec.writeVersions(out, attributes.versions());
     }
 
     private static EndpointState readState(WireReader in) {
@@ -231,7 +233,7 @@ public final class GossipCodec {
                         STATUSES.get(in.readCount(STATUSES.size() - 1)),
                         readLoad(in),
                         in.readText(Member.MAX_TEXT_BYTES),
-                        in.readCount(Integer.MAX_VALUE)));
+                        FieldCodec.readVersions(in)));
     }
 
     private static void writeLoad(WireWriter out, EndpointLoad load) {

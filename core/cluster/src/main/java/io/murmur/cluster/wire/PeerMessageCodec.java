@@ -12,6 +12,7 @@ import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.cluster.message.VersionMessage;
 import io.murmur.cluster.message.WritesStored;
 import io.murmur.model.Clock;
 import io.murmur.protocol.Message;
@@ -55,6 +56,8 @@ public final class PeerMessageCodec extends MessageCodec {
             PubSubCodec.write(out, m);
         } else if (message instanceof ClockMessage m) {
             ClockCodec.write(out, m);
+        } else if (message instanceof VersionMessage m) {
+            VersionCodec.write(out, m);
         } else if (message instanceof TrackingMessage m) {
             TrackingCodec.write(out, m);
         } else {
@@ -81,6 +84,9 @@ public final class PeerMessageCodec extends MessageCodec {
         }
         if (ClockCodec.isType(type)) {
             return ClockCodec.read(type, in);
+        }
+        if (VersionCodec.isType(type)) {
+            return VersionCodec.read(type, in);
         }
         if (GossipCodec.isType(type)) {
             return GossipCodec.read(type, in);

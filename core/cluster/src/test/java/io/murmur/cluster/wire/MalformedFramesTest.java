@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.murmur.model.Slots;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.wire.MalformedException;
 import io.murmur.protocol.wire.MessageCodec;
@@ -83,6 +84,7 @@ class MalformedFramesTest {
         body.writeByte(22); // ring reply
         body.writeLong(1);
         body.writeVarint(1);
+        body.writeVarint(ClusterVersion.V1);
         body.writeLong(1); // the cluster
         body.writeLong(2);
         body.writeVarint(1);

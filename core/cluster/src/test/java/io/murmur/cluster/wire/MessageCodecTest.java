@@ -12,6 +12,7 @@ import io.murmur.model.Level;
 import io.murmur.model.Limits;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.model.ring.VersionRange;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -143,7 +144,7 @@ class MessageCodecTest {
     /** Strips the optional trailing handshake fields that were added after protocol version 1. */
     private static Message withoutOptionalFields(Message message) {
         return switch (message) {
-            case Handshake.Hello m -> new Handshake.Hello(m.protocol(), m.cluster(), m.node(), m.name());
+            case Handshake.Hello m -> new Handshake.Hello(m.versions(), m.cluster(), m.node(), m.name());
             case Handshake.Welcome m ->
                 new Handshake.Welcome(m.protocol(), m.cluster(), m.node(), m.name(), m.epoch(), null);
             case Handshake.Rejected m -> new Handshake.Rejected(m.reason());
@@ -232,25 +233,28 @@ class MessageCodecTest {
     /** These bytes must never change, because nodes of different versions rely on them to detect the mismatch. */
     @Test
     void handshakePrefixMatchesFirstProtocolVersion() {
-        byte[] hello = frame(new Handshake.Hello(2, "c", null, "x"));
+        byte[] hello = frame(new Handshake.Hello(new VersionRange(1, 2), "c", null, "x"));
         byte[] rejected = frame(new Handshake.Rejected("no"));
 
-        assertThat(Arrays.copyOfRange(hello, 8, hello.length)).containsExactly(1, 2, 1, 'c', 0, 1, 'x');
+        assertThat(Arrays.copyOfRange(hello, 8, hello.length)).containsExactly(1, 1, 2, 1, 'c', 0, 1, 'x');
         assertThat(Arrays.copyOfRange(rejected, 8, rejected.length)).containsExactly(3, 2, 'n', 'o');
-        byte[] withToken = frame(new Handshake.Hello(2, "c", null, "x", new WireCredentials.Token("t")));
-        assertThat(Arrays.copyOfRange(withToken, 8, withToken.length)).startsWith(1, 2, 1, 'c', 0, 1, 'x');
+        byte[] withToken =
+                frame(new Handshake.Hello(new VersionRange(1, 2), "c", null, "x", new WireCredentials.Token("t")));
+        assertThat(Arrays.copyOfRange(withToken, 8, withToken.length)).startsWith(1, 1, 2, 1, 'c', 0, 1, 'x');
     }
 
     @Test
     void hidesSecretsInToStringAndErrors() {
-        Handshake.Hello password =
-                new Handshake.Hello(3, "c", null, "x", new WireCredentials.Password("alice", "hunter2"));
-        Handshake.Hello token = new Handshake.Hello(3, "c", null, "x", new WireCredentials.Token("hunter2"));
+        Handshake.Hello password = new Handshake.Hello(
+                new VersionRange(1, 3), "c", null, "x", new WireCredentials.Password("alice", "hunter2"));
+        Handshake.Hello token =
+                new Handshake.Hello(new VersionRange(1, 3), "c", null, "x", new WireCredentials.Token("hunter2"));
 
         assertThat(password.toString()).contains("alice").doesNotContain("hunter2");
         assertThat(token.toString()).doesNotContain("hunter2");
         String tooLong = "hunter2".repeat(100);
-        assertThatThrownBy(() -> frame(new Handshake.Hello(3, "c", null, "x", new WireCredentials.Token(tooLong))))
+        assertThatThrownBy(() -> frame(new Handshake.Hello(
+                        new VersionRange(1, 3), "c", null, "x", new WireCredentials.Token(tooLong))))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageNotContaining("hunter2");
     }

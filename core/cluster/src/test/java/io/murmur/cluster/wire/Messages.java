@@ -20,6 +20,7 @@ import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.cluster.message.VersionMessage;
 import io.murmur.cluster.message.WritesStored;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit;
@@ -39,6 +40,7 @@ import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
 import io.murmur.model.ring.RingPlanner;
 import io.murmur.model.ring.RingSteps;
+import io.murmur.model.ring.VersionRange;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -90,6 +92,13 @@ final class Messages {
         kinds.put(
                 PubSubMessage.Ack.class,
                 Combinators.combine(longs(), millis(), booleans()).as(PubSubMessage.Ack::new));
+        kinds.put(VersionMessage.Query.class, longs().map(VersionMessage.Query::new));
+        kinds.put(
+                VersionMessage.Pledge.class,
+                Combinators.combine(longs(), longs(), protocols()).as(VersionMessage.Pledge::new));
+        kinds.put(
+                VersionMessage.Supported.class,
+                Combinators.combine(longs(), versionRanges()).as(VersionMessage.Supported::new));
         kinds.put(
                 ClockMessage.Probe.class,
                 Combinators.combine(longs(), booleans()).as(ClockMessage.Probe::new));
@@ -140,7 +149,7 @@ final class Messages {
         kinds.put(
                 Handshake.Hello.class,
                 Combinators.combine(
-                                protocols(),
+                                versionRanges(),
                                 names(),
                                 nodes().injectNull(0.3),
                                 names(),
@@ -748,7 +757,7 @@ final class Messages {
                         Arbitraries.of(EndpointStatus.class),
                         endpointLoads(),
                         names(),
-                        protocols())
+                        versionRanges())
                 .as((numbers, member, both, status, load, release, protocol) -> new EndpointState(
                         new EndpointDigest(member.id(), numbers.get(0), numbers.get(1), numbers.get(2), numbers.get(3)),
                         new EndpointAttributes(member, both.get(0), both.get(1), status, load, release, protocol)));
@@ -1030,6 +1039,12 @@ final class Messages {
 
     private static Arbitrary<Long> naturals() {
         return Arbitraries.longs().greaterOrEqual(0);
+    }
+
+    private static Arbitrary<VersionRange> versionRanges() {
+        Arbitrary<Integer> numbers = Arbitraries.integers().between(1, 300);
+        return Combinators.combine(numbers, numbers)
+                .as((oldest, count) -> new VersionRange(oldest, oldest + count - 1));
     }
 
     private static Arbitrary<Integer> protocols() {

@@ -53,7 +53,7 @@ class RingCodecTest {
     void rejectsInvalidPartitionCount() {
         Ring ring = RingPlanner.first(8, 1, List.of(new Member(new NodeId(1, 1), "n", "h", 7000, "r", "z", 1)));
         byte[] bytes = bytes(ring);
-        bytes[17] = 7; // the partition count, after the cluster id and the epoch
+        bytes[18] = 7; // the partition count, after the version, the cluster id and the epoch
 
         assertThatThrownBy(() -> RingCodec.readRing(new WireReader(bytes)))
                 .isInstanceOf(MalformedException.class)

@@ -40,6 +40,7 @@ public final class Ring {
     public static final int MAX_REPLICAS = 255;
 
     private final ClusterId cluster;
+    private final int version;
     private final long epoch;
     private final int partitions;
     private final int replicas;
@@ -93,6 +94,7 @@ public final class Ring {
             @Nullable Transition transition) {
         checkShape(partitions, replicas);
         this.cluster = ClusterId.NONE;
+        this.version = ClusterVersion.SUPPORTED.newest();
         this.epoch = epoch;
         this.partitions = partitions;
         this.replicas = replicas;
@@ -123,10 +125,12 @@ public final class Ring {
     private Ring(
             Ring ring,
             ClusterId cluster,
+            int version,
             SortedMap<String, CacheSettings> caches,
             SortedSet<String> closed,
             SortedMap<String, String> fixedSettings) {
         this.cluster = cluster;
+        this.version = version;
         this.epoch = ring.epoch;
         this.partitions = ring.partitions;
         this.replicas = ring.replicas;
@@ -144,7 +148,7 @@ public final class Ring {
 
     /** Returns a copy with the given cluster id. A newly constructed ring has {@link ClusterId#NONE}. */
     public Ring withCluster(ClusterId clusterId) {
-        return new Ring(this, clusterId, caches, closed, fixedSettings);
+        return new Ring(this, clusterId, version, caches, closed, fixedSettings);
     }
 
     /**
@@ -158,17 +162,22 @@ public final class Ring {
         if (!byName.keySet().containsAll(closedNames)) {
             throw new IllegalArgumentException("some closed caches are not defined: " + closedNames);
         }
-        return new Ring(this, cluster, byName, new TreeSet<>(closedNames), fixedSettings);
+        return new Ring(this, cluster, version, byName, new TreeSet<>(closedNames), fixedSettings);
+    }
+
+    /** Returns a copy with the given {@link #version}. A newly constructed ring has the newest supported version. */
+    public Ring withVersion(int clusterVersion) {
+        return new Ring(this, cluster, clusterVersion, caches, closed, fixedSettings);
     }
 
     /** Returns a copy with the given {@link #fixedSettings}. */
     public Ring withFixedSettings(Map<String, String> settings) {
-        return new Ring(this, cluster, caches, closed, new TreeMap<>(settings));
+        return new Ring(this, cluster, version, caches, closed, new TreeMap<>(settings));
     }
 
     /**
-     * Returns a ring of the next epoch with the same cluster id, partition count, replication factor, caches and fixed
-     * settings.
+     * Returns a ring of the next epoch with the same cluster id, version, partition count, replication factor, caches
+     * and fixed settings.
      */
     Ring next(
             Collection<Member> nextMembers,
@@ -185,7 +194,7 @@ public final class Ring {
                 nextVoters,
                 nextOwnershipEpochs,
                 nextTransition);
-        return new Ring(next, cluster, caches, closed, fixedSettings);
+        return new Ring(next, cluster, version, caches, closed, fixedSettings);
     }
 
     private static Map<NodeId, Member> index(List<Member> members, @Nullable Transition transition) {
@@ -249,6 +258,11 @@ public final class Ring {
     /** Returns whether this ring belongs to the cluster with the given id. */
     public boolean belongsTo(ClusterId other) {
         return cluster.equals(other);
+    }
+
+    /** Returns the {@link ClusterVersion}, which never decreases from one ring to the next. */
+    public int version() {
+        return version;
     }
 
     public long epoch() {
@@ -426,6 +440,7 @@ public final class Ring {
         return this == other
                 || (other instanceof Ring that
                         && cluster.equals(that.cluster)
+                        && version == that.version
                         && epoch == that.epoch
                         && partitions == that.partitions
                         && replicas == that.replicas

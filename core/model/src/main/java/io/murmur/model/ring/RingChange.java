@@ -11,6 +11,11 @@ public sealed interface RingChange {
     /** Returns the node that the change applies to. */
     NodeId subject();
 
+    /** Returns the {@link ClusterVersion} that introduced this kind of change. */
+    default int sinceVersion() {
+        return ClusterVersion.V1;
+    }
+
     /** Adds a new member (bootstrap). */
     record Join(Member member) implements RingChange {
         @Override

@@ -3,6 +3,7 @@ package io.murmur.protocol.wire;
 import io.murmur.model.Level;
 import io.murmur.model.Limits;
 import io.murmur.model.Version;
+import io.murmur.model.ring.VersionRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -103,5 +104,18 @@ public final class FieldCodec {
             all.add(elementReader.apply(in));
         }
         return List.copyOf(all);
+    }
+
+    public static void writeVersions(WireWriter out, VersionRange versions) {
+        out.writeVarint(versions.oldest());
+        out.writeVarint(versions.newest());
+    }
+
+    public static VersionRange readVersions(WireReader in) {
+        try {
+            return new VersionRange(in.readCount(Integer.MAX_VALUE), in.readCount(Integer.MAX_VALUE));
+        } catch (IllegalArgumentException e) {
+            throw new MalformedException(String.valueOf(e.getMessage()));
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.murmur.protocol.wire;
 
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.ClusterId;
+import io.murmur.model.ring.VersionRange;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.IdentityClaim;
 import io.murmur.protocol.WireCredentials;
@@ -23,7 +24,8 @@ final class HandshakeCodec {
             Handshake.Cause.NOT_AUTHENTICATED,
             Handshake.Cause.OTHER_CLUSTER,
             Handshake.Cause.COPIED_IDENTITY,
-            Handshake.Cause.DOUBTED_IDENTITY);
+            Handshake.Cause.DOUBTED_IDENTITY,
+            Handshake.Cause.OUTDATED_BUILD);
 
     private static final int PASSWORD = 1;
     private static final int TOKEN = 2;
@@ -38,7 +40,7 @@ final class HandshakeCodec {
     static void write(WireWriter out, Handshake message) {
         if (message instanceof Handshake.Hello m) {
             out.writeByte(HELLO);
-            out.writeCount(m.protocol(), Integer.MAX_VALUE);
+            FieldCodec.writeVersions(out, m.versions());
             out.writeText(m.cluster(), FieldCodec.MAX_NAME_BYTES);
             out.writeByte(m.node() == null ? 0 : 1);
             if (m.node() != null) {
@@ -105,17 +107,17 @@ final class HandshakeCodec {
     }
 
     private static Handshake.Hello readHello(WireReader in) {
-        int protocol = in.readCount(Integer.MAX_VALUE);
+        VersionRange versions = FieldCodec.readVersions(in);
         String cluster = in.readText(FieldCodec.MAX_NAME_BYTES);
         NodeId node = in.readBoolean() ? CellCodec.readNode(in) : null;
         String name = in.readText(FieldCodec.MAX_NAME_BYTES);
         if (in.remaining() == 0) {
-            return new Handshake.Hello(protocol, cluster, node, name);
+            return new Handshake.Hello(versions, cluster, node, name);
         }
         int kind = in.readByte();
         return kind == CLAIM
-                ? new Handshake.Hello(protocol, cluster, node, name, null, readClaim(in))
-                : new Handshake.Hello(protocol, cluster, node, name, readCredentials(kind, in));
+                ? new Handshake.Hello(versions, cluster, node, name, null, readClaim(in))
+                : new Handshake.Hello(versions, cluster, node, name, readCredentials(kind, in));
     }
 
     private static void writeClaim(WireWriter out, IdentityClaim claim) {
@@ -154,9 +156,7 @@ final class HandshakeCodec {
 
     private static Handshake.Cause readCause(WireReader in) {
         int code = in.remaining() == 0 ? 0 : in.readByte();
-        if (code < 0 || code >= REJECTED_CAUSES.size()) {
-            throw new MalformedException("unknown cause of a rejection: " + code);
-        }
-        return REJECTED_CAUSES.get(code);
+        // A later release may add causes. Its reason must still reach the operator.
+        return code >= 0 && code < REJECTED_CAUSES.size() ? REJECTED_CAUSES.get(code) : Handshake.Cause.OTHER;
     }
 }

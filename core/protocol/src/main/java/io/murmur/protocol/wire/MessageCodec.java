@@ -17,9 +17,6 @@ import java.util.zip.CRC32C;
  */
 public class MessageCodec {
 
-    /** The protocol version that this code speaks. */
-    public static final int PROTOCOL = 15;
-
     /** The size of a frame header, which consists of the length and the checksum. */
     public static final int HEADER_BYTES = 8;
 

@@ -3,6 +3,7 @@ package io.murmur.protocol.wire;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.ClusterId;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
@@ -37,7 +38,10 @@ public final class RingCodec {
 
     private RingCodec() {}
 
+    /** Writes a ring in the format of its version. In every format, the version comes first. */
     public static void writeRing(WireWriter out, Ring ring) {
+        int version = ring.version();
+        out.writeCount(version, Integer.MAX_VALUE);
         writeCluster(out, ring.cluster());
         out.writeVarint(ring.epoch());
         out.writeCount(ring.partitions(), Slots.COUNT);
@@ -110,8 +114,17 @@ public final class RingCodec {
     }
 
     public static Ring readRing(WireReader in) {
+        return readRing(in, in.readCount(Integer.MAX_VALUE));
+    }
+
+    /** Reads the rest of a ring whose version has already been read. */
+    public static Ring readRing(WireReader in, int version) {
+        if (!ClusterVersion.SUPPORTED.contains(version)) {
+            throw new MalformedException(ClusterVersion.unsupported("the ring", version, ClusterVersion.SUPPORTED));
+        }
         ClusterId cluster = readCluster(in);
-        Ring ring = CacheSettingsCodec.readAll(in, readOwnership(in).withCluster(cluster));
+        Ring ring = CacheSettingsCodec.readAll(
+                in, readOwnership(in).withCluster(cluster).withVersion(version));
         Map<String, String> fixedSettings = new HashMap<>();
         for (int left = in.readCount(MAX_FIXED_SETTINGS); left > 0; left--) {
             fixedSettings.put(in.readText(MAX_SETTING_BYTES), in.readText(MAX_SETTING_BYTES));

@@ -49,6 +49,10 @@ public final class WireReader {
         return end - position;
     }
 
+    public void skipRemaining() {
+        position = end;
+    }
+
     public byte readByte() {
         require(1);
         return bytes[position++];

@@ -28,7 +28,7 @@ public final class DiskFiles {
         if (magic != expectedMagic && magic >>> Byte.SIZE == expectedMagic >>> Byte.SIZE) {
             throw new IOException(name + " has format version " + version(magic)
                     + ", but this build reads only version " + version(expectedMagic)
-                    + "; use the build that wrote it, or start with an empty data directory");
+                    + "; use the build that wrote it, which is " + (magic > expectedMagic ? "newer" : "older"));
         }
     }
 

@@ -5,6 +5,7 @@ import io.murmur.cluster.Fatal;
 import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.model.Slots;
 import io.murmur.storage.file.ChecksummedFile;
+import io.murmur.storage.file.DiskFiles;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -88,6 +89,7 @@ public final class SlotMetadata {
 
     private void read() throws IOException {
         ChecksummedFile.Content content = file.read(REMEDY);
+        DiskFiles.checkVersion(NAME, content.magic(), MAGIC);
         if (content.magic() != MAGIC) {
             throw file.damaged(REMEDY);
         }

@@ -98,6 +98,11 @@ final class AdminHttpClient {
         return get(address, "/ring", REQUEST_TIMEOUT);
     }
 
+    /** Raises the cluster version, and returns the node's response. */
+    JsonNode finalizeUpgrade() throws IOException, InterruptedException {
+        return post(address, "/upgrade/finalize", JSON.createObjectNode());
+    }
+
     JsonNode caches() throws IOException, InterruptedException {
         return get(address, "/caches", REQUEST_TIMEOUT);
     }

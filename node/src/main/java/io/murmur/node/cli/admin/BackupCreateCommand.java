@@ -2,6 +2,7 @@ package io.murmur.node.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.node.backup.Backup;
 import io.murmur.node.backup.BackupOwners;
 import io.murmur.node.backup.BackupRepository;
@@ -79,7 +80,12 @@ final class BackupCreateCommand implements Callable<Integer> {
         ClusterStatus cluster = node.cluster();
         ArrayNode caches = (ArrayNode) node.caches().path("caches");
         // Read the ring first: a node that becomes an owner later may not have the data in its snapshot.
-        BackupOwners owners = BackupOwners.ofRing(node.ring());
+        JsonNode ring = node.ring();
+        int version = ring.path("clusterVersion").asInt();
+        if (!ClusterVersion.SUPPORTED.contains(version)) {
+            throw new IOException(ClusterVersion.unsupported("the cluster", version, ClusterVersion.SUPPORTED));
+        }
+        BackupOwners owners = BackupOwners.ofRing(ring);
         Function<Set<String>, Optional<String>> incompleteCache =
                 unavailable -> findCacheWithTooFewReplicas(owners, caches, cluster, unavailable);
         try (ClusterSnapshots snapshots = new ClusterSnapshots(
@@ -100,7 +106,7 @@ final class BackupCreateCommand implements Callable<Integer> {
                         + "' have too many unavailable replicas: " + snapshots.missing());
             }
             snapshots.missing().forEach((member, why) -> out.println("skipped node " + member + ": " + why));
-            Backup backup = new Backup(name, cluster.cluster(), files, caches, owners, snapshotDuration);
+            Backup backup = new Backup(name, cluster.cluster(), version, files, caches, owners, snapshotDuration);
             backups.write(backup);
             out.println(name + ": " + nodes + " nodes, " + TextTable.bytes(backup.bytes()) + ", of which "
                     + TextTable.bytes(fetchedBytes) + " were fetched; transactions were paused for "

@@ -1,5 +1,6 @@
 package io.murmur.node.http.endpoints;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.engine.ClusterView;
 import io.murmur.model.CacheSettings;
@@ -35,6 +36,20 @@ final class ClusterEndpoints implements HttpEndpointGroup {
         routes.get("/cluster", (request, responder) -> render(responder, json::cluster));
         routes.get("/gossip", (request, responder) -> render(responder, view -> json.gossip(view.endpoints())));
         routes.post("/ring/changes", this::change);
+        routes.post("/upgrade/finalize", (request, responder) -> finalizeUpgrade(responder));
+    }
+
+    private void finalizeUpgrade(HttpResponder responder) {
+        CompletableFuture<Response> response = new CompletableFuture<>();
+        node.engine()
+                .finalizeUpgrade((ring, rejection) -> response.complete(
+                        ring == null
+                                ? Response.error(HttpResponseStatus.CONFLICT, String.valueOf(rejection))
+                                : Response.json(JsonNodeFactory.instance
+                                        .objectNode()
+                                        .put("clusterVersion", ring.version())
+                                        .put("epoch", ring.epoch()))));
+        responder.respondAsync(response);
     }
 
     private void locateKey(EndpointRequest request, HttpResponder responder) throws HttpStatusException {

@@ -44,6 +44,7 @@ public final class ClusterJson {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("cluster", ring.cluster().toString());
         json.put("epoch", ring.epoch());
+        json.put("clusterVersion", ring.version());
         json.put("partitions", ring.partitions());
         json.put("replicas", ring.replicas());
         json.set("voters", names(ring, ring.voters()));
@@ -169,6 +170,7 @@ public final class ClusterJson {
         json.put("cluster", configuration.cluster());
         json.put("node", configuration.name());
         json.put("epoch", ring == null ? 0 : ring.epoch());
+        json.put("clusterVersion", ring == null ? 0 : ring.version());
         json.set("change", change(ring));
         json.set("lastChange", ended(view.ended()));
         Map<NodeId, Member> known = new LinkedHashMap<>();
@@ -253,6 +255,8 @@ public final class ClusterJson {
         line.put("phi", view.phi());
         line.put("epoch", view.state().digest().ringEpoch());
         line.put("release", attributes.release());
+        line.put("oldestVersion", attributes.versions().oldest());
+        line.put("newestVersion", attributes.versions().newest());
         line.put("sinceMillis", view.sinceMillis());
     }
 

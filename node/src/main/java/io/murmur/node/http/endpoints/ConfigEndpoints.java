@@ -2,12 +2,12 @@ package io.murmur.node.http.endpoints;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.config.SettingValue;
 import io.murmur.node.control.ControlLoop;
 import io.murmur.node.http.HttpEndpointGroup;
 import io.murmur.node.http.Routes;
-import io.murmur.protocol.wire.MessageCodec;
 
 /** Serves {@code /config}, the effective settings, and {@code /version}. */
 final class ConfigEndpoints implements HttpEndpointGroup {
@@ -61,7 +61,7 @@ final class ConfigEndpoints implements HttpEndpointGroup {
         return JsonNodeFactory.instance
                 .objectNode()
                 .put("release", ControlLoop.RELEASE)
-                .put("protocol", MessageCodec.PROTOCOL)
+                .put("protocol", ClusterVersion.SUPPORTED.newest())
                 .put("java", java.toString())
                 .put("vm", System.getProperty("java.vm.name") + " by " + System.getProperty("java.vm.vendor"))
                 .put("os", System.getProperty("os.name") + " " + System.getProperty("os.version"))

@@ -13,12 +13,12 @@ import io.murmur.handoff.HintShard;
 import io.murmur.handoff.HintStatistics;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Slots;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.control.ControlLoop;
 import io.murmur.node.http.HttpEndpointGroup;
 import io.murmur.node.http.Response;
 import io.murmur.node.http.Routes;
-import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.quorum.common.QuorumStatistics;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.server.RespServer;
@@ -178,7 +178,11 @@ final class Metrics implements HttpEndpointGroup {
         scrape.info(
                 "murmur_build_info",
                 "Release and protocol version; the value is always 1.",
-                Labels.of("release", ControlLoop.RELEASE, "protocol", Integer.toString(MessageCodec.PROTOCOL)));
+                Labels.of(
+                        "release",
+                        ControlLoop.RELEASE,
+                        "protocol",
+                        Integer.toString(ClusterVersion.SUPPORTED.newest())));
         scrape.gauge(
                 "murmur_ready",
                 "1 if the node can serve every cache at its default consistency level, else 0.",

@@ -14,6 +14,7 @@ import io.murmur.gossip.GossipListener;
 import io.murmur.gossip.Gossiper;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.protocol.Message;
 import java.time.Duration;
@@ -287,7 +288,13 @@ final class GossipSimulation {
             return new EndpointState(
                     new EndpointDigest(id, generation, 0, 1, 1),
                     new EndpointAttributes(
-                            member, 8000, 6379, EndpointStatus.UP, EndpointLoad.NONE, "0.1.0-SNAPSHOT", 1));
+                            member,
+                            8000,
+                            6379,
+                            EndpointStatus.UP,
+                            EndpointLoad.NONE,
+                            "0.1.0-SNAPSHOT",
+                            ClusterVersion.SUPPORTED));
         }
     }
 

@@ -1,0 +1,53 @@
+package io.murmur.model.ring;
+
+/**
+ * Lists the cluster versions. A version fixes the messages between nodes, the file formats and the rules that all nodes
+ * share. Nodes use only what the {@linkplain Ring#version ring's version} includes, so two releases can run together.
+ * CONTRIBUTING.md explains how to change a format.
+ */
+public final class ClusterVersion {
+
+    /** The version of release 0.1.0-rc.1. */
+    public static final int V1 = 1;
+
+    /** The versions of the clusters in which this build can run. */
+    public static final VersionRange SUPPORTED = new VersionRange(V1, V1);
+
+    /**
+     * The client protocol versions of this build. Each connection negotiates one, regardless of the cluster's version.
+     * Protocol version n includes the requests and the ring format of cluster version n.
+     */
+    public static final VersionRange CLIENT_PROTOCOLS = new VersionRange(V1, V1);
+
+    private ClusterVersion() {}
+
+    /** Returns the ring of the next epoch, which has the given version and is otherwise unchanged. */
+    public static Ring nextRing(Ring ring, int version) {
+        return ring.next(ring.members(), ring.owners(), ring.voters(), ring.ownershipEpoch(), ring.transition())
+                .withVersion(version);
+    }
+
+    /**
+     * Returns the ring that finalizes an upgrade.
+     *
+     * @param pledgedEpoch the epoch of the ring whose participants have all pledged to support {@code version}
+     * @throws RingSteps.Refused if {@code ring} is a later ring, to which the pledges do not apply
+     */
+    public static Ring finalized(Ring ring, long pledgedEpoch, int version) throws RingSteps.Refused {
+        if (ring.epoch() != pledgedEpoch) {
+            throw new RingSteps.Refused("the ring changed during finalization; run the command again", true);
+        }
+        return nextRing(ring, version);
+    }
+
+    /**
+     * Returns the error message for a version outside {@code supported}.
+     *
+     * @param subject the thing that has this version, such as "the data directory"
+     */
+    public static String unsupported(String subject, int version, VersionRange supported) {
+        return subject + " has cluster version " + version + ", which is "
+                + (version > supported.newest() ? "newer" : "older") + " than this build supports (" + supported
+                + "); use a release that supports version " + version;
+    }
+}
