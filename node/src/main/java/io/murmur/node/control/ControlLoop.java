@@ -56,7 +56,7 @@ public final class ControlLoop implements MembershipListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(ControlLoop.class);
     private static final int LOAD_REPORT_INTERVAL_SECONDS = 5;
-    public static final String RELEASE = "0.1.0-rc.1";
+    public static final String RELEASE = "0.1.0";
 
     private final NodeConfiguration configuration;
     private final NodeId self;

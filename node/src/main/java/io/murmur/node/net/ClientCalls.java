@@ -4,6 +4,7 @@ import io.murmur.engine.Receiver;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
+import io.murmur.protocol.OlderClients;
 import io.murmur.security.User;
 import io.murmur.transport.FrameDecoder;
 import io.murmur.transport.MemoryReservation;
@@ -30,6 +31,7 @@ final class ClientCalls {
     private final Receiver receiver;
     private final Channel channel;
     private final Outbox outbox;
+    private final int protocol;
     private final MemoryReservation memory;
     /** Consecutive reads, buffered so that their cells can be prefetched into the CPU cache together. */
     private final List<ClientRequest.Get> readBatch = new ArrayList<>(MAX_READ_BATCH);
@@ -40,10 +42,11 @@ final class ClientCalls {
     private int inFlight;
     private long inFlightBytes;
 
-    ClientCalls(Server server, Receiver receiver, Channel channel, Outbox outbox) {
+    ClientCalls(Server server, Receiver receiver, Channel channel, Outbox outbox, int protocol) {
         this.receiver = receiver;
         this.channel = channel;
         this.outbox = outbox;
+        this.protocol = protocol;
         this.memory = server.memoryShare(channel.eventLoop(), new MemoryListener());
         server.buffers().register(channel, outbox::largeMessageBytes);
     }
@@ -172,7 +175,7 @@ final class ClientCalls {
     }
 
     private void reply(ClientReply response) {
-        if (!outbox.send(response) && channel.isActive()) {
+        if (!outbox.send(OlderClients.adapt(response, protocol)) && channel.isActive()) {
             LOG.info("closing {}: the client is not reading its replies", channel.remoteAddress());
             channel.close();
         }

@@ -307,7 +307,8 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         Handshake.Welcome welcome = server.welcome(hello);
         send(welcome);
         if (peer == null) {
-            ClientCalls clientCalls = new ClientCalls(server, receiver, ctx.channel(), Objects.requireNonNull(outbox));
+            ClientCalls clientCalls = new ClientCalls(
+                    server, receiver, ctx.channel(), Objects.requireNonNull(outbox), welcome.protocol());
             calls = clientCalls;
             server.allowLargeFrames(ctx.channel(), clientCalls::tryReserve);
         } else {

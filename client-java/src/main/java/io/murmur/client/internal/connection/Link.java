@@ -1,7 +1,9 @@
 package io.murmur.client.internal.connection;
 
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;
 import io.murmur.transport.Connection;
@@ -149,12 +151,24 @@ public final class Link implements Connection.Listener {
         long leftNanos = call.nanosLeft(nowNanos);
         long marginNanos = Math.min(leftNanos / REPLY_MARGIN_DIVISOR, MAX_REPLY_MARGIN_NANOS);
         ClientRequest request = call.request(++lastId, epoch, nowNanos + leftNanos - marginNanos);
+        if (welcome != null && isTooOld(welcome.protocol(), request)) {
+            call.sent(this, request, connection.lastWrite(), nowNanos, attemptTimeoutNanos);
+            Failure failure =
+                    new Failure.BadRequest(ClusterVersion.notFinalized("this request", request.sinceVersion()));
+            listener.replied(this, call, new ClientReply.One(request.id(), epoch, new ClientReply.Failed(failure)));
+            return true;
+        }
         if (!connection.send(request)) {
             return false;
         }
         call.sent(this, request, connection.lastWrite(), nowNanos, attemptTimeoutNanos);
         inFlight.put(call.id(), call);
         return true;
+    }
+
+    /** Returns whether a node cannot decode a request, and would close the connection because of it. */
+    private static boolean isTooOld(int protocol, ClientRequest request) {
+        return protocol < ClusterVersion.CLIENT_PROTOCOLS.newest() && protocol < request.sinceVersion();
     }
 
     /** Stops waiting for a reply, but still accepts it if it arrives before another node's. */

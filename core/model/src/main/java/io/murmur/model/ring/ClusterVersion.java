@@ -10,16 +10,40 @@ public final class ClusterVersion {
     /** The version of release 0.1.0-rc.1. */
     public static final int V1 = 1;
 
+    /** The version of release 0.1.0. */
+    public static final int V2 = 2;
+
     /** The versions of the clusters in which this build can run. */
-    public static final VersionRange SUPPORTED = new VersionRange(V1, V1);
+    public static final VersionRange SUPPORTED = new VersionRange(V1, V2);
 
     /**
      * The client protocol versions of this build. Each connection negotiates one, regardless of the cluster's version.
      * Protocol version n includes the requests and the ring format of cluster version n.
      */
-    public static final VersionRange CLIENT_PROTOCOLS = new VersionRange(V1, V1);
+    public static final VersionRange CLIENT_PROTOCOLS = new VersionRange(V1, V2);
 
     private ClusterVersion() {}
+
+    /**
+     * Rejects a ring change that needs a newer version than the ring has.
+     *
+     * @param feature see {@link #notFinalized}
+     */
+    public static void require(Ring ring, int version, String feature) throws RingSteps.Refused {
+        if (ring.version() < version) {
+            throw new RingSteps.Refused(notFinalized(feature, version));
+        }
+    }
+
+    /**
+     * Returns the error message for a feature that the cluster's version does not include yet.
+     *
+     * @param feature the subject of the message, such as "changing the replication factor"
+     */
+    public static String notFinalized(String feature, int version) {
+        return feature + " needs cluster version " + version
+                + "; upgrade all nodes, and then run 'murmur upgrade finalize'";
+    }
 
     /** Returns the ring of the next epoch, which has the given version and is otherwise unchanged. */
     public static Ring nextRing(Ring ring, int version) {

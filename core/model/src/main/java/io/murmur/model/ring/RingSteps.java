@@ -69,6 +69,7 @@ public final class RingSteps {
      * @throws Refused if another change is in progress or this change is invalid
      */
     public static Ring start(Ring ring, RingChange change) throws Refused {
+        ClusterVersion.require(ring, change.sinceVersion(), "this change");
         Transition inProgress = ring.transition();
         if (change instanceof RingChange.Abort) {
             if (inProgress == null) {
