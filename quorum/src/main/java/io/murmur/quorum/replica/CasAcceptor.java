@@ -14,15 +14,13 @@ import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
 import io.murmur.protocol.Origin;
+import io.murmur.quorum.replica.Lineages.Proposal;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -43,11 +41,6 @@ public final class CasAcceptor implements PaxosPromises {
     static final int MAX_KEYS = 1 << 16;
     /** Maximum total size of the keys that have a promise. */
     static final int MAX_BYTES = 1 << 23;
-
-    static final int MAX_LINEAGES = 1 << 13;
-
-    /** Maximum lineage length per key, enough for the cells written while a client may still retry. */
-    static final int MAX_LINEAGE_LENGTH = 1 << 11;
 
     /** Maximum number of operation ids retained for deduplication. */
     static final int MAX_OPERATION_IDS = 1 << 16;
@@ -81,8 +74,8 @@ public final class CasAcceptor implements PaxosPromises {
     private final Map<Key, Promise> promises = new LinkedHashMap<>();
     /** Total size of the keys that have a promise. */
     private long bytes;
-    /** The lineage of each recently changed key, newest version first. */
-    private final Map<Key, NavigableMap<Version, LineageEntry>> lineages = new LinkedHashMap<>();
+
+    private final Lineages lineages = new Lineages();
 
     /** Maps each operation id to the version of the last cell proposed with it; oldest entry first. */
     private final Map<OperationKey, Version> cellsByOperation = new LinkedHashMap<>();
@@ -90,13 +83,6 @@ public final class CasAcceptor implements PaxosPromises {
     private final LargeResults largeResults = new LargeResults();
 
     private record OperationKey(Key key, Version operation) {}
-
-    /**
-     * One entry in a key's history of proposals.
-     *
-     * @param isAccepted whether this replica accepted the cell's ballot
-     */
-    private record LineageEntry(Link link, boolean isAccepted) {}
 
     /** The promised ballot of one key. */
     private static final class Promise {
@@ -357,32 +343,16 @@ public final class CasAcceptor implements PaxosPromises {
      * @param accepted the version of the cell being accepted, or null if the proposal was rejected
      */
     void link(Key key, List<Link> links, @Nullable Version accepted) {
-        NavigableMap<Version, LineageEntry> known = lineages.remove(key);
-        if (known == null) {
-            known = new TreeMap<>(Comparator.reverseOrder());
-            if (lineages.size() == MAX_LINEAGES) {
-                Iterator<Key> oldest = lineages.keySet().iterator();
-                oldest.next();
-                oldest.remove();
-            }
-        }
-        lineages.put(key, known);
         for (Link link : links) {
-            LineageEntry previous = known.get(link.version());
-            boolean isAccepted = link.version().equals(accepted) || (previous != null && previous.isAccepted);
-            known.put(link.version(), new LineageEntry(largeResults.extract(key, link), isAccepted));
+            lineages.add(key, largeResults.extract(key, link), link.version().equals(accepted));
             link.operations().forEach(done -> recordOperation(new OperationKey(key, done.name()), link.version()));
-        }
-        while (known.size() > MAX_LINEAGE_LENGTH) {
-            known.pollLastEntry();
         }
     }
 
     /** Returns whether this replica recently accepted the proposal with this version. */
     boolean wasAccepted(Key key, Version version) {
-        Map<Version, LineageEntry> lineage = lineages.get(key);
-        LineageEntry known = lineage == null ? null : lineage.get(version);
-        return known != null && known.isAccepted;
+        Proposal known = lineages.of(key).get(version);
+        return known != null && known.isAccepted();
     }
 
     /**
@@ -391,18 +361,15 @@ public final class CasAcceptor implements PaxosPromises {
      * @param after the exclusive lower bound of the versions, or null for only the last few links
      */
     List<Link> links(Key key, @Nullable Version after) {
-        NavigableMap<Version, LineageEntry> known = lineages.get(key);
-        if (known == null) {
-            return List.of();
-        }
+        NavigableMap<Version, Proposal> known = lineages.of(key);
         return after == null
                 ? known.values().stream()
                         .limit(MAX_ANCESTOR_LINKS)
-                        .map(LineageEntry::link)
+                        .map(Proposal::link)
                         .toList()
                 : known.headMap(after).values().stream()
                         .limit(PeerReply.MAX_LINKS)
-                        .map(LineageEntry::link)
+                        .map(Proposal::link)
                         .toList();
     }
 
@@ -471,30 +438,30 @@ public final class CasAcceptor implements PaxosPromises {
      * {@code timestamp}.
      */
     List<Link> linksSince(Key key, long timestamp) {
-        return lineages.getOrDefault(key, Collections.emptyNavigableMap()).values().stream()
-                .map(LineageEntry::link)
+        return lineages.of(key).values().stream()
+                .map(Proposal::link)
                 .takeWhile(link -> link.version().timestamp() >= timestamp)
                 .toList();
     }
 
     private void findOperations(
             Key key, Version cell, Origin operation, List<PeerReply.AppliedOperation> done, List<Version> forgotten) {
-        Map<Version, LineageEntry> lineage = lineages.get(key);
+        Map<Version, Proposal> lineage = lineages.of(key);
         Version operationId = operation.version();
         Version at = cell;
         while (at != null && canInclude(operationId, at)) {
-            LineageEntry known = lineage == null ? null : lineage.get(at);
+            Proposal known = lineage.get(at);
             if (known == null) {
                 forgotten.add(operationId);
                 return;
             }
-            for (PeerReply.AppliedOperation applied : known.link.operations()) {
+            for (PeerReply.AppliedOperation applied : known.link().operations()) {
                 if (applied.name().equals(operationId)) {
                     done.add(largeResults.restore(key, at, applied));
                     return;
                 }
             }
-            at = known.link.basis();
+            at = known.link().basis();
         }
     }
 
