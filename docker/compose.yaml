@@ -19,7 +19,7 @@ x-node: &node
   stop_grace_period: 30s
   restart: unless-stopped
   healthcheck:
-    test: [CMD, murmur-health, ready]
+    test: [CMD, murmur-health, cluster]
     interval: 3s
     timeout: 5s
     retries: 60

@@ -177,7 +177,7 @@ final class NodeContainer extends GenericContainer<NodeContainer> {
     }
 
     boolean isReady() {
-        return getJson("/health/ready").path("status").asText().equals("ready");
+        return getJson("/health/cluster").path("status").asText().equals("available");
     }
 
     /** Returns another node's state as this node sees it, such as {@code alive} or {@code dead}; empty if unknown. */

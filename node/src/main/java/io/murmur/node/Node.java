@@ -153,6 +153,8 @@ public final class Node implements NodeView, AutoCloseable {
             if (security != null) {
                 teardown.add(security::close);
             }
+            Rejoin rejoin = new Rejoin(configuration, disk, clock, fatal);
+            rejoin.prepareDirectory();
             this.self = NodeIdFile.loadOrCreate(disk);
             this.generations = GenerationHistory.start(disk, clock.wallMillis());
             teardown.add(() -> {
@@ -181,7 +183,8 @@ public final class Node implements NodeView, AutoCloseable {
                     reads,
                     fatal,
                     this::engine,
-                    shardLinks::connectTo);
+                    shardLinks::connectTo,
+                    ring -> rejoin.onRingAdopted(self(), ring));
             ByteBudget requestBytes = new ByteBudget(
                     HeapShares.ofThisJvm(configuration.shards()).requestBytes(),
                     MAX_MEMORY_WAIT,
@@ -212,7 +215,8 @@ public final class Node implements NodeView, AutoCloseable {
             // Poll whether waiting requests can get memory, because memtable flushes send no notification. The check is
             // cheap while no request is waiting.
             httpLoop().scheduleWithFixedDelay(requestBytes::grantWaiters, 0, MEMORY_POLL_MILLIS, TimeUnit.MILLISECONDS);
-            this.readiness = new Readiness(configuration, self, engine, control, disk, httpWorker, stopping::get);
+            this.readiness =
+                    new Readiness(configuration, caches, self, engine, control, disk, httpWorker, stopping::get);
             this.cacheAdmin = new CacheAdmin(engine, caches, clock, httpLoop());
             HttpToken token = HttpToken.of(configuration);
             this.http = new HttpServer(

@@ -72,7 +72,7 @@ class IdentityProcessesTest {
                 cluster.kill(1);
                 Await.until(
                         "the last member is not ready",
-                        () -> httpGet(cluster, "/health/ready").contains("of the 3 owners"));
+                        () -> httpGet(cluster, "/health/cluster").contains("of the 3 owners"));
             }
         }
     }

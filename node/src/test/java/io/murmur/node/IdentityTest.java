@@ -11,7 +11,6 @@ import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
 import io.murmur.node.cli.TrainingRun;
 import java.io.IOException;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -191,29 +190,6 @@ class IdentityTest {
             }
             cluster.start("c");
             assertOriginalIsMember(cluster, "c");
-        }
-    }
-
-    @Test
-    void nodeIsReadyOnlyWhileEnoughReplicasAreReachable() throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c")) {
-            Node node = cluster.node("a");
-            assertThat(Http.get(node, "/health/ready").statusCode()).isEqualTo(200);
-
-            cluster.stop("b");
-            assertThat(Http.get(node, "/health/ready").statusCode())
-                    .as("two of three are enough")
-                    .isEqualTo(200);
-            cluster.stop("c");
-            Await.until("the node reports too few replicas", () -> {
-                HttpResponse<String> response = Http.get(node, "/health/ready");
-                return response.statusCode() == 503 && response.body().contains("of the 3 owners of partition");
-            });
-
-            cluster.start("b");
-            Await.until(
-                    "the node is ready again",
-                    () -> Http.get(node, "/health/ready").statusCode() == 200);
         }
     }
 

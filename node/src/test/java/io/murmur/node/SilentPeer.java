@@ -54,7 +54,7 @@ final class SilentPeer implements AutoCloseable {
         Await.until("all shards reach " + name, () -> {
             node.engine()
                     .receive(id, new ClockMessage.Reading(System.nanoTime(), System.currentTimeMillis(), 0, 0, true));
-            return Http.get(node, "/health/ready").statusCode() == 200;
+            return Http.get(node, "/health/cluster").statusCode() == 200;
         });
     }
 

@@ -107,8 +107,7 @@ class WrongClockTest {
     private static void awaitReady(TestCluster cluster) {
         for (Node node : cluster.nodes()) {
             Await.until(
-                    "the node is ready",
-                    () -> node.readiness().unavailableReason().join().isEmpty());
+                    "the node is ready", () -> Http.get(node, "/health/cluster").statusCode() == 200);
         }
     }
 

@@ -45,7 +45,6 @@ import io.murmur.quorum.transaction.TransactionCoordinator;
 import io.murmur.quorum.write.WriteCoordinator;
 import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** Assembles the replica and the coordinators of one shard. Call it only on the shard's thread; no method blocks. */
 public final class QuorumShard {
@@ -257,14 +256,6 @@ public final class QuorumShard {
      */
     public DecisionPause decisionPause() {
         return replica.decisionPause();
-    }
-
-    /** Returns why a partition cannot be served now at the caches' default consistency levels, or null if it can. */
-    public @Nullable String unavailabilityReason(int partition) {
-        String unavailabilityReason = context.plans().unavailabilityReason(partition);
-        return unavailabilityReason == null && clockGate.isAwaitingComparison()
-                ? "comparing its clock with other nodes"
-                : unavailabilityReason;
     }
 
     /**

@@ -35,7 +35,6 @@ import io.murmur.quorum.read.KeysOutcome;
 import io.murmur.storage.ReplicaStore;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -288,20 +287,6 @@ public final class EngineShard {
     /** Handles a reply to one of this shard's requests. */
     void receive(NodeId from, Message.Reply reply) {
         calls.receive(from, reply);
-    }
-
-    /**
-     * Returns why requests for one of this shard's partitions would currently fail, or empty if all are available; see
-     * {@link QuorumShard#unavailabilityReason}.
-     */
-    public Optional<String> unavailableReason(int partitions, int shards) {
-        for (int partition = index; partition < partitions; partition += shards) {
-            String unavailableReason = quorum.unavailabilityReason(partition);
-            if (unavailableReason != null) {
-                return Optional.of(unavailableReason);
-            }
-        }
-        return Optional.empty();
     }
 
     /** Switches to the current ring. The first call also starts anti-entropy and hinted handoff. */

@@ -39,7 +39,6 @@ public final class JoinProtocol {
     private Timers.Timer retryTimer = () -> {};
     private boolean wasInRing;
     private boolean wasMember;
-    private boolean hasLeft;
     private boolean isRequestInFlight;
     private boolean isStopped;
 
@@ -52,7 +51,7 @@ public final class JoinProtocol {
             RandomGenerator random,
             PreviousIdentity previousIdentity,
             Consumer<String> onRejected,
-            boolean hasLeft) {
+            boolean wasMember) {
         this.self = self;
         this.joinChange = joinChange;
         this.consensus = consensus;
@@ -61,7 +60,7 @@ public final class JoinProtocol {
         this.backoff = new ConflictBackoff(random, MIN_PAUSE_MILLIS, MAX_PAUSE_MILLIS);
         this.previousIdentity = previousIdentity;
         this.onRejected = onRejected;
-        this.hasLeft = hasLeft;
+        this.wasMember = wasMember;
     }
 
     /**
@@ -93,7 +92,7 @@ public final class JoinProtocol {
                 random,
                 previousIdentity,
                 onRejected,
-                RingFiles.loadLeft(store));
+                RingFiles.loadWasMember(store));
         consensus.onAdopted(admission::checkRing);
         Ring ring = consensus.ring();
         if (ring != null) {
@@ -102,23 +101,24 @@ public final class JoinProtocol {
         return admission;
     }
 
+    /** Returns whether the stored state shows that a node has left the ring or was removed. Performs blocking I/O. */
+    public static boolean hasLeft(NodeId self, RingStore store) throws IOException {
+        Ring ring = RingFiles.loadRing(store);
+        return ring != null && ring.member(self) == null && RingFiles.loadWasMember(store);
+    }
+
     private void checkRing(Ring ring) {
         Member known = ring.member(self.id());
         if (known != null) {
-            if (hasLeft) {
-                storeHasLeft(false); // The node was added again from elsewhere.
-            }
             wasInRing = true;
-            wasMember |= ring.members().contains(known);
+            storeWasMember(ring.members().contains(known));
             isStopped = false;
             if (!known.address().equals(self.address())) {
                 request(new RingChange.Relocate(self.id(), self.host(), self.port()));
             }
-        } else if (wasMember || hasLeft) {
-            if (!hasLeft) {
-                storeHasLeft(true);
-            }
-            stop("it has left the ring, or was removed; stop it, or rejoin with an empty data directory");
+        } else if (wasMember) {
+            stop("it has left the ring, or was removed; stop it, or restart it as a new node: with an empty data"
+                    + " directory, or with 'rejoin' and, if set, another 'instance-id'");
         } else if (wasInRing) {
             stop("its join was aborted; restart the node to try again");
         } else {
@@ -159,9 +159,12 @@ public final class JoinProtocol {
         request(joinChange);
     }
 
-    private void storeHasLeft(boolean left) {
-        hasLeft = left;
-        store.save(RingFiles.LEFT, RingFiles.left(left), () -> {});
+    /** Stores the flag before any ring that lacks this node, so that no crash lets the node rejoin with old data. */
+    private void storeWasMember(boolean isMember) {
+        if (wasMember != isMember) {
+            wasMember = isMember;
+            store.save(RingFiles.WAS_MEMBER, RingFiles.wasMember(isMember), () -> {});
+        }
     }
 
     private void request(RingChange change) {

@@ -24,8 +24,8 @@ final class RingFiles {
     /** The file that holds the highest ballot round that this node may have used. */
     static final String ROUND = "round";
 
-    /** The file that records whether this node has left the ring. */
-    static final String LEFT = "left";
+    /** The file that records whether this node was a member. If so, and the ring lacks it, it has left. */
+    static final String WAS_MEMBER = "left";
 
     /** The file that holds this node's latest {@link VersionPledge}. */
     static final String PLEDGE = "pledge";
@@ -115,15 +115,15 @@ final class RingFiles {
         return round == null ? 0 : round;
     }
 
-    static byte[] left(boolean hasLeft) {
+    static byte[] wasMember(boolean wasMember) {
         WireWriter out = newWriter();
-        out.writeByte(hasLeft ? 1 : 0);
+        out.writeByte(wasMember ? 1 : 0);
         return out.toByteArray();
     }
 
-    static boolean loadLeft(RingStore store) throws IOException {
-        Boolean hasLeft = load(store, LEFT, WireReader::readBoolean);
-        return hasLeft != null && hasLeft;
+    static boolean loadWasMember(RingStore store) throws IOException {
+        Boolean wasMember = load(store, WAS_MEMBER, WireReader::readBoolean);
+        return wasMember != null && wasMember;
     }
 
     private static WireWriter newWriter() {

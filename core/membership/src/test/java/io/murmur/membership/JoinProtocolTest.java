@@ -202,7 +202,25 @@ class JoinProtocolTest {
         // A join proposed by another node clears the flag.
         fixture.receive(A, new RingMessage.Decided(1, step(out, new RingChange.Join(SELF))));
         fixture.restart();
-        assertThat(RingFiles.loadLeft(fixture.store)).isFalse();
+        assertThat(RingFiles.loadWasMember(fixture.store)).isFalse();
+    }
+
+    @Test
+    void doesNotRejoinAfterCrashThatFollowsStoringTheFinalRing() throws IOException, RingSteps.Refused {
+        Ring in = done(step(STABLE, new RingChange.Join(SELF)));
+        fixture.receive(A, new RingMessage.Decided(1, in));
+        start(SELF, null);
+        fixture.advance(1);
+        // After this restart the ring is stored, but no join protocol reacts to it.
+        fixture.restart();
+        assertThat(JoinProtocol.hasLeft(SELF.id(), fixture.store)).isFalse();
+        fixture.receive(A, new RingMessage.Decided(1, done(step(in, new RingChange.Leave(SELF.id())))));
+
+        fixture.restart();
+        start(SELF, null);
+
+        assertThat(rejections).singleElement().asString().contains("has left the ring");
+        assertThat(JoinProtocol.hasLeft(SELF.id(), fixture.store)).isTrue();
     }
 
     @Test

@@ -66,7 +66,7 @@ public final class ConfigurationReader {
         if (file != null) {
             reader.readFile(file);
         }
-        reader.readEnvironment(environment);
+        reader.readEnvironment(ServiceLinks.removeFrom(environment));
         flags.forEach((key, value) -> reader.set(key, value, "the command line"));
         reader.rejectUnknown();
         return reader.validate();
@@ -247,6 +247,8 @@ public final class ConfigurationReader {
                 initialNodes == 0 ? Math.max(1, seeds.size()) : initialNodes,
                 get(Setting.JOIN, Setting::parseBoolean),
                 raw(Setting.REPLACE).strip(),
+                get(Setting.REJOIN, RejoinPolicy::parse),
+                raw(Setting.INSTANCE_ID).strip(),
                 get(Setting.PARTITIONS, ConfigurationReader::partitions),
                 replicas,
                 fixedSettings(resp),

@@ -37,6 +37,8 @@ public record NodeConfiguration(
         int initialNodes,
         boolean join,
         String replace,
+        RejoinPolicy rejoin,
+        String instanceId,
         int partitions,
         int replicas,
         Map<String, String> fixedSettings,

@@ -68,6 +68,16 @@ public enum Setting {
             "",
             "comma-separated names of settings to skip if this release does not have them, so that two releases"
                     + " can share one configuration during an upgrade"),
+    REJOIN(
+            "rejoin",
+            "never",
+            "whether a node that has left or was removed joins as a new node at its next start: never,"
+                    + " archive (moves its old data to rejoin-archive in the data directory) or delete"),
+    INSTANCE_ID(
+            "instance-id",
+            "",
+            "identifies the pod or VM that runs this node; if set, 'rejoin' applies only after the value has"
+                    + " changed, and not to an automatic restart"),
     PARTITIONS("partitions", "1024", "number of partitions in the ring, a power of two up to 16384"),
     REPLICAS("replicas", "3", "number of replicas of each partition in each region, 1 to 16"),
     SHARDS(

@@ -66,6 +66,7 @@ public final class ControlLoop implements MembershipListener {
     private final Executor background;
     private final Supplier<Engine> engine;
     private final Consumer<Set<String>> ringAddresses;
+    private final Consumer<Ring> onAdopted;
     private final CountDownLatch member = new CountDownLatch(1);
     /** The node id found at each seed address, so that gossip can contact seeds it has not discovered yet. */
     private final Map<String, NodeId> met = new LinkedHashMap<>();
@@ -86,6 +87,7 @@ public final class ControlLoop implements MembershipListener {
      *
      * @param engine supplies the engine, which must exist before {@link #start} is called
      * @param ringAddresses receives the addresses of the other nodes in each new ring
+     * @param onAdopted receives the stored ring and each later one
      */
     public ControlLoop(
             NodeConfiguration configuration,
@@ -95,7 +97,8 @@ public final class ControlLoop implements MembershipListener {
             Executor background,
             Fatal fatal,
             Supplier<Engine> engine,
-            Consumer<Set<String>> ringAddresses) {
+            Consumer<Set<String>> ringAddresses,
+            Consumer<Ring> onAdopted) {
         this.configuration = configuration;
         this.self = self;
         this.generations = generations;
@@ -104,6 +107,7 @@ public final class ControlLoop implements MembershipListener {
         this.background = background;
         this.engine = engine;
         this.ringAddresses = ringAddresses;
+        this.onAdopted = onAdopted;
     }
 
     /** Returns the engine's dependencies for the control loop. */
@@ -322,6 +326,7 @@ public final class ControlLoop implements MembershipListener {
             server.revalidatePeers();
         }
         ringAddresses.accept(ringAddresses(next));
+        onAdopted.accept(next);
     }
 
     /** Logs each part of the configuration that the ring overrides. */

@@ -273,9 +273,13 @@ public final class LocalCluster implements AutoCloseable {
         deleteContent(folder.resolve(name(node)));
     }
 
-    /** Returns whether the node passes its readiness check. */
+    /** Returns whether the node is ready and reaches enough replicas to serve every key. */
     public boolean isReady(int node) throws IOException, InterruptedException {
-        HttpResponse<String> response = httpGet(node, "/health/ready");
+        HttpResponse<String> response = httpGet(node, "/health/cluster");
+        if (response != null && response.statusCode() == 404) {
+            // In 0.1.0-rc.1, the readiness check includes the cluster.
+            response = httpGet(node, "/health/ready");
+        }
         return response != null && response.statusCode() == 200;
     }
 

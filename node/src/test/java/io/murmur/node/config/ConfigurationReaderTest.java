@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -228,6 +230,39 @@ class ConfigurationReaderTest {
         assertThatThrownBy(() -> yaml("timeouts:\n  reads: 1s\n"))
                 .hasMessageContaining("'timeouts.reads'")
                 .hasMessageContaining("did you mean 'timeouts.read'");
+    }
+
+    @Test
+    void ignoresVariablesOfKubernetesServices() throws IOException {
+        Map<String, String> environment = new HashMap<>();
+        for (String service : List.of("MURMUR", "MURMUR_HTTP", "MURMUR_RESP", "MURMUR_ZONE_A_0", "MURMURS")) {
+            environment.put(service + "_SERVICE_HOST", "10.96.0.7");
+            environment.put(service + "_SERVICE_PORT", "6379");
+            environment.put(service + "_SERVICE_PORT_REDIS_TLS", "6379");
+            environment.put(service + "_PORT", "tcp://[fd00::7]:6379");
+            environment.put(service + "_PORT_6379_TCP", "tcp://10.96.0.7:6379");
+            environment.put(service + "_PORT_6379_TCP_PROTO", "tcp");
+            environment.put(service + "_PORT_6379_TCP_PORT", "6379");
+            environment.put(service + "_PORT_53_UDP_ADDR", "10.96.0.7");
+        }
+        environment.put("MURMUR_RESP_PORT", "6400");
+
+        NodeConfiguration configuration = ConfigurationReader.read(file("port: 7111"), environment, Map.of());
+
+        assertThat(configuration.port()).isEqualTo(7111);
+        assertThat(configuration.httpPort()).isEqualTo(8101);
+        assertThat(Objects.requireNonNull(configuration.resp()).port()).isEqualTo(6400);
+        environment.put("MURMUR_HTP_PORT", "8102");
+        assertThatThrownBy(() -> ConfigurationReader.read(null, environment, Map.of()))
+                .hasMessageContaining("did you mean MURMUR_HTTP_PORT");
+    }
+
+    @Test
+    void noSettingLooksLikeVariableOfKubernetesService() {
+        for (Setting setting : Setting.values()) {
+            assertThat(ServiceLinks.removeFrom(Map.of(setting.environmentVariable(), "1")))
+                    .hasSize(1);
+        }
     }
 
     @Test

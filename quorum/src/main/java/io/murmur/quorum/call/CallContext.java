@@ -58,7 +58,7 @@ public final class CallContext {
         this.hybridClock = hybridClock;
         this.counters = counters;
         this.calls = environment.calls();
-        this.plans = new ReplicaPlans(environment, settings.caches());
+        this.plans = new ReplicaPlans(environment);
         this.requests = new ReplicaRequests(environment, replica, counters);
         this.times = new CallTimes(environment.clock(), environment.timers(), hybridClock);
         this.clockGate = new ClockGate(environment, settings);

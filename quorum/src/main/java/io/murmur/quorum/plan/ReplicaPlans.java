@@ -1,11 +1,8 @@
 package io.murmur.quorum.plan;
 
 import io.murmur.cluster.Timers.Timer;
-import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
-import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.quorum.common.QuorumEnvironment;
@@ -28,7 +25,6 @@ public final class ReplicaPlans {
     private static final Duration LIVENESS_POLL_INTERVAL = Duration.ofMillis(10);
 
     private final QuorumEnvironment environment;
-    private final Caches caches;
     private final OutageTracker outages = new OutageTracker();
     private final Map<NodeId, LatencyWindow> latencies = new HashMap<>();
     private int rankings;
@@ -48,9 +44,8 @@ public final class ReplicaPlans {
 
     private record Owners(int replicas, List<NodeId> current, List<NodeId> next) {}
 
-    public ReplicaPlans(QuorumEnvironment environment, Caches caches) {
+    public ReplicaPlans(QuorumEnvironment environment) {
         this.environment = environment;
-        this.caches = caches;
     }
 
     /** Returns the plan for a key in the current ring. */
@@ -124,22 +119,6 @@ public final class ReplicaPlans {
         for (int index = 0; index < plan.size(); index++) {
             if ((alive & (1 << index)) == 0 && outages.isInGracePeriod(plan.node(index), now)) {
                 return environment.timers().after(LIVENESS_POLL_INTERVAL, retry);
-            }
-        }
-        return null;
-    }
-
-    /** Returns why too few replicas of a partition are alive for some cache's default levels, or null if enough are. */
-    public @Nullable String unavailabilityReason(int partition) {
-        for (CacheSettings cache : caches.all()) {
-            ReplicaPlan plan = plan(environment.ring().current().firstSlot(partition), cache.replicas());
-            int alive = alive(plan);
-            for (Level level : List.of(cache.readLevel(), cache.writeLevel())) {
-                if (!plan.rule(level).isMetBy(alive, plan)) {
-                    return "cache '" + cache.name() + "' cannot be served at " + level + ": of the " + plan.size()
-                            + " owners of partition " + partition + ", only " + Integer.bitCount(alive)
-                            + " can be reached";
-                }
             }
         }
         return null;

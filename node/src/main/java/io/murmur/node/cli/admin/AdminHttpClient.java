@@ -94,6 +94,16 @@ final class AdminHttpClient {
         }
     }
 
+    /** Returns which members may be stopped, in the view of the contacted node. */
+    JsonNode safeToStop() throws IOException, InterruptedException {
+        return get(address, "/cluster/safe-to-stop", REQUEST_TIMEOUT);
+    }
+
+    /** Returns which members may be stopped, in the view of another member. */
+    JsonNode safeToStop(ClusterStatus.NodeInfo member) throws IOException, InterruptedException {
+        return get(member.http(), "/cluster/safe-to-stop", PROGRESS_TIMEOUT);
+    }
+
     JsonNode ring() throws IOException, InterruptedException {
         return get(address, "/ring", REQUEST_TIMEOUT);
     }
@@ -265,6 +275,11 @@ final class AdminHttpClient {
         Refused(int status, String message) {
             super(message);
             this.status = status;
+        }
+
+        /** Returns whether the node lacks the endpoint, as an older release may. */
+        boolean isNotFound() {
+            return status == 404;
         }
 
         /** Returns whether the request is invalid, so that retrying on another node would fail too. */

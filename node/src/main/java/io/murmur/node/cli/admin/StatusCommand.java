@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** Implements {@code murmur status}: prints the state of every node. */
@@ -15,7 +17,7 @@ import picocli.CommandLine.Spec;
         name = "status",
         mixinStandardHelpOptions = true,
         description = {
-            "Show the state of all nodes, as seen by one node.",
+            "Show the state of all nodes, as seen by one node, and which may be stopped.",
             "",
             "state: alive, suspect (silent, being probed through other nodes), unreachable"
                     + " (gossiping, but not responding to the contacted node), dead, stopped (shut down"
@@ -27,6 +29,8 @@ import picocli.CommandLine.Spec;
         footer = {"", "Example: ./murmur status --http 127.0.0.1:8101"})
 public final class StatusCommand implements Callable<Integer> {
 
+    private static final int NOT_SAFE_EXIT_CODE = 4;
+
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
@@ -36,10 +40,22 @@ public final class StatusCommand implements Callable<Integer> {
     @Option(names = "--json", description = "print the raw JSON response")
     private boolean json;
 
+    @Option(
+            names = "--safe-to-stop",
+            paramLabel = "NODE",
+            description = "only check whether this node may be stopped now: exit with 0 if so, and with 4 if not")
+    private @Nullable String nodeToStop;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (json && nodeToStop != null) {
+            throw new ParameterException(spec.commandLine(), "--json and --safe-to-stop cannot be combined");
+        }
         ClusterStatus status = node.clusterWithProgress();
         PrintWriter out = spec.commandLine().getOut();
+        if (nodeToStop != null) {
+            return checkStop(StopSafety.query(node, status), nodeToStop, out);
+        }
         if (json) {
             out.println(status.json().toPrettyString());
             return 0;
@@ -91,6 +107,16 @@ public final class StatusCommand implements Callable<Integer> {
         }
         table.print(out);
         out.flush();
+        StopSafety.query(node, status).print(out);
+        out.flush();
         return 0;
+    }
+
+    private static int checkStop(StopSafety safety, String name, PrintWriter out) throws IOException {
+        String reason = safety.blocker(name);
+        out.println(reason == null ? "Safe to stop " + name : "Not safe to stop " + name + ": " + reason);
+        safety.printUnanswered(out);
+        out.flush();
+        return reason == null ? 0 : NOT_SAFE_EXIT_CODE;
     }
 }

@@ -1,16 +1,20 @@
 package io.murmur.node.http.endpoints;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmur.node.http.EndpointRequest;
+import io.murmur.model.ring.Member;
+import io.murmur.node.control.Availability;
+import io.murmur.node.control.Health;
+import io.murmur.node.http.HttpEndpoint;
 import io.murmur.node.http.HttpEndpointGroup;
-import io.murmur.node.http.HttpResponder;
 import io.murmur.node.http.Response;
 import io.murmur.node.http.Routes;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the liveness and readiness probes for orchestrators and load balancers. */
+/** Serves the health checks for orchestrators, load balancers and scripts. */
 final class HealthEndpoints implements HttpEndpointGroup {
 
     private final NodeView node;
@@ -23,15 +27,39 @@ final class HealthEndpoints implements HttpEndpointGroup {
     public void addTo(Routes routes) {
         // Accept and ignore 'verbose', which orchestrators often send.
         routes.getPublic("/health/live", (request, responder) -> responder.json(status("live", null)), "verbose");
-        routes.getPublic("/health/ready", this::ready, "verbose");
+        routes.getPublic("/health/ready", check("ready", Health::notReadyReason), "verbose");
+        routes.getPublic("/health/cluster", check("available", Health::unavailableReason));
+        routes.getPublic("/health/safe-to-stop", check("safe to stop", health -> health.stopBlocker(node.self())));
+        routes.get(
+                "/cluster/safe-to-stop",
+                (request, responder) -> responder.respondAsync(node.readiness().health(HealthEndpoints::stopBlockers)));
     }
 
-    private void ready(EndpointRequest request, HttpResponder responder) {
-        responder.respondAsync(node.readiness()
-                .unavailableReason()
-                .thenApply(reason -> reason.isEmpty()
-                        ? Response.json(status("ready", null))
-                        : Response.json(HttpResponseStatus.SERVICE_UNAVAILABLE, status("not ready", reason.get()))));
+    /** Creates an endpoint that responds with 200 if {@code problem} returns null, and otherwise with 503. */
+    private HttpEndpoint check(String status, Function<Health, @Nullable String> problem) {
+        return (request, responder) -> responder.respondAsync(node.readiness().health(health -> {
+            String reason = problem.apply(health);
+            return reason == null
+                    ? Response.json(status(status, null))
+                    : Response.json(HttpResponseStatus.SERVICE_UNAVAILABLE, status("not " + status, reason));
+        }));
+    }
+
+    private static Response stopBlockers(Health health) {
+        ObjectNode body = JsonNodeFactory.instance.objectNode();
+        ArrayNode nodes = body.putArray("nodes");
+        Availability availability = health.availability();
+        if (availability != null) {
+            for (Member member : availability.participants()) {
+                String reason = health.stopBlocker(member.id());
+                nodes.addObject()
+                        .put("name", member.name())
+                        .put("id", member.id().toString())
+                        .put("safe", reason == null)
+                        .put("reason", reason);
+            }
+        }
+        return Response.json(body);
     }
 
     private ObjectNode status(String status, @Nullable String reason) {

@@ -15,7 +15,9 @@ import io.murmur.model.CacheSettings;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
+import io.murmur.node.control.Availability;
 import io.murmur.node.control.ControlLoop;
+import io.murmur.node.control.Health;
 import io.murmur.node.http.HttpEndpointGroup;
 import io.murmur.node.http.Response;
 import io.murmur.node.http.Routes;
@@ -59,7 +61,7 @@ final class Metrics implements HttpEndpointGroup {
             int damagedSlots,
             Map<String, CacheUsage> caches) {}
 
-    private record NodeSample(List<Sample> samples, boolean isReady) {}
+    private record NodeSample(List<Sample> samples, Health health) {}
 
     @Override
     public void addTo(Routes routes) {
@@ -68,9 +70,7 @@ final class Metrics implements HttpEndpointGroup {
 
     private CompletableFuture<Response> scrape() {
         return EngineShard.queryAll(node.shards(), this::sample)
-                .thenCombine(
-                        node.readiness().unavailableReason(),
-                        (samples, reason) -> new NodeSample(samples, reason.isEmpty()))
+                .thenCombine(node.readiness().health(health -> health), NodeSample::new)
                 .thenCombineAsync(node.engine().queryCluster(ClusterView::endpoints), this::render, node.httpWorker());
     }
 
@@ -104,7 +104,8 @@ final class Metrics implements HttpEndpointGroup {
         quorum(scrape, samples);
         hints(scrape, samples);
         sync(scrape, samples);
-        cluster(scrape, endpoints, nodeSample.isReady());
+        health(scrape, nodeSample.health());
+        cluster(scrape, endpoints);
         store(scrape, node.store().counters());
         caches(scrape, samples);
         scrape.gauge(
@@ -174,7 +175,37 @@ final class Metrics implements HttpEndpointGroup {
                 Long::doubleValue);
     }
 
-    private void cluster(Scrape scrape, List<EndpointView> endpoints, boolean isReady) {
+    private void health(Scrape scrape, Health health) {
+        scrape.gauge(
+                "murmur_ready",
+                "1 if this node is ready for clients, regardless of other nodes, else 0.",
+                health.notReadyReason() == null ? 1 : 0);
+        scrape.gauge(
+                "murmur_safe_to_stop",
+                "1 if this node can be stopped without losing a quorum, else 0.",
+                health.stopBlocker(node.self()) == null ? 1 : 0);
+        Availability availability = health.availability();
+        if (availability != null) {
+            scrape.gauge(
+                    "murmur_partitions_unavailable",
+                    "Partitions in which this node reaches too few replicas for a cache's default levels.",
+                    availability.unavailablePartitions());
+            scrape.gauge(
+                    "murmur_partitions_under_replicated",
+                    "Partitions with a replica that this node cannot reach.",
+                    availability.underReplicatedPartitions());
+            scrape.gauge(
+                    "murmur_members_unreachable",
+                    "Ring members that this node cannot reach.",
+                    availability.unreachableMembers().size());
+            scrape.gauge(
+                    "murmur_ring_quorum",
+                    "1 if this node reaches a majority of the ring's voters, else 0.",
+                    availability.hasRingQuorum() ? 1 : 0);
+        }
+    }
+
+    private void cluster(Scrape scrape, List<EndpointView> endpoints) {
         scrape.info(
                 "murmur_build_info",
                 "Release and protocol version; the value is always 1.",
@@ -183,10 +214,6 @@ final class Metrics implements HttpEndpointGroup {
                         ControlLoop.RELEASE,
                         "protocol",
                         Integer.toString(ClusterVersion.SUPPORTED.newest())));
-        scrape.gauge(
-                "murmur_ready",
-                "1 if the node can serve every cache at its default consistency level, else 0.",
-                isReady ? 1 : 0);
         scrape.gauge(
                 "murmur_nodes",
                 "Known nodes, including this one, by liveness state.",

@@ -1,0 +1,202 @@
+package io.murmur.node.control;
+
+import com.google.common.collect.Sets;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Level;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingSteps;
+import io.murmur.model.ring.Transition;
+import io.murmur.quorum.plan.ReplicaPlan;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Determines which quorums the nodes that one node reaches can form, and which of those nodes may be stopped. Immutable.
+ * Most methods examine all partitions, so do not call them on an event loop.
+ */
+public final class Availability {
+
+    private final Ring ring;
+    private final NodeId self;
+    private final Set<NodeId> reachable;
+
+    /** One cache for each combination of replication factor and consistency levels. */
+    private final Collection<CacheSettings> caches;
+
+    /** The partitions, grouped by their current and next owners. */
+    private final Collection<List<Integer>> groups;
+
+    /**
+     * Creates a snapshot.
+     *
+     * @param self the observing node, whose region applies to the LOCAL consistency levels
+     * @param reachable the nodes that count as working replicas
+     */
+    Availability(Ring ring, Collection<CacheSettings> caches, NodeId self, Set<NodeId> reachable) {
+        this.ring = ring;
+        this.self = self;
+        this.reachable = Set.copyOf(reachable);
+        Map<List<Object>, CacheSettings> distinct = new LinkedHashMap<>();
+        caches.forEach(
+                cache -> distinct.putIfAbsent(List.of(cache.replicas(), cache.readLevel(), cache.writeLevel()), cache));
+        this.caches = distinct.values();
+        this.groups = IntStream.range(0, ring.partitions())
+                .boxed()
+                .collect(Collectors.groupingBy(
+                        partition -> List.of(ring.owners(partition), ring.nextOwners(partition)),
+                        LinkedHashMap::new,
+                        Collectors.toList()))
+                .values();
+    }
+
+    /** Returns a snapshot in which the observing node does not count as a replica. */
+    Availability withoutSelf() {
+        return new Availability(ring, caches, self, Sets.difference(reachable, Set.of(self)));
+    }
+
+    /** Returns the members and any joining node. */
+    public Collection<Member> participants() {
+        return ring.participants();
+    }
+
+    /** Returns the members that cannot be reached. */
+    public List<Member> unreachableMembers() {
+        return ring.members().stream()
+                .filter(member -> !reachable.contains(member.id()))
+                .toList();
+    }
+
+    /** Returns the number of partitions in which some cache cannot meet its default consistency levels. */
+    public int unavailablePartitions() {
+        return count(partition -> unavailableReason(partition) != null);
+    }
+
+    /** Returns the number of partitions with an unreachable owner. */
+    public int underReplicatedPartitions() {
+        return count(partition -> !reachable.containsAll(ring.owners(partition)));
+    }
+
+    private int count(IntPredicate filter) {
+        return groups.stream()
+                .filter(group -> filter.test(group.getFirst()))
+                .mapToInt(List::size)
+                .sum();
+    }
+
+    /** Returns whether a majority of the voters is reachable, so that the ring can change. */
+    public boolean hasRingQuorum() {
+        return isRingQuorum(reachable);
+    }
+
+    private boolean isRingQuorum(Set<NodeId> nodes) {
+        return 2 * ring.voters().stream().filter(nodes::contains).count()
+                > ring.voters().size();
+    }
+
+    /** Describes the first unavailable partition, or returns null if there is none. */
+    @Nullable
+    String unavailableReason() {
+        return firstReason(this::unavailableReason);
+    }
+
+    private @Nullable String firstReason(IntFunction<@Nullable String> check) {
+        for (List<Integer> group : groups) {
+            String reason = check.apply(group.getFirst());
+            if (reason != null) {
+                return reason;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable String unavailableReason(int partition) {
+        for (CacheSettings cache : caches) {
+            ReplicaPlan plan = plan(
+                    partition,
+                    cache,
+                    ring.member(self) == null ? ring.owners(partition).getFirst() : self);
+            for (Level level : List.of(cache.readLevel(), cache.writeLevel())) {
+                if (!isMet(level, plan, reachable)) {
+                    return describe(cache, level, plan, reachable);
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Returns why a node must not be stopped now, or null if that is safe. */
+    public @Nullable String stopBlocker(NodeId node) {
+        if (ring.member(node) == null) {
+            return null;
+        }
+        Transition transition = ring.transition();
+        if (transition != null) {
+            return "a ring change is in progress: " + RingSteps.describe(ring, transition.change());
+        }
+        Set<NodeId> others = Sets.difference(reachable, Set.of(node));
+        String loss = firstReason(partition -> lostQuorum(partition, node, others));
+        if (loss == null && hasRingQuorum() && !isRingQuorum(others)) {
+            loss = "the ring has no majority of its voters";
+        }
+        String missing = unreachableMembers().stream()
+                .filter(member -> !member.id().equals(node))
+                .map(Member::name)
+                .sorted()
+                .collect(Collectors.joining(", "));
+        return loss == null ? null : "without it, " + loss + (missing.isEmpty() ? "" : "; first restore " + missing);
+    }
+
+    /**
+     * Describes a quorum of the partition that needs {@code node}, or returns null. Atomic operations that fail already,
+     * as during the outage of another region, do not count.
+     */
+    private @Nullable String lostQuorum(int partition, NodeId node, Set<NodeId> others) {
+        for (CacheSettings cache : caches) {
+            if (!ring.isOwner(node, partition, cache.replicas())) {
+                continue;
+            }
+            ReplicaPlan plan = plan(partition, cache, node);
+            for (Level level : List.of(cache.readLevel(), cache.writeLevel())) {
+                if (!isMet(level, plan, others)) {
+                    return describe(cache, level, plan, others);
+                }
+            }
+            Level atomic = Level.Named.SERIAL;
+            if (isMet(atomic, plan, reachable) && !isMet(atomic, plan, others)) {
+                return describe(cache, atomic, plan, others);
+            }
+        }
+        return null;
+    }
+
+    private ReplicaPlan plan(int partition, CacheSettings cache, NodeId coordinator) {
+        return new ReplicaPlan(ring, partition, cache.replicas(), coordinator);
+    }
+
+    private static boolean isMet(Level level, ReplicaPlan plan, Set<NodeId> nodes) {
+        return plan.rule(level).isMetBy(mask(plan, nodes), plan);
+    }
+
+    private static int mask(ReplicaPlan plan, Set<NodeId> nodes) {
+        return IntStream.range(0, plan.size())
+                .filter(index -> nodes.contains(plan.node(index)))
+                .map(index -> 1 << index)
+                .sum();
+    }
+
+    private static String describe(CacheSettings cache, Level level, ReplicaPlan plan, Set<NodeId> nodes) {
+        return "cache '" + cache.name() + "' cannot be served at " + level + ": of the " + plan.size()
+                + " owners of partition " + plan.partition() + ", only " + Integer.bitCount(mask(plan, nodes))
+                + " can be reached";
+    }
+}
