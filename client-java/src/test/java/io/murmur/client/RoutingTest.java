@@ -6,11 +6,13 @@ import io.murmur.client.internal.DefaultClientBuilder;
 import io.murmur.client.internal.DefaultMurmurClient;
 import io.murmur.client.internal.connection.SimulatedClock;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.RecoverySteps;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -49,6 +51,25 @@ class RoutingTest {
         assertThat(gets(n1)).isBetween(45, 55);
         assertThat(gets(n2)).isEqualTo(100 - gets(n1));
         assertThat(gets(n3)).isZero();
+    }
+
+    @Test
+    void followsRecoveredRingAndAvoidsFencedSeeds() throws Exception {
+        cluster.assignOwners(50, n1, n2);
+        Cache<String, String> cache = FakeCluster.texts(cluster.client());
+
+        // The client sends no request to n3, so only the handshake reveals the recovery.
+        n3.setRing(RecoverySteps.start(cluster.ring(1, n1, n2), Set.of(n1.id(), n2.id())));
+        n3.resetAll();
+        FakeCluster.await(() -> {
+            get(cache, 1);
+            return gets(n3) > 0;
+        });
+        cluster.nodes().forEach(FakeNode::clearReceived);
+        get(cache, 20);
+
+        assertThat(gets(n3)).isEqualTo(20);
+        assertThat(gets(n1) + gets(n2)).isZero();
     }
 
     @Test

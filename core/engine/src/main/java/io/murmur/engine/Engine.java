@@ -32,6 +32,7 @@ import io.murmur.engine.clock.ClockMonitor;
 import io.murmur.membership.DiskRingStore;
 import io.murmur.membership.PartitionSyncs;
 import io.murmur.membership.RingConsensus;
+import io.murmur.membership.RingRecovery;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -55,6 +56,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
@@ -111,6 +113,10 @@ public final class Engine implements Receiver {
         Ring storedRing = environment.control().ring() == null
                 ? RingConsensus.storedRing(ringStore, settings.membership().versions())
                 : null;
+
+        if (storedRing != null) {
+            RingRecovery.requireNotFenced(ringStore);
+        }
         checkSettings(storedRing);
         this.clocks = clockMonitor(environment);
         this.clock = testHooks.clock(clocks.clock());
@@ -238,7 +244,8 @@ public final class Engine implements Receiver {
                         ringStore,
                         testHooks.syncs(this::catchUp),
                         controlEnvironment.seeds(),
-                        controlEnvironment.connected()),
+                        controlEnvironment.connected(),
+                        fatal),
                 settings.membership(),
                 new RingDistributor());
     }
@@ -461,6 +468,11 @@ public final class Engine implements Receiver {
         control.run(() -> membership().finalizeUpgrade(callback));
     }
 
+    /** Fences and removes lost nodes; see {@link Membership#recover}. The callback runs on the control thread. */
+    public void recover(Set<NodeId> lost, boolean isConfirmed, BiConsumer<@Nullable Ring, @Nullable String> callback) {
+        control.run(() -> membership().recover(lost, isConfirmed, callback));
+    }
+
     // ---- incoming messages
 
     /**
@@ -480,6 +492,13 @@ public final class Engine implements Receiver {
 
     @Override
     public void receive(NodeId from, Message message) {
+        Ring current = ring;
+        if (current != null && current.isFenced(from)) {
+            if (message instanceof GossipMessage.Syn || message instanceof RingMessage.FetchRing) {
+                control.run(() -> membership().notifyFenced(from, current));
+            }
+            return;
+        }
         silentPeers.receivedFrom(from, message);
         switch (message) {
             case PeerRequest request -> {

@@ -1,5 +1,6 @@
 package io.murmur.engine;
 
+import io.murmur.cluster.Fatal;
 import io.murmur.cluster.Network;
 import io.murmur.cluster.Timers;
 import io.murmur.cluster.message.EndpointAttributes;
@@ -26,6 +27,7 @@ import io.murmur.membership.PartitionSyncs;
 import io.murmur.membership.PreviousIdentity;
 import io.murmur.membership.RingChangeResult;
 import io.murmur.membership.RingConsensus;
+import io.murmur.membership.RingRecovery;
 import io.murmur.membership.RingStore;
 import io.murmur.membership.UpgradeProtocol;
 import io.murmur.model.Clock;
@@ -78,7 +80,8 @@ public final class Membership {
             RingStore store,
             PartitionSyncs syncs,
             Supplier<List<NodeId>> seeds,
-            Predicate<NodeId> connected) {}
+            Predicate<NodeId> connected,
+            Fatal fatal) {}
 
     /**
      * The membership settings of this node.
@@ -146,6 +149,7 @@ public final class Membership {
     private final RingConsensus consensus;
     private final ClusterFounding founding;
     private final UpgradeProtocol upgrade;
+    private final RingRecovery recovery;
     private final BootstrapScheduler bootstrap;
     private final NodeIdentities identities;
     private @Nullable Gossiper gossiper;
@@ -184,6 +188,16 @@ public final class Membership {
                 environment.network(),
                 environment.timers(),
                 environment.random());
+        this.recovery = new RingRecovery(
+                new RingRecovery.Environment(
+                        self,
+                        environment.store(),
+                        environment.network(),
+                        environment.timers(),
+                        environment.random(),
+                        node -> view().isDead(node),
+                        environment.fatal()),
+                consensus);
         this.identities = new NodeIdentities(
                 self,
                 new IdentityVerifier(environment.network(), environment.clock(), environment.random()),
@@ -234,6 +248,7 @@ public final class Membership {
         // Register first, so that the shards switch to a new ring before bootstrapping starts for it.
         consensus.onAdopted(this::adopted);
         bootstrap.start();
+        recovery.start();
         Ring storedRing = consensus.ring();
         if (storedRing != null) {
             adopted(storedRing);
@@ -342,6 +357,7 @@ public final class Membership {
         gossiper().ringEpoch(ring.epoch());
         gossiper().update(attributes -> attributes.withStatus(status(ring)));
         wasMember |= isMember(ring.members(), self);
+        ring.fenced().forEach(node -> convicted.add(node.id()));
         listener.adopted(ring);
         forgetRemovedNodes(ring);
         startJoin(ring);
@@ -367,7 +383,8 @@ public final class Membership {
     private void forgetRemovedNodes(Ring ring) {
         for (EndpointView view : gossiper().endpoints()) {
             NodeId node = view.state().digest().node();
-            if (view.liveness() == LivenessState.DEAD && previousMembers.contains(node) && ring.member(node) == null) {
+            boolean isDead = view.liveness() == LivenessState.DEAD || ring.isFenced(node);
+            if (isDead && previousMembers.contains(node) && ring.member(node) == null) {
                 gossiper().remove(node);
             }
         }
@@ -448,8 +465,17 @@ public final class Membership {
 
     public void receive(NodeId from, RingMessage message) {
         if (gossiper != null && !stopped) {
-            consensus.receive(from, message);
+            switch (message) {
+                case RingMessage.Recover recover -> recovery.receive(from, recover);
+                case RingMessage.RecoverReply reply -> recovery.receive(from, reply);
+                default -> consensus.receive(from, message);
+            }
         }
+    }
+
+    /** Sends the ring to a node that it fences, which makes that node stop. */
+    void notifyFenced(NodeId node, Ring ring) {
+        environment.network().send(node, new RingMessage.Decided(0, ring));
     }
 
     public void receive(NodeId from, VersionMessage message) {
@@ -482,6 +508,14 @@ public final class Membership {
      */
     public void change(CacheChange change, BiConsumer<@Nullable Ring, @Nullable String> callback) {
         consensus.change(change, result -> reportResult(result, callback));
+    }
+
+    /**
+     * Fences and removes lost nodes ({@link RingRecovery#recover}), and reports the outcome like
+     * {@link #change(RingChange, BiConsumer)}.
+     */
+    public void recover(Set<NodeId> lost, boolean isConfirmed, BiConsumer<@Nullable Ring, @Nullable String> callback) {
+        recovery.recover(lost, isConfirmed, result -> reportResult(result, callback));
     }
 
     private void reportResult(RingChangeResult result, BiConsumer<@Nullable Ring, @Nullable String> callback) {

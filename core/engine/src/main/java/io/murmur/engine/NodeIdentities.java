@@ -75,6 +75,10 @@ public final class NodeIdentities {
             return IdentityVerifier.Verdict.DOUBTED;
         }
         Ring currentRing = ring.get();
+        if (currentRing != null && currentRing.isFenced(node)) {
+            // The engine drops its messages, and uses the connection to notify it of the fence.
+            return IdentityVerifier.Verdict.HOLDER;
+        }
         Member member = currentRing == null ? null : currentRing.member(node);
         boolean isSelf = node.equals(self);
         if (isSelf && !isIdentityConfirmed()) {

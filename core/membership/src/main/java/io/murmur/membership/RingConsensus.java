@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +46,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Trade-off.</b> A step costs two round trips and three fsyncs on a majority, or tens of milliseconds, and
  * conflicts are retried with random backoff. This is acceptable because rings rarely change. Without a majority of
- * voters the ring cannot change, but data is still served.
+ * voters only a {@link RingRecovery} can change the ring, but data is still served.
  *
  * <p>Use only on the control loop, except for {@link #ring()}.
  */
@@ -70,6 +71,7 @@ public final class RingConsensus {
     private volatile @Nullable Ring ring;
     private @Nullable Ring persisting;
     private @Nullable Ring waiting;
+    private BiPredicate<NodeId, Ring> mayAdopt = (from, decided) -> true;
     private long locallyDecidedEpoch;
     private long lastMessageId;
 
@@ -109,8 +111,7 @@ public final class RingConsensus {
 
         @Override
         public void decided(Ring decided) {
-            locallyDecidedEpoch = Math.max(locallyDecidedEpoch, decided.epoch());
-            onDecided(decided);
+            decideLocally(decided);
         }
     }
 
@@ -273,9 +274,11 @@ public final class RingConsensus {
             }
             case RingMessage.Decided decided -> {
                 fetcher.onReply(from);
-                onDecided(decided.ring());
+                onDecided(from, decided.ring());
             }
             case RingMessage.Change change -> change(change.change(), reply -> reply(from, change.id(), reply));
+            case RingMessage.Recover ignored -> throw new IllegalArgumentException("for RingRecovery: " + message);
+            case RingMessage.RecoverReply ignored -> throw new IllegalArgumentException("for RingRecovery: " + message);
             case RingMessage.ChangeReply ignored -> {
                 // Not expected: nodes propose their changes directly.
             }
@@ -320,12 +323,29 @@ public final class RingConsensus {
     // ---- adopting
 
     /** Returns the epoch of the newest known ring, even if it is not persisted yet. */
-    private long newestEpoch() {
-        Ring newest = waiting != null ? waiting : persisting != null ? persisting : ring;
+    long newestEpoch() {
+        Ring newest = newestRing();
         return newest == null ? 0 : newest.epoch();
     }
 
-    private void onDecided(Ring decided) {
+    /** Returns the newest known ring, even if it is not persisted yet, or null if there is none. */
+    @Nullable
+    Ring newestRing() {
+        return waiting != null ? waiting : persisting != null ? persisting : ring;
+    }
+
+    /** Sets the condition for adopting a newer ring. It receives the sender, or this node for a local decision. */
+    void adoptOnlyIf(BiPredicate<NodeId, Ring> condition) {
+        mayAdopt = condition;
+    }
+
+    /** Adopts and broadcasts a ring for which this node has collected the votes. */
+    void decideLocally(Ring decided) {
+        locallyDecidedEpoch = Math.max(locallyDecidedEpoch, decided.epoch());
+        onDecided(self, decided);
+    }
+
+    private void onDecided(NodeId from, Ring decided) {
         Ring known = ring;
         if (known != null && !known.belongsTo(decided.cluster())) {
             LOG.warn(
@@ -335,7 +355,7 @@ public final class RingConsensus {
                     known.cluster());
             return;
         }
-        if (decided.epoch() <= newestEpoch()) {
+        if (decided.epoch() <= newestEpoch() || !mayAdopt.test(from, decided)) {
             return;
         }
         if (persisting == null) {

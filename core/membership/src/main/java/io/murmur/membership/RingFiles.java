@@ -30,6 +30,12 @@ final class RingFiles {
     /** The file that holds this node's latest {@link VersionPledge}. */
     static final String PLEDGE = "pledge";
 
+    /** The file that holds this node's vote for a recovery. */
+    static final String RECOVERY = "recovery";
+
+    /** The file that exists only on a fenced node. It holds the epoch of the ring that revealed the fence. */
+    static final String FENCED = "fenced";
+
     private static final byte FORMAT = 5;
 
     private RingFiles() {}
@@ -113,6 +119,39 @@ final class RingFiles {
     static long loadRound(RingStore store) throws IOException {
         Long round = load(store, ROUND, WireReader::readVarint);
         return round == null ? 0 : round;
+    }
+
+    static byte[] recovery(RingRecovery.Proposal vote) {
+        WireWriter out = newWriter();
+        out.writeVarint(vote.baseEpoch());
+        RingCodec.writeRing(out, vote.ring());
+        return out.toByteArray();
+    }
+
+    /** Returns the vote for a recovery of the ring of {@code epoch}, or null if there is none. */
+    static RingRecovery.@Nullable Proposal loadRecovery(RingStore store, long epoch) throws IOException {
+        // An obsolete vote may hold a ring of a version that is no longer supported.
+        Long baseEpoch = load(store, RECOVERY, in -> {
+            long first = in.readVarint();
+            in.skipRemaining();
+            return first;
+        });
+        return baseEpoch == null || baseEpoch != epoch
+                ? null
+                : load(
+                        store,
+                        RECOVERY,
+                        in -> new RingRecovery.Proposal(in.readVarint(), readRing(in, ClusterVersion.SUPPORTED)));
+    }
+
+    static byte[] fenced(long epoch) {
+        WireWriter out = newWriter();
+        out.writeVarint(epoch);
+        return out.toByteArray();
+    }
+
+    static @Nullable Long loadFenced(RingStore store) throws IOException {
+        return load(store, FENCED, WireReader::readVarint);
     }
 
     static byte[] wasMember(boolean wasMember) {

@@ -139,7 +139,10 @@ final class RingProposer {
                         ? " in time"
                         : " (no response from" + names(ring, lastUnresponsive) + ")");
         RingChangeResult reply = proposal.sent == null
-                ? new RingChangeResult.Refused(problem + "; the ring is unchanged and data is still served", true)
+                ? new RingChangeResult.Refused(
+                        problem + "; the ring is unchanged and data is still served. If those voters are lost"
+                                + " permanently, use 'recover'",
+                        true)
                 : new RingChangeResult.Unknown(
                         problem + ", but some may have accepted, so the change may still start; check the ring");
         if (activeProposal == proposal) {

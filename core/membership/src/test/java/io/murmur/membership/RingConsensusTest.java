@@ -381,7 +381,8 @@ class RingConsensusTest {
                         RingChangeResult.Refused.class,
                         refused -> assertThat(refused.reason())
                                 .isEqualTo("no majority of the voters 'a', 'b', 'c' responded (no response from 'b',"
-                                        + " 'c'); the ring is unchanged and data is still served"));
+                                        + " 'c'); the ring is unchanged and data is still served. If those"
+                                        + " voters are lost permanently, use 'recover'"));
         int before = fixture.sent.size();
         fixture.advance(60_000);
         assertThat(fixture.sent).as("no retries after the timeout").hasSize(before);

@@ -6,6 +6,7 @@ import io.murmur.node.cli.admin.CacheCommand;
 import io.murmur.node.cli.admin.ImportCommand;
 import io.murmur.node.cli.admin.LeaveCommand;
 import io.murmur.node.cli.admin.MoveCommand;
+import io.murmur.node.cli.admin.RecoverCommand;
 import io.murmur.node.cli.admin.RemoveCommand;
 import io.murmur.node.cli.admin.RepairCommand;
 import io.murmur.node.cli.admin.ReplaceCommand;
@@ -28,7 +29,7 @@ import picocli.CommandLine.Spec;
  * Entry point of the {@code murmur} command line.
  *
  * <p>Exit codes: 0 success; 1 the command failed; 2 invalid usage or startup failure; 3 the node halted because of a
- * disk failure or a copied data directory; 4 another {@code backup follow} took over.
+ * disk failure, a copied data directory or a fence; 4 another {@code backup follow} took over.
  */
 @Command(
         name = "murmur",
@@ -52,6 +53,7 @@ import picocli.CommandLine.Spec;
             LeaveCommand.class,
             RemoveCommand.class,
             ReplaceCommand.class,
+            RecoverCommand.class,
             MoveCommand.class,
             AbortCommand.class,
             UpgradeCommand.class,

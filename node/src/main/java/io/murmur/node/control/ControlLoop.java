@@ -208,6 +208,11 @@ public final class ControlLoop implements MembershipListener {
     }
 
     private void onPeerConnectionFailed(String address, Connection.FailureKind cause, String reason) {
+        if (cause != Connection.FailureKind.OTHER_CLUSTER && mayBeFenced(address)) {
+            // A fenced node has an outdated view of this node's identity.
+            identityChallenge(address, null);
+            return;
+        }
         switch (cause) {
             case COPIED_IDENTITY -> onDuplicateIdentity(reason);
             case OUTDATED_BUILD -> fatal.stop(reason, new OperatorError("see docs/guides/upgrades.md"));
@@ -220,6 +225,15 @@ public final class ControlLoop implements MembershipListener {
             }
             case TRANSIENT, TLS, CREDENTIALS -> identityChallenge(address, null);
         }
+    }
+
+    /** Returns whether the cluster has been recovered, and no surviving or later node has this address. */
+    private boolean mayBeFenced(String address) {
+        Ring ring = lastRing;
+        return ring != null
+                && !ring.fenced().isEmpty()
+                && ring.participants().stream()
+                        .noneMatch(node -> node.address().equals(address) && !ring.isFenced(node.id()));
     }
 
     /**

@@ -95,7 +95,8 @@ final class HandshakeProcess implements SimulatedProcess {
                             return () -> {};
                         },
                         () -> List.copyOf(new LinkedHashSet<>(seeds.values())),
-                        this::isConnected),
+                        this::isConnected,
+                        environment.fatal()),
                 new Membership.Settings(
                         plan.self(),
                         generations.generation(),

@@ -15,6 +15,7 @@ import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.cluster.message.EndpointStatus;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.RingMessage;
 import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.TrackingMessage;
@@ -48,6 +49,7 @@ import io.murmur.quorum.call.RequestRouter;
 import io.murmur.quorum.common.QuorumSettings;
 import io.murmur.quorum.read.KeysCall;
 import io.murmur.quorum.read.KeysOutcome;
+import io.murmur.quorum.replica.Replica;
 import io.murmur.simulation.ChangeScenario;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.Operation;
@@ -648,8 +650,19 @@ final class MurmurProcess implements SimulatedProcess {
             }
             case ClockMessage.Reading reading ->
                 engine.receive(from, mutant.mutateClockReading(reading, environment.clock()));
+            case RingMessage ringMessage when engine.ring() != null -> deliver(from, ringMessage);
             default -> engine.receive(from, message);
         }
+    }
+
+    private void deliver(NodeId from, RingMessage message) {
+        Ring ring = Objects.requireNonNull(engine.ring());
+        engine.receive(
+                mutant.mutateSender(from, message, ring),
+                message instanceof RingMessage.Decided decided
+                        ? new RingMessage.Decided(
+                                decided.id(), mutant.mutateDecidedRing(decided.ring(), ring, environment.id()))
+                        : message);
     }
 
     private void serve(NodeId from, PeerRequest request) {

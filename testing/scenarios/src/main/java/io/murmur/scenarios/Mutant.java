@@ -44,10 +44,12 @@ import io.murmur.protocol.AtomicOperation.TakePermits;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Invalidations;
 import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Message;
 import io.murmur.protocol.Origin;
 import io.murmur.protocol.permit.Permits;
 import io.murmur.quorum.call.RequestRouter;
 import io.murmur.simulation.ClusterScenario;
+import io.murmur.simulation.ForwardingDisk;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.SeedRunner;
 import io.murmur.simulation.SimulatedProcess;
@@ -69,6 +71,7 @@ import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -1135,6 +1138,71 @@ enum Mutant {
         }
     },
 
+    /** The proposer of a recovery counts an unreachable survivor as having voted. */
+    RECOVER_WITHOUT_ALL_SURVIVORS {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return environment.withNetwork((to, message) -> {
+                environment.network().send(to, message);
+                if (message instanceof RingMessage.Recover
+                        && !environment.liveness().isAlive(to)) {
+                    environment
+                            .shard()
+                            .execute(() -> process.receive(to, new RingMessage.RecoverReply(message.id(), true, null)));
+                }
+            });
+        }
+    },
+
+    /** A vote for a recovery does not survive a restart. */
+    FORGET_RECOVERY_VOTE {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return environment.withDisk(new ForwardingDisk(environment.disk()) {
+                @Override
+                public void rename(String from, String to) throws IOException {
+                    super.rename(from, to.equals("ring/recovery") ? "ring/forgotten" : to);
+                }
+            });
+        }
+    },
+
+    /** A node that has voted for a recovery treats a ring from a lost node as if a survivor had sent it. */
+    ADOPT_RING_OF_LOST_NODES {
+        @Override
+        NodeId mutateSender(NodeId from, Message message, Ring ring) {
+            return message instanceof RingMessage.Decided
+                    ? ring.members().getLast().id()
+                    : from;
+        }
+    },
+
+    /** A node handles the messages of fenced nodes like those of members. */
+    TRUST_FENCED_NODES {
+        @Override
+        NodeId mutateSender(NodeId from, Message message, Ring ring) {
+            return ring.isFenced(from) ? ring.voters().getFirst() : from;
+        }
+    },
+
+    /** A node that had no part in a recovery adopts the recovered ring, and keeps running. */
+    IGNORE_THE_FENCE {
+        @Override
+        Ring mutateDecidedRing(Ring decided, Ring local, NodeId self) {
+            return decided.member(self) == null ? decided.withFenced(List.of()) : decided;
+        }
+    },
+
+    /** A node accepts any newer ring, even one that does not descend from its own recovery. */
+    ACCEPT_RING_WITHOUT_FENCES {
+        @Override
+        Ring mutateDecidedRing(Ring decided, Ring local, NodeId self) {
+            return decided.withFenced(Stream.concat(decided.fenced().stream(), local.fenced().stream())
+                    .distinct()
+                    .toList());
+        }
+    },
+
     /** A node accepts handshakes and rings from other clusters. */
     ACCEPT_FOREIGN_CLUSTER(Scenario.IDENTITY) {
         @Override
@@ -1514,6 +1582,16 @@ enum Mutant {
     /** Returns the node's values for {@link Ring#fixedSettings}. */
     Map<String, String> mutateFixedSettings(Map<String, String> settings) {
         return settings;
+    }
+
+    /** Returns the sender of a ring message as its receiver, which has {@code ring}, sees it. */
+    NodeId mutateSender(NodeId from, Message message, Ring ring) {
+        return from;
+    }
+
+    /** Returns a decided ring as the node {@code self}, which has the ring {@code local}, receives it. */
+    Ring mutateDecidedRing(Ring decided, Ring local, NodeId self) {
+        return decided;
     }
 
     /** Returns the consistency level of key listings. */

@@ -57,6 +57,13 @@ class MutantsTest {
                 Mutant.COMPARE_MONOTONIC_CLOCKS,
                 Mutant.EXPIRE_PERMITS_BY_CLUSTER_TIME,
                 Mutant.FORGET_LAST_TOKEN,
+                // Killed by RegionLossTest.
+                Mutant.RECOVER_WITHOUT_ALL_SURVIVORS,
+                Mutant.FORGET_RECOVERY_VOTE,
+                Mutant.ADOPT_RING_OF_LOST_NODES,
+                Mutant.TRUST_FENCED_NODES,
+                Mutant.IGNORE_THE_FENCE,
+                Mutant.ACCEPT_RING_WITHOUT_FENCES,
                 // Killed by WatchTest.
                 Mutant.WATCH_COMPARES_VALUES,
                 Mutant.REWRITE_COUNTS_AS_CHANGE,

@@ -246,6 +246,9 @@ final class TranscriptFormatter {
             case RingMessage.Behind m -> "Behind, at ring " + m.epoch();
             case RingMessage.FetchRing m -> "AskRing newer than " + m.epoch();
             case RingMessage.Decided m -> "Decided " + m.ring();
+            case RingMessage.Recover m -> (m.isConfirmed() ? "Recover with " : "Check recovery with ") + m.ring();
+            case RingMessage.RecoverReply m ->
+                m.rejection() == null ? "Recovery vote: " + m.hasVoted() : "Recovery rejected: " + m.rejection();
             case RingMessage.Change m -> "Change: " + m.change();
             case RingMessage.ChangeReply m ->
                 m.rejection() == null ? "Change started in ring " + m.epoch() : "Change rejected: " + m.rejection();

@@ -1,6 +1,8 @@
 package io.murmur.client.internal.connection;
 
 import io.murmur.model.ring.ClusterVersion;
+import io.murmur.model.ring.RecoverySteps;
+import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -72,6 +74,9 @@ public final class Link implements Connection.Listener {
     /** When to probe a suspect node next. */
     private long nextProbeNanos;
 
+    /** The newest ring epoch that the node has reported on this connection. */
+    private long epoch;
+
     /** Whether the node has left the ring, and so gets no new requests. */
     private boolean retired;
 
@@ -80,6 +85,7 @@ public final class Link implements Connection.Listener {
 
     Link(String address, ConnectionSettings settings, EventLoop loop, Listener listener) {
         this.listener = listener;
+        this.nextProbeNanos = settings.clock().monotonicNanos();
         this.connection = new Connection(address, settings, loop, MAX_WAITING_BYTES, this);
     }
 
@@ -122,8 +128,20 @@ public final class Link implements Connection.Listener {
         nextProbeNanos = untilNanos;
     }
 
-    boolean isProbeDue(long nowNanos) {
-        return suspect && isReady() && nextProbeNanos - nowNanos <= 0;
+    /** Returns whether to request the node's ring: it is suspect, or a recovery separates its ring from the client's. */
+    boolean isProbeDue(long nowNanos, @Nullable Ring ring) {
+        boolean isAhead = ring != null && RecoverySteps.isRecoveryBetween(ring.epoch(), epoch);
+        return (suspect || isAhead || mayBeFenced(ring)) && isReady() && nextProbeNanos - nowNanos <= 0;
+    }
+
+    /** Returns whether the node has not adopted a recovery that the client knows of. */
+    private boolean mayBeFenced(@Nullable Ring ring) {
+        return ring != null && epoch < ring.epoch() && RecoverySteps.isRecoveryBetween(epoch, ring.epoch());
+    }
+
+    /** Returns whether the node may get new requests. A fenced node would serve stale values and lose writes. */
+    boolean isUsable(@Nullable Ring ring) {
+        return isReady() && !retired && !mayBeFenced(ring);
     }
 
     void clearSuspicion() {
@@ -207,6 +225,7 @@ public final class Link implements Connection.Listener {
     @Override
     public void onReady(Handshake.Welcome reply) {
         welcome = reply;
+        epoch = reply.epoch();
         clearSuspicion();
         listener.linkReady();
     }
@@ -235,6 +254,7 @@ public final class Link implements Connection.Listener {
     public void onMessage(Message message) {
         if (message instanceof ClientReply reply) {
             highestRepliedId = Math.max(highestRepliedId, reply.id());
+            epoch = Math.max(epoch, reply.epoch());
             PendingCall call = inFlight.remove(reply.id());
             if (call != null) {
                 listener.replied(this, call, reply);

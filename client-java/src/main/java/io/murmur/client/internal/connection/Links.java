@@ -90,7 +90,7 @@ public final class Links {
             return null;
         }
         Link preferred = call.preferredLink();
-        if (preferred != null && preferred.isReady() && !preferred.isRetired()) {
+        if (preferred != null && preferred.isUsable(ring)) {
             return preferred;
         }
         Link best = null;
@@ -107,7 +107,7 @@ public final class Links {
             for (int i = 0; i < owners.size(); i++) {
                 Member owner = ring.member(owners.get(Math.floorMod(start + i, owners.size())));
                 Link link = owner == null ? null : byAddress.get(owner.address());
-                if (owner != null && link != null && link.isReady() && !link.isRetired()) {
+                if (owner != null && link != null && link.isUsable(ring)) {
                     int rank = rank(link, call)
                             + (zone == null || call.isPermitRequest() || zone.equals(owner.zone()) ? 0 : 1);
                     if (rank < bestRank || (rank == bestRank && link.equals(sticky))) {
@@ -127,7 +127,7 @@ public final class Links {
         for (int i = 0; i < all.size(); i++) {
             Link link = all.get(Math.floorMod(roundRobin + i, all.size()));
             int rank = rank(link, call) + 2;
-            if (link.isReady() && !link.isRetired() && rank < bestRank) {
+            if (link.isUsable(ring) && rank < bestRank) {
                 best = link;
                 bestRank = rank;
             }

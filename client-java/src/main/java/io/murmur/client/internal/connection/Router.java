@@ -475,7 +475,7 @@ public final class Router implements Link.Listener {
             if (late != null) {
                 link.suspect(now + SUSPECT_NANOS);
                 late.forEach(call -> late(call, link, now));
-            } else if (link.isProbeDue(now)) {
+            } else if (link.isProbeDue(now, known.ring())) {
                 probe(link, now);
             }
         }

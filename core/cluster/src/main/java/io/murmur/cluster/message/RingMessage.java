@@ -87,4 +87,30 @@ public sealed interface RingMessage extends PeerMessage {
      * @param rejection the reason for the rejection, or null
      */
     record ChangeReply(long id, long epoch, @Nullable String rejection) implements RingMessage {}
+
+    /**
+     * Proposes a ring that fences lost nodes, which all survivors must vote for.
+     *
+     * @param baseEpoch the epoch of the ring that {@code ring} replaces
+     * @param isConfirmed whether to vote; otherwise the receiver only reports whether it has voted or would vote
+     */
+    record Recover(long id, long baseEpoch, Ring ring, boolean isConfirmed) implements RingMessage {
+        @Override
+        public int sinceVersion() {
+            return Math.max(ClusterVersion.V2, ring.version());
+        }
+    }
+
+    /**
+     * The reply to a {@link Recover}.
+     *
+     * @param hasVoted whether the sender has durably voted for the ring
+     * @param rejection the reason why the sender will not vote, or null
+     */
+    record RecoverReply(long id, boolean hasVoted, @Nullable String rejection) implements RingMessage {
+        @Override
+        public int sinceVersion() {
+            return ClusterVersion.V2;
+        }
+    }
 }

@@ -9,6 +9,7 @@ import io.murmur.protocol.wire.MalformedException;
 import io.murmur.protocol.wire.RingCodec;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes {@link RingMessage}s as a type, an id and the message's fields. */
 public final class RingMessageCodec {
@@ -23,11 +24,13 @@ public final class RingMessageCodec {
     private static final int DECIDED = 57;
     private static final int CHANGE = 58;
     private static final int CHANGE_REPLY = 59;
+    private static final int RECOVER = 66;
+    private static final int RECOVER_REPLY = 67;
 
     private RingMessageCodec() {}
 
     static boolean isType(int type) {
-        return type >= PREPARE && type <= CHANGE_REPLY;
+        return (type >= PREPARE && type <= CHANGE_REPLY) || type == RECOVER || type == RECOVER_REPLY;
     }
 
     static void write(WireWriter out, RingMessage message) {
@@ -71,10 +74,16 @@ public final class RingMessageCodec {
         } else if (message instanceof RingMessage.ChangeReply m) {
             writeHeader(out, CHANGE_REPLY, m);
             out.writeVarint(m.epoch());
-            out.writeByte(m.rejection() == null ? 0 : 1);
-            if (m.rejection() != null) {
-                out.writeTruncatedText(m.rejection(), FieldCodec.MAX_DETAIL_BYTES);
-            }
+            writeRejection(out, m.rejection());
+        } else if (message instanceof RingMessage.Recover m) {
+            writeHeader(out, RECOVER, m);
+            out.writeVarint(m.baseEpoch());
+            RingCodec.writeRing(out, m.ring());
+            out.writeByte(m.isConfirmed() ? 1 : 0);
+        } else if (message instanceof RingMessage.RecoverReply m) {
+            writeHeader(out, RECOVER_REPLY, m);
+            out.writeByte(m.hasVoted() ? 1 : 0);
+            writeRejection(out, m.rejection());
         } else {
             throw new IllegalStateException("unknown ring message type: " + message);
         }
@@ -104,11 +113,22 @@ public final class RingMessageCodec {
             case FETCH_RING -> new RingMessage.FetchRing(id, in.readVarint());
             case DECIDED -> new RingMessage.Decided(id, RingCodec.readRing(in));
             case CHANGE -> new RingMessage.Change(id, RingCodec.readChange(in));
-            case CHANGE_REPLY ->
-                new RingMessage.ChangeReply(
-                        id, in.readVarint(), in.readBoolean() ? in.readText(FieldCodec.MAX_DETAIL_BYTES) : null);
+            case CHANGE_REPLY -> new RingMessage.ChangeReply(id, in.readVarint(), readRejection(in));
+            case RECOVER -> new RingMessage.Recover(id, in.readVarint(), RingCodec.readRing(in), in.readBoolean());
+            case RECOVER_REPLY -> new RingMessage.RecoverReply(id, in.readBoolean(), readRejection(in));
             default -> throw new MalformedException("unknown ring message type: " + type);
         };
+    }
+
+    private static void writeRejection(WireWriter out, @Nullable String rejection) {
+        out.writeByte(rejection == null ? 0 : 1);
+        if (rejection != null) {
+            out.writeTruncatedText(rejection, FieldCodec.MAX_DETAIL_BYTES);
+        }
+    }
+
+    private static @Nullable String readRejection(WireReader in) {
+        return in.readBoolean() ? in.readText(FieldCodec.MAX_DETAIL_BYTES) : null;
     }
 
     public static void writeBallot(WireWriter out, Ballot ballot) {

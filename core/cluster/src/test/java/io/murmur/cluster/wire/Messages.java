@@ -35,6 +35,7 @@ import io.murmur.model.Slots;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.Version;
 import io.murmur.model.ring.ClusterId;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
@@ -525,6 +526,15 @@ final class Messages {
         kinds.put(
                 RingMessage.ChangeReply.class,
                 Combinators.combine(longs(), longs(), texts(60).injectNull(0.5)).as(RingMessage.ChangeReply::new));
+        kinds.put(
+                RingMessage.Recover.class,
+                Combinators.combine(longs(), longs(), rings(), Arbitraries.of(true, false))
+                        .as(RingMessage.Recover::new));
+        kinds.put(
+                RingMessage.RecoverReply.class,
+                Combinators.combine(
+                                longs(), Arbitraries.of(true, false), texts(60).injectNull(0.5))
+                        .as(RingMessage.RecoverReply::new));
     }
 
     private static void syncMessages(Map<Class<? extends Message>, Arbitrary<? extends Message>> kinds) {
@@ -836,8 +846,10 @@ final class Messages {
                 });
         Arbitrary<List<CacheSettings>> cacheLists =
                 caches().list().uniqueElements(CacheSettings::name).ofMaxSize(3);
-        return Combinators.combine(stable, changes(), cacheLists)
-                .as((ring, change, caches) -> inTransition(ring, change)
+        return Combinators.combine(
+                        stable, changes(), cacheLists, members().list().ofMaxSize(2))
+                .as((ring, change, caches, fenced) -> inTransition(ring, change)
+                        .withFenced(ring.version() >= ClusterVersion.V2 ? fenced : List.of())
                         .withFixedSettings(Map.of("hint-window", caches.size() + "h"))
                         .withCaches(
                                 caches,

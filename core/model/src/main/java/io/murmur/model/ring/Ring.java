@@ -54,6 +54,8 @@ public final class Ring {
     private final SortedMap<String, CacheSettings> caches;
     private final SortedSet<String> closed;
     private final SortedMap<String, String> fixedSettings;
+    private final List<Member> fenced;
+    private final Set<NodeId> fencedIds;
 
     /**
      * Creates a ring without a transition, with voters chosen by {@link Voters}.
@@ -113,6 +115,8 @@ public final class Ring {
         this.caches = Collections.emptySortedMap();
         this.closed = Collections.emptySortedSet();
         this.fixedSettings = Collections.emptySortedMap();
+        this.fenced = List.of();
+        this.fencedIds = Set.of();
         checkOwners(this.owners, this.members);
         if (transition != null) {
             checkOwners(transition.owners(), transition.members());
@@ -124,14 +128,16 @@ public final class Ring {
 
     private Ring(
             Ring ring,
+            long epoch,
             ClusterId cluster,
             int version,
             SortedMap<String, CacheSettings> caches,
             SortedSet<String> closed,
-            SortedMap<String, String> fixedSettings) {
+            SortedMap<String, String> fixedSettings,
+            List<Member> fenced) {
         this.cluster = cluster;
         this.version = version;
-        this.epoch = ring.epoch;
+        this.epoch = epoch;
         this.partitions = ring.partitions;
         this.replicas = ring.replicas;
         this.members = ring.members;
@@ -144,11 +150,13 @@ public final class Ring {
         this.caches = Collections.unmodifiableSortedMap(caches);
         this.closed = Collections.unmodifiableSortedSet(closed);
         this.fixedSettings = Collections.unmodifiableSortedMap(fixedSettings);
+        this.fenced = List.copyOf(fenced);
+        this.fencedIds = Set.copyOf(fenced.stream().map(Member::id).toList());
     }
 
     /** Returns a copy with the given cluster id. A newly constructed ring has {@link ClusterId#NONE}. */
     public Ring withCluster(ClusterId clusterId) {
-        return new Ring(this, clusterId, version, caches, closed, fixedSettings);
+        return new Ring(this, epoch, clusterId, version, caches, closed, fixedSettings, fenced);
     }
 
     /**
@@ -162,22 +170,31 @@ public final class Ring {
         if (!byName.keySet().containsAll(closedNames)) {
             throw new IllegalArgumentException("some closed caches are not defined: " + closedNames);
         }
-        return new Ring(this, cluster, version, byName, new TreeSet<>(closedNames), fixedSettings);
+        return new Ring(this, epoch, cluster, version, byName, new TreeSet<>(closedNames), fixedSettings, fenced);
     }
 
     /** Returns a copy with the given {@link #version}. A newly constructed ring has the newest supported version. */
     public Ring withVersion(int clusterVersion) {
-        return new Ring(this, cluster, clusterVersion, caches, closed, fixedSettings);
+        return new Ring(this, epoch, cluster, clusterVersion, caches, closed, fixedSettings, fenced);
+    }
+
+    /** Returns a copy with the given {@link #fenced} nodes. */
+    public Ring withFenced(List<Member> nodes) {
+        return new Ring(this, epoch, cluster, version, caches, closed, fixedSettings, nodes);
+    }
+
+    Ring withEpoch(long newEpoch) {
+        return new Ring(this, newEpoch, cluster, version, caches, closed, fixedSettings, fenced);
     }
 
     /** Returns a copy with the given {@link #fixedSettings}. */
     public Ring withFixedSettings(Map<String, String> settings) {
-        return new Ring(this, cluster, version, caches, closed, new TreeMap<>(settings));
+        return new Ring(this, epoch, cluster, version, caches, closed, new TreeMap<>(settings), fenced);
     }
 
     /**
-     * Returns a ring of the next epoch with the same cluster id, version, partition count, replication factor, caches
-     * and fixed settings.
+     * Returns a ring of the next epoch with the same cluster id, version, partition count, replication factor, caches,
+     * fixed settings and fenced nodes.
      */
     Ring next(
             Collection<Member> nextMembers,
@@ -194,7 +211,7 @@ public final class Ring {
                 nextVoters,
                 nextOwnershipEpochs,
                 nextTransition);
-        return new Ring(next, cluster, version, caches, closed, fixedSettings);
+        return new Ring(next, next.epoch, cluster, version, caches, closed, fixedSettings, fenced);
     }
 
     private static Map<NodeId, Member> index(List<Member> members, @Nullable Transition transition) {
@@ -303,6 +320,19 @@ public final class Ring {
     public @Nullable String regionOf(NodeId id) {
         Member member = byId.get(id);
         return member == null ? null : member.region();
+    }
+
+    /**
+     * Returns the nodes that any {@linkplain RecoverySteps recovery} has declared lost. Their messages are ignored, even
+     * while they are still members.
+     */
+    public List<Member> fenced() {
+        return fenced;
+    }
+
+    /** Returns whether a node is {@link #fenced}. */
+    public boolean isFenced(NodeId node) {
+        return fencedIds.contains(node);
     }
 
     /** Returns the members whose majority decides the next ring. */
@@ -447,6 +477,7 @@ public final class Ring {
                         && members.equals(that.members)
                         && owners.equals(that.owners)
                         && voters.equals(that.voters)
+                        && fenced.equals(that.fenced)
                         && ownershipEpoch.equals(that.ownershipEpoch)
                         && Objects.equals(transition, that.transition)
                         && caches.equals(that.caches)

@@ -79,6 +79,10 @@ public final class RingSteps {
                 throw new Refused("a different change is in progress: " + describe(ring, inProgress.change())
                         + "; there is none to abort for " + name(ring, change.subject()));
             }
+            if (RecoverySteps.isInProgress(ring)) {
+                throw new Refused(
+                        "a recovery cannot be aborted; if it waits for another lost node, run 'recover' for that node");
+            }
             return abort(ring);
         }
         if (change instanceof RingChange.Relocate relocate) {
@@ -178,7 +182,7 @@ public final class RingSteps {
         return member;
     }
 
-    private static Refused notAMember(Ring ring, NodeId id) {
+    static Refused notAMember(Ring ring, NodeId id) {
         return new Refused(id + " is not a member of the ring at epoch " + ring.epoch());
     }
 
@@ -219,7 +223,7 @@ public final class RingSteps {
         return relocated;
     }
 
-    private static Ring abort(Ring ring) {
+    static Ring abort(Ring ring) {
         List<Long> ownershipEpochs = new ArrayList<>();
         for (int partition = 0; partition < ring.partitions(); partition++) {
             ownershipEpochs.add(ring.isMoving(partition) ? ring.epoch() + 1 : ring.ownershipEpoch(partition));
@@ -256,7 +260,7 @@ public final class RingSteps {
         return pendingNodes(next).isEmpty() ? complete(ring, updated) : next;
     }
 
-    private static Ring complete(Ring ring, Transition transition) {
+    static Ring complete(Ring ring, Transition transition) {
         List<Long> ownershipEpochs = new ArrayList<>();
         for (int partition = 0; partition < ring.partitions(); partition++) {
             boolean changes = !transition.owners().get(partition).equals(ring.owners(partition));
@@ -306,7 +310,7 @@ public final class RingSteps {
         if (!after.contains(node)) {
             return false;
         }
-        if (after.size() < before.size()) {
+        if (after.size() < before.size() || before.stream().anyMatch(ring::isFenced)) {
             return true;
         }
         // A cache with fewer replicas uses only the first owners, so an owner that moves forward may lack its data.
@@ -320,15 +324,15 @@ public final class RingSteps {
     }
 
     /**
-     * Returns the owners that a node can stream a partition from, in preference order. Excludes the node itself and a
-     * dead member.
+     * Returns the owners that a node can stream a partition from, in preference order. Excludes the node itself, and
+     * dead or fenced members.
      */
     public static List<NodeId> sources(Ring ring, NodeId node, int partition) {
         List<NodeId> sources = new ArrayList<>(ring.owners(partition));
         sources.remove(node);
         Transition transition = ring.transition();
         if (transition != null) {
-            sources.removeIf(source -> source.equals(deadMember(transition.change())));
+            sources.removeIf(source -> source.equals(deadMember(transition.change())) || ring.isFenced(source));
         }
         return Collections.unmodifiableList(sources);
     }
@@ -345,7 +349,8 @@ public final class RingSteps {
     /**
      * Returns whether the sources intersect every majority of the owners, both overall and in each region. If so, they
      * have every value that was written or read at a quorum before the change, and no older operation can reach a
-     * quorum without them. If the only owner is dead, its data is lost and no source is required.
+     * quorum without them. If the only owner is dead, its data is lost and no source is required. If too many owners
+     * are {@linkplain Ring#fenced fenced}, all the others are required.
      *
      * <p>A cache with fewer replicas than the ring forms its quorums among the first owners, so each replication factor
      * is checked separately. For example, a cache with one replica requires the first owner.
@@ -375,7 +380,8 @@ public final class RingSteps {
         for (List<NodeId> owners : groups.values()) {
             long met = owners.stream().filter(read::contains).count();
             boolean isLost = owners.size() == 1 && owners.get(0).equals(dead);
-            if (2 * met < owners.size() && !isLost) {
+            boolean hasAllSurvivors = owners.stream().allMatch(owner -> read.contains(owner) || ring.isFenced(owner));
+            if (2 * met < owners.size() && !isLost && !hasAllSurvivors) {
                 return false;
             }
         }
@@ -392,7 +398,7 @@ public final class RingSteps {
             return subject + " leaves";
         }
         if (change instanceof RingChange.Remove) {
-            return subject + " is removed";
+            return ring.isFenced(change.subject()) ? "the fenced nodes are removed" : subject + " is removed";
         }
         if (change instanceof RingChange.Replace replace) {
             return subject + " replaces " + name(ring, replace.dead());

@@ -69,6 +69,10 @@ public final class RingCodec {
             out.writeText(key, MAX_SETTING_BYTES);
             out.writeText(value, MAX_SETTING_BYTES);
         });
+        if (version >= ClusterVersion.V2) {
+            out.writeCount(ring.fenced().size(), MAX_MEMBERS);
+            ring.fenced().forEach(node -> writeMember(out, node));
+        }
     }
 
     /** Looks up a partition's owners. */
@@ -129,7 +133,20 @@ public final class RingCodec {
         for (int left = in.readCount(MAX_FIXED_SETTINGS); left > 0; left--) {
             fixedSettings.put(in.readText(MAX_SETTING_BYTES), in.readText(MAX_SETTING_BYTES));
         }
-        return ring.withFixedSettings(fixedSettings);
+        return ring.withFixedSettings(fixedSettings)
+                .withFenced(version >= ClusterVersion.V2 ? readFenced(in) : List.of());
+    }
+
+    private static List<Member> readFenced(WireReader in) {
+        List<Member> fenced = new ArrayList<>();
+        try {
+            for (int left = in.readCount(MAX_MEMBERS); left > 0; left--) {
+                fenced.add(readMember(in));
+            }
+        } catch (IllegalArgumentException e) {
+            throw new MalformedException("invalid fenced node: " + e.getMessage());
+        }
+        return fenced;
     }
 
     static void writeCluster(WireWriter out, ClusterId cluster) {

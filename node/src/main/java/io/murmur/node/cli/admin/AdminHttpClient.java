@@ -218,6 +218,11 @@ final class AdminHttpClient {
         return post(address, "/ring/changes", change);
     }
 
+    /** Submits a recovery or its dry run, and returns the node's response. */
+    JsonNode recover(JsonNode request) throws IOException, InterruptedException {
+        return post(address, "/ring/recovery", request);
+    }
+
     private JsonNode post(String nodeAddress, String path, JsonNode body) throws IOException, InterruptedException {
         HttpRequest.Builder request = HttpRequest.newBuilder(uri(nodeAddress, path))
                 .timeout(REQUEST_TIMEOUT)

@@ -22,7 +22,15 @@ final class RingChangeOptions {
     private boolean noWait;
 
     int run(ObjectNode change, PrintWriter out) throws IOException, InterruptedException {
-        JsonNode response = node.change(change);
+        return follow(node.change(change), out);
+    }
+
+    AdminHttpClient node() {
+        return node;
+    }
+
+    /** Shows the progress of the change that a node's response describes, and returns the exit code. */
+    int follow(JsonNode response, PrintWriter out) throws IOException, InterruptedException {
         ClusterStatus.Change started = ClusterStatus.Change.of(response);
         long epoch = response.path("epoch").asLong();
         out.printf("%s (ring epoch %d)%n", started.description(), epoch);

@@ -5,8 +5,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.engine.ClusterView;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
+import io.murmur.model.ring.RecoverySteps;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
+import io.murmur.model.ring.Transition;
 import io.murmur.node.http.EndpointRequest;
 import io.murmur.node.http.HttpEndpointGroup;
 import io.murmur.node.http.HttpResponder;
@@ -36,6 +38,7 @@ final class ClusterEndpoints implements HttpEndpointGroup {
         routes.get("/cluster", (request, responder) -> render(responder, json::cluster));
         routes.get("/gossip", (request, responder) -> render(responder, view -> json.gossip(view.endpoints())));
         routes.post("/ring/changes", this::change);
+        routes.post("/ring/recovery", this::recover);
         routes.post("/upgrade/finalize", (request, responder) -> finalizeUpgrade(responder));
     }
 
@@ -65,6 +68,33 @@ final class ClusterEndpoints implements HttpEndpointGroup {
         responder.respondAsync(node.engine()
                 .queryCluster(view -> view)
                 .thenApplyAsync(view -> Response.json(render.apply(view)), node.httpWorker()));
+    }
+
+    private void recover(EndpointRequest request, HttpResponder responder) throws HttpStatusException {
+        RecoveryRequest recovery = RecoveryRequest.read(request.text(), node.requireRing());
+        CompletableFuture<Response> response = new CompletableFuture<>();
+        node.engine()
+                .recover(
+                        recovery.lost(),
+                        recovery.isConfirmed(),
+                        (ring, rejection) -> response.completeAsync(
+                                () -> ring == null
+                                        ? Response.error(HttpResponseStatus.CONFLICT, String.valueOf(rejection))
+                                        : describe(recovery, ring),
+                                node.httpWorker()));
+        responder.respondAsync(response);
+    }
+
+    private Response describe(RecoveryRequest recovery, Ring ring) {
+        if (!recovery.isApplied(ring)) {
+            return Response.json(recovery.dryRun(ring));
+        }
+        Transition transition = ring.transition();
+        ObjectNode started = transition != null && RecoverySteps.isInProgress(ring)
+                ? json.change(ring, transition.change())
+                : JsonNodeFactory.instance.objectNode();
+        return Response.json(
+                HttpResponseStatus.ACCEPTED, started.put("started", true).put("epoch", ring.epoch()));
     }
 
     private void change(EndpointRequest request, HttpResponder responder) {

@@ -49,6 +49,10 @@ public final class ClusterJson {
         json.put("replicas", ring.replicas());
         json.set("voters", names(ring, ring.voters()));
         json.set("change", change(ring));
+        ArrayNode fenced = json.putArray("fenced");
+        ring.fenced()
+                .forEach(node ->
+                        fenced.addObject().put("id", node.id().toString()).put("name", node.name()));
         ArrayNode members = json.putArray("members");
         Map<NodeId, Integer> owned = partitionCounts(ring, ring::owners);
         Map<NodeId, Integer> first = partitionCounts(ring, partition -> ring.owners(partition, 1));
