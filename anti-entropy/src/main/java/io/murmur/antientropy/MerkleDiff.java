@@ -11,6 +11,7 @@ import io.murmur.model.ClearMark;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.Version;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.Deque;
@@ -150,15 +151,16 @@ final class MerkleDiff {
                     && !local.get(0).equals(theirs.digests().get(0))
                     && !context.replicas().cachesWith(scope.minReplicas()).isEmpty();
             inheritPromises(
-                    theirs.timestamp(), mayDifferInClears ? this::syncClearMarks : () -> compare(local, theirs));
+                    theirs.timestamp(),
+                    mayDifferInClears ? () -> syncClearMarks(this::start) : () -> compare(local, theirs));
         });
     }
 
     /**
-     * Synchronizes the clear marks and then restarts the comparison, so that cleared cells are neither transferred nor
+     * Synchronizes the clear marks. This precedes the comparison, so that cleared cells are neither transferred nor
      * counted in digests.
      */
-    private void syncClearMarks() {
+    private void syncClearMarks(Runnable onDone) {
         List<Key> marks = context.replicas().cachesWith(scope.minReplicas()).stream()
                 .map(cache -> ClearMark.key(cache, scope.firstSlot(), scope.lastSlot()))
                 .sorted()
@@ -168,12 +170,14 @@ final class MerkleDiff {
                 (id, deadlineNanos) ->
                         new SyncRequest.Cells(id, scope.since(), deadlineNanos, scope.partition(), marks),
                 SyncReply.Entries.class,
-                page -> syncClearMarks(page.entries().stream()
-                        .filter(entry -> marks.contains(entry.key()))
-                        .toList()));
+                page -> syncClearMarks(
+                        page.entries().stream()
+                                .filter(entry -> marks.contains(entry.key()))
+                                .toList(),
+                        onDone));
     }
 
-    private void syncClearMarks(List<Entry> theirs) {
+    private void syncClearMarks(List<Entry> theirs, Runnable onDone) {
         TreeMap<Key, Digest> ours = new TreeMap<>();
         replica.scan(
                 scope.firstSlot(),
@@ -196,7 +200,7 @@ final class MerkleDiff {
                             .toList();
                     Runnable done = () -> {
                         areClearsEqual = true;
-                        start();
+                        onDone.run();
                     };
                     replica.store(newerMarks, () -> {
                         switch (mode) {
@@ -205,7 +209,7 @@ final class MerkleDiff {
                         }
                     });
                 },
-                () -> syncClearMarks(theirs));
+                () -> syncClearMarks(theirs, onDone));
     }
 
     private void compare(List<SlotDigest> local, SyncReply.SlotDigestsReply theirs) {
@@ -214,7 +218,7 @@ final class MerkleDiff {
                 findSlotsWithOldCells(local, suspect -> {
                     plan.addAll(MerkleDiffPlan.forCatchUp(scope.firstSlot(), local, theirs.digests(), suspect));
                     if (plan.isEmpty()) {
-                        end(new Result.Completed(purgeBoundaryMillis));
+                        completeCatchUp();
                     } else {
                         step();
                     }
@@ -303,9 +307,17 @@ final class MerkleDiff {
             if (theirs.purgeBoundaryMillis() > purgeBoundaryMillis) {
                 start();
             } else {
-                end(new Result.Completed(purgeBoundaryMillis));
+                completeCatchUp();
             }
         });
+    }
+
+    /**
+     * Fetches the clear marks once more. A mark that reached only the source during the diff has hidden cells from it.
+     * Without that mark, this node would serve the older values that those cells replaced.
+     */
+    private void completeCatchUp() {
+        syncClearMarks(() -> end(new Result.Completed(purgeBoundaryMillis)));
     }
 
     // ---- copying slots
@@ -462,11 +474,15 @@ final class MerkleDiff {
 
     /**
      * Writes tombstones for local-only cells older than the purge boundary. All replicas had every write up to that
-     * boundary, so these keys must have been deleted.
+     * boundary, so these keys must have been deleted. Eviction marks are exempt, because even a new one has an old
+     * version.
      */
     private void deleteStaleCells(List<Key> localOnly, TreeMap<Key, Digest> ours, Runnable done) {
         List<Entry> tombstones = localOnly.stream()
-                .filter(key -> Objects.requireNonNull(ours.get(key)).version().wallMillis() < purgeBoundaryMillis)
+                .filter(key -> {
+                    Version version = Objects.requireNonNull(ours.get(key)).version();
+                    return version.wallMillis() < purgeBoundaryMillis && !ClearMark.isEviction(key, version);
+                })
                 .map(key -> new Entry(key, PurgeBoundaries.tombstone(purgeBoundaryMillis)))
                 .toList();
         if (tombstones.isEmpty()) {

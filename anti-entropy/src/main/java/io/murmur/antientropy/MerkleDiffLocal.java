@@ -2,7 +2,9 @@ package io.murmur.antientropy;
 
 import io.murmur.cluster.Storage.Entry;
 import io.murmur.cluster.Storage.StorageFault;
+import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
+import io.murmur.model.ring.Ring;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -73,13 +75,30 @@ final class MerkleDiffLocal {
         }
     }
 
+    /**
+     * Stores received entries. A source selects caches by their current factor, so while the factor of one cache is
+     * raised, it also sends caches that this node does not replicate. Their entries are dropped.
+     */
     void store(List<Entry> entries, Runnable done) {
-        writer.writeAll(entries, counters, isActive, result -> {
+        Ring ring = context.environment().ring().current();
+        List<Entry> replicated = ring.replicationChange() == null
+                ? entries
+                : entries.stream()
+                        .filter(entry -> isReplicated(ring, entry.key()))
+                        .toList();
+        writer.writeAll(replicated, counters, isActive, result -> {
             switch (result) {
                 case RepairWriter.Result.Stored ignored -> done.run();
                 case RepairWriter.Result.Refused refused -> onFailure.accept(refused.detail());
             }
         });
+    }
+
+    private boolean isReplicated(Ring ring, Key key) {
+        return ring.isOwner(
+                context.environment().self(),
+                scope.partition(),
+                ring.replication(ClearMark.cacheOf(key.cache()), ring.replicas()));
     }
 
     /** Retries with backoff if the storage is overloaded, and fails the diff on any other fault. */

@@ -3,6 +3,7 @@ package io.murmur.antientropy;
 import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
+import io.murmur.model.ring.ReplicationSteps;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingSteps;
 import java.time.Duration;
@@ -107,7 +108,11 @@ final class PartitionBootstrap implements BootstrapTask {
         Ring ring = context.environment().ring().current();
         NodeId source = nextSource(ring);
         boolean isEnough = RingSteps.hasEnoughSources(
-                ring, partition, coveredReplicas(ring), context.replicas().counts());
+                        ring,
+                        partition,
+                        coveredReplicas(ring),
+                        context.replicas().counts())
+                && !awaitsAllSources(ring);
         int failed = source == null ? 0 : failures.getOrDefault(source, 0);
         if (source != null && failed == 0) {
             read(ring, source);
@@ -122,6 +127,17 @@ final class PartitionBootstrap implements BootstrapTask {
             }
             scheduleRetry(this::next);
         }
+    }
+
+    /**
+     * Returns whether a source is unread while a replication factor is lowered. It may have the only copy of a write
+     * below QUORUM. A damaged node does not wait, because two of them would wait for each other.
+     */
+    private boolean awaitsAllSources(Ring ring) {
+        return ReplicationSteps.isLowering(ring)
+                && !wasDamaged
+                && !read.containsAll(
+                        RingSteps.sources(ring, context.environment().self(), partition));
     }
 
     /**
@@ -248,10 +264,19 @@ final class PartitionBootstrap implements BootstrapTask {
      */
     private OptionalInt minSharedFactor(Ring ring, NodeId source) {
         return context.replicas().counts().stream()
-                .filter(count -> ring.owners(partition, count).contains(source)
-                        && ring.isOwner(context.environment().self(), partition, count))
+                .filter(count -> ring.owners(partition, count).contains(source) && storesCacheWith(ring, count))
                 .mapToInt(Integer::intValue)
                 .findFirst();
+    }
+
+    /** Returns whether this node is a current or next replica of a cache whose current factor is {@code count}. */
+    private boolean storesCacheWith(Ring ring, int count) {
+        NodeId self = context.environment().self();
+        return ring.isOwner(self, partition, count)
+                || ring.caches().values().stream()
+                        .map(ring::replication)
+                        .anyMatch(replication ->
+                                replication.current() == count && ring.isOwner(self, partition, replication));
     }
 
     private void scheduleRetry(Runnable task) {

@@ -22,6 +22,10 @@ public record SyncEnvironment(
         RandomGenerator random,
         RingSource ring) {
 
+    SyncEnvironment withRing(RingSource other) {
+        return new SyncEnvironment(self, clock, timers, network, calls, replica, liveness, random, other);
+    }
+
     Storage storage() {
         return replica.storage();
     }

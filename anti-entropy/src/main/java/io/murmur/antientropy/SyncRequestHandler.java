@@ -524,7 +524,12 @@ final class SyncRequestHandler {
 
         private void end(SyncReply reply) {
             count(request, -1);
-            send(from, reply);
+            if (environment.ring().current().ownershipEpoch(request.partition()) > request.epoch()) {
+                // A replication factor may have changed during the scan, so the reply may lack a cache.
+                reject(from, request, new Failure.StaleRing(epoch(), Failure.Effect.NONE));
+            } else {
+                send(from, reply);
+            }
         }
 
         private void drop() {

@@ -1,6 +1,7 @@
 package io.murmur.antientropy;
 
 import io.murmur.cluster.Backoff;
+import io.murmur.cluster.RingSource;
 import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.NodeId;
@@ -8,12 +9,14 @@ import io.murmur.model.ring.Ring;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs anti-entropy for one shard: periodic repairs, catch-ups of newly assigned partitions, and rebuilds of damaged
@@ -31,6 +34,9 @@ public final class SyncShard {
     private final PartitionRebuilder rebuilds;
     private final List<PartitionBootstrap> running = new ArrayList<>();
 
+    /** The ring from which the replication factors were loaded. */
+    private @Nullable Ring factorsRing;
+
     /**
      * Creates the shard's anti-entropy. Must be called before the shard's storage is first used.
      *
@@ -38,12 +44,13 @@ public final class SyncShard {
      */
     public SyncShard(SyncEnvironment environment, SyncSettings settings, RepairListener listener) {
         Backoff backoff = new Backoff(settings.minBackoff(), settings.maxBackoff(), environment.random());
-        ReplicationFactors replicas = new ReplicationFactors(settings.replicas());
+        ReplicationFactors replicas =
+                new ReplicationFactors(() -> factorsInRing(settings.replicas().get()));
         SteppedScan damageTolerantScan = new SteppedScan(environment.replica()::scan, environment.timers());
         SteppedScan intactScan = new SteppedScan(environment.storage()::scan, environment.timers());
         this.cachedDigests = new CachedSlotDigests(intactScan, replicas);
         this.context = new SyncContext(
-                environment,
+                environment.withRing(new RefreshingRingSource(environment.ring())),
                 settings,
                 replicas,
                 backoff,
@@ -79,6 +86,41 @@ public final class SyncShard {
         source.ringChanged();
         scheduler.ringChanged();
         rebuilds.startIfDue();
+    }
+
+    /** Overrides the factors of the cache definitions, which may belong to a newer ring, with those of the ring. */
+    private Map<String, Integer> factorsInRing(Map<String, Integer> defined) {
+        Map<String, Integer> factors = new HashMap<>(defined);
+        Ring ring = factorsRing;
+        if (ring != null) {
+            factors.replaceAll(
+                    (cache, replicas) -> ring.replication(cache, replicas).current());
+        }
+        return factors;
+    }
+
+    /** Reloads the replication factors as soon as a new ring is visible, which may be before {@link #ringChanged}. */
+    private final class RefreshingRingSource implements RingSource {
+        private final RingSource rings;
+
+        RefreshingRingSource(RingSource rings) {
+            this.rings = rings;
+        }
+
+        @Override
+        public Ring current() {
+            Ring ring = rings.current();
+            if (factorsRing == null || factorsRing.epoch() != ring.epoch()) {
+                factorsRing = ring;
+                refreshReplicationFactors();
+            }
+            return ring;
+        }
+
+        @Override
+        public void fetchNewerFrom(NodeId node) {
+            rings.fetchNewerFrom(node);
+        }
     }
 
     private void refreshReplicationFactors() {

@@ -108,6 +108,33 @@ class ClearMarkSyncTest {
         assertThat(sync.storedCells(D, partition)).isEqualTo(sync.storedCells(owners.get(0), partition));
     }
 
+    @Test
+    void catchUpFetchesMarkThatReachesSourcesDuringTransfer() {
+        owners.forEach(owner -> keys().forEach(key -> sync.write(owner, key, live(5, 1_000))));
+        sync.awaitWrites();
+        sync.adoptAll(D_JOINS);
+        SyncWorld.Running running = sync.startCatchUp(D, partition);
+        sync.await(() -> sentCells().size() > 1, Duration.ofMinutes(1));
+
+        sync.write(sync.sent.getFirst().to(), mark, ClearMark.evicting(5));
+        sync.caughtUp(running, Duration.ofMinutes(1));
+
+        assertThat(sync.storedCells(D, partition)).containsKey(mark);
+    }
+
+    @Test
+    void keepsLocalOnlyEvictionMarkOlderThanPurgeBoundary() {
+        sync.write(D, mark, ClearMark.evicting(5));
+        owners.forEach(owner ->
+                sync.storage(owner).raise(firstSlot, firstSlot + THREE.slotsPerPartition() - 1, nowMillis(), () -> {}));
+        sync.awaitWrites();
+        sync.adoptAll(D_JOINS);
+
+        sync.catchUp(D, partition);
+
+        assertThat(sync.storedCells(D, partition)).containsEntry(mark, ClearMark.evicting(5));
+    }
+
     /** A failed clear that reached only a previous owner must not hide the current replicas' data. */
     @Test
     void deletesLocalOnlyClearMarkOlderThanPurgeBoundary() {

@@ -23,6 +23,7 @@ import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
+import io.murmur.model.ring.RingSteps;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Message;
 import java.util.ArrayDeque;
@@ -316,6 +317,19 @@ class SyncRequestHandlerTest {
                 .isEqualTo(storage.stored.entrySet().stream()
                         .mapToLong(entry -> EntryHash.of(entry.getKey(), Digest.of(entry.getValue())))
                         .sum());
+    }
+
+    @Test
+    void rejectsRequestIfOwnershipChangesWhileItIsServed() throws RingSteps.Refused {
+        fill(10, 10);
+        shard.receive(D, slotDigests(ring.ownershipEpoch(partition)));
+
+        ring = RingSteps.start(ring, new RingChange.Abort(D));
+        while (!tasks.isEmpty()) {
+            tasks.removeFirst().run();
+        }
+
+        assertThat(sent).singleElement().isInstanceOf(SyncReply.Refused.class);
     }
 
     @Test

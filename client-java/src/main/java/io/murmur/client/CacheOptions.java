@@ -72,7 +72,7 @@ public interface CacheOptions {
 
     /**
      * Returns a copy with the given number of replicas per region. The number cannot exceed the cluster's replication
-     * factor, and cannot be changed after the cache is created.
+     * factor.
      *
      * @throws IllegalArgumentException if the number is less than 1
      */

@@ -103,8 +103,11 @@ public interface MurmurClient extends AutoCloseable {
     void createCacheIfAbsent(String name, CacheOptions options);
 
     /**
-     * Changes a cache's settings, except its number of replicas. After a size limit is lowered, excess values are
-     * evicted within seconds.
+     * Changes a cache's settings. After a size limit is lowered, excess values are evicted within seconds.
+     *
+     * <p>A new {@linkplain CacheOptions#replicas number of replicas} must be the only change, and needs all nodes to be
+     * up. This method returns once the nodes have started to copy the data. {@link #describeCache} reports the new
+     * number when they have finished.
      *
      * @throws IllegalArgumentException if the name is not a valid cache name
      * @throws MurmurException if the request fails, or takes more than 30 s

@@ -23,13 +23,12 @@ class ClusterSettingsTest {
     void rejectsRestartWithDifferentClusterWideSettings() throws Exception {
         try (TestCluster cluster = TestCluster.formedAndStopped(folder, Map.of("caches", "other"), "a")) {
             String[] changes =
-                    "partitions 32 replicas 1 hint-window 90m max-clock-drift 2s resp.cache other resp.cache-by-prefix on"
+                    "partitions 32 hint-window 90m max-clock-drift 2s resp.cache other resp.cache-by-prefix on"
                             .split(" ");
             assertThatThrownBy(() -> cluster.start("a", changes))
                     .isInstanceOf(IOException.class)
                     .hasMessageContainingAll(
                             "partitions is 32 on this node but 16 in the cluster",
-                            "replicas is 1 on this node but 3 in the cluster",
                             "hint-window is 90m on this node but 3h in the cluster",
                             "max-clock-drift is 2s on this node but 500ms in the cluster",
                             "resp.cache is other on this node but default in the cluster",
@@ -47,9 +46,9 @@ class ClusterSettingsTest {
             cluster.add("b");
             CompletableFuture<String> stopped = new CompletableFuture<>();
             try (Node node = Node.start(
-                    cluster.configuration("b", "replicas", "1"), (reason, cause) -> stopped.complete(reason))) {
-                assertThat(stopped.get(60, TimeUnit.SECONDS)).contains("replicas is 1 on this node but 3");
-                assertThat(node.readiness().notReadyReason()).contains("replicas is 1");
+                    cluster.configuration("b", "partitions", "32"), (reason, cause) -> stopped.complete(reason))) {
+                assertThat(stopped.get(60, TimeUnit.SECONDS)).contains("partitions is 32 on this node but 16");
+                assertThat(node.readiness().notReadyReason()).contains("partitions is 32");
             }
             assertThat(Objects.requireNonNull(cluster.node("a").ringIfFormed()).participants())
                     .hasSize(1);
@@ -61,13 +60,15 @@ class ClusterSettingsTest {
         try (TestCluster cluster = TestCluster.started(folder, Map.of("caches", "sessions"), "a", "b", "c");
                 LogLines log = new LogLines(ControlLoop.class.getName())) {
             cluster.stop("c");
-            Node misconfigured = cluster.start("c", "caches", "default:replicas=1:ttl=1s,extra", "weight", "2");
+            Node misconfigured =
+                    cluster.start("c", "caches", "default:replicas=1:ttl=1s,extra", "weight", "2", "replicas", "2");
             cluster.awaitConnected();
 
             assertThat(misconfigured.caches().all())
                     .containsExactlyInAnyOrderElementsOf(
                             cluster.node("a").caches().all());
             log.await("WARN", "using the cluster's settings for cache 'default'");
+            log.await("WARN", "using replicas 3 from the ring instead of the configured 2");
             log.await("WARN", "ignoring the configured cache 'extra'");
             log.await("WARN", "using weight 1 from the ring instead of the configured 2");
             try (RespClient first = new RespClient(misconfigured.respPort());

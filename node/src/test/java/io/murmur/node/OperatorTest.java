@@ -198,7 +198,7 @@ class OperatorTest {
             value = {
                 "{ | invalid JSON, at line 1",
                 "[1] | expected a JSON object",
-                "{\"change\": \"fly\"} | 'fly' is not a valid change; expected leave, remove, replace, move or abort",
+                "{\"change\": \"fly\"} | 'fly' is not a valid change; expected leave, remove, replace, move, replicas or abort",
                 "{\"node\": \"a\"} | \"change\" is missing",
                 "{\"change\": \"leave\"} | 'leave' needs \"node\"",
                 "{\"change\": \"leave\", \"nodes\": \"a\"} | 'leave' takes no \"nodes\"; it takes node",

@@ -99,6 +99,6 @@ public final class Layouts {
 
     /** Returns a coordinator's plan for partition 0. */
     public static ReplicaPlan plan(Ring ring, int coordinator) {
-        return new ReplicaPlan(ring, 0, ring.replicas(), node(coordinator));
+        return new ReplicaPlan(ring, 0, ring.replication(ring.replicas()), node(coordinator));
     }
 }

@@ -5,7 +5,9 @@ import io.murmur.gossip.LivenessState;
 import io.murmur.membership.BootstrapProgress;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
+import io.murmur.model.ring.ReplicationSteps;
 import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingChange;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -49,6 +51,23 @@ public record ClusterView(
                         .map(Member::id)
                         .filter(node -> !isDead(node) && ringEpoch(node) < epoch)
                         .toList();
+    }
+
+    /**
+     * Returns why a replication factor must not be changed now, or null if it may. With a member down, the change could
+     * not finish, and the new replicas might lack a quorum.
+     */
+    @Nullable
+    String obstacleTo(RingChange.SetReplicas change) {
+        if (ring == null || ring.transition() != null || ReplicationSteps.isDone(ring, change)) {
+            return null;
+        }
+        return ring.members().stream()
+                .filter(member -> liveness(member.id()) != LivenessState.ALIVE)
+                .map(member -> "'" + member.name() + "' is down or unreachable, and changing a replication factor"
+                        + " needs all members; start, replace or remove that node first")
+                .findFirst()
+                .orElse(null);
     }
 
     private long ringEpoch(NodeId node) {

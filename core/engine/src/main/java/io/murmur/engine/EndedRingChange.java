@@ -1,5 +1,6 @@
 package io.murmur.engine;
 
+import io.murmur.model.ring.ReplicationSteps;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
 import io.murmur.model.ring.RingSteps;
@@ -25,7 +26,9 @@ public record EndedRingChange(Ring ring, RingChange change, long epoch, boolean 
         if (now != null && now.change().equals(transition.change())) {
             return null;
         }
-        boolean isDone = next.members().equals(transition.members());
+        boolean isDone = transition.change() instanceof RingChange.SetReplicas set
+                ? ReplicationSteps.replication(next, set).current() == set.replicas()
+                : next.members().equals(transition.members());
         return new EndedRingChange(previous, transition.change(), next.epoch(), isDone);
     }
 
@@ -40,7 +43,9 @@ public record EndedRingChange(Ring ring, RingChange change, long epoch, boolean 
             return "cluster version " + next.version();
         }
         Transition transition = next.transition();
+        EndedRingChange ended = between(previous, next);
         if (previous != null
+                && ended == null
                 && !(previous.caches().equals(next.caches())
                         && previous.closed().equals(next.closed()))) {
             return "caches: " + String.join(", ", next.caches().keySet());
@@ -49,7 +54,6 @@ public record EndedRingChange(Ring ring, RingChange change, long epoch, boolean 
             return RingSteps.describe(next, transition.change()) + "; nodes catching up: "
                     + RingSteps.pendingNodes(next).size();
         }
-        EndedRingChange ended = between(previous, next);
         return (ended == null ? "" : ended + "; ") + next.members().size() + " members";
     }
 }

@@ -116,9 +116,9 @@ public final class Membership {
          */
         @Nullable
         String conflictWith(Ring ring) {
-            Map<String, String> local = allFixed(partitions, replicas, fixedSettings);
+            Map<String, String> local = allFixed(partitions, fixedSettings);
             List<String> conflicts = new ArrayList<>();
-            allFixed(ring.partitions(), ring.replicas(), ring.fixedSettings()).forEach((key, agreed) -> {
+            allFixed(ring.partitions(), ring.fixedSettings()).forEach((key, agreed) -> {
                 // A newer build may have founded the cluster with settings that this build does not have.
                 if (!agreed.equals(local.getOrDefault(key, agreed))) {
                     conflicts.add(key + " is " + local.get(key) + " on this node but " + agreed + " in the cluster");
@@ -131,10 +131,9 @@ public final class Membership {
                             + " founded";
         }
 
-        private static Map<String, String> allFixed(int partitions, int replicas, Map<String, String> others) {
+        private static Map<String, String> allFixed(int partitions, Map<String, String> others) {
             Map<String, String> all = new TreeMap<>(others);
             all.put("partitions", Integer.toString(partitions));
-            all.put("replicas", Integer.toString(replicas));
             return all;
         }
     }
@@ -437,7 +436,7 @@ public final class Membership {
      * replica: that would abandon the only copy of the data, which may still exist in another directory.
      */
     private PreviousIdentity.Verdict checkPreviousIdentity(NodeId member) {
-        if (settings.replicas() == 1 || settings.caches().replicas().containsValue(1)) {
+        if (settings.caches().replicas().containsValue(1)) {
             return PreviousIdentity.Verdict.NEEDS_OPERATOR;
         }
         return view().isDead(member) ? PreviousIdentity.Verdict.REPLACE : PreviousIdentity.Verdict.WAIT;
@@ -500,6 +499,11 @@ public final class Membership {
      * @param callback called once, with either the ring in which the change has started or the reason for the failure
      */
     public void change(RingChange change, BiConsumer<@Nullable Ring, @Nullable String> callback) {
+        String obstacle = change instanceof RingChange.SetReplicas set ? view().obstacleTo(set) : null;
+        if (obstacle != null) {
+            callback.accept(null, obstacle);
+            return;
+        }
         consensus.change(change, result -> reportResult(result, callback));
     }
 

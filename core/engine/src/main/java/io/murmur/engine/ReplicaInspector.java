@@ -12,6 +12,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.Replication;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.Message;
 import java.time.Duration;
@@ -91,9 +92,10 @@ public final class ReplicaInspector {
     public void inspect(Key key, int replicas, Consumer<Result> callback) {
         Ring ring = environment.ring().current();
         int partition = ring.partitionOf(key.slot());
-        List<NodeId> owners = ring.owners(partition, replicas);
+        Replication replication = ring.replication(key.cache(), replicas);
+        List<NodeId> owners = ring.owners(partition, replication.current());
         Set<NodeId> all = new LinkedHashSet<>(owners);
-        all.addAll(ring.nextOwners(partition, replicas));
+        all.addAll(ring.nextOwners(partition, replication));
         Map<NodeId, Response> responses = new HashMap<>();
         List<Long> ids = new ArrayList<>();
         Timer[] timer = new Timer[1];

@@ -5,6 +5,7 @@ import io.murmur.model.ring.CacheChange;
 import io.murmur.model.ring.CacheSteps;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
+import io.murmur.model.ring.ReplicationSteps;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
 import io.murmur.model.ring.RingSteps;
@@ -72,6 +73,7 @@ sealed interface RingUpdate {
                     Member member = ring.member(relocate.subject());
                     yield member != null && member.host().equals(relocate.host()) && member.port() == relocate.port();
                 }
+                case RingChange.SetReplicas set -> ReplicationSteps.isDone(ring, set);
                 // Never counts as applied, so that the caller gets an error if there is nothing to abort.
                 case RingChange.Abort ignored -> false;
             };

@@ -73,6 +73,11 @@ public record CacheSettings(
         return new CacheSettings(other, replicas, readLevel, writeLevel, durability, timeToLive, sizeLimit, events);
     }
 
+    /** Returns a copy with a different replication factor. */
+    public CacheSettings withReplicas(int other) {
+        return new CacheSettings(name, other, readLevel, writeLevel, durability, timeToLive, sizeLimit, events);
+    }
+
     /** Returns a copy with a different size limit. */
     public CacheSettings withSizeLimit(CacheSizeLimit other) {
         return new CacheSettings(name, replicas, readLevel, writeLevel, durability, timeToLive, other, events);

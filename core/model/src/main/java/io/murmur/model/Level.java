@@ -41,6 +41,11 @@ public sealed interface Level {
         SERIAL
     }
 
+    /** Returns the number of replicas that TWO, THREE or a {@link Count} requires, and 0 for the other levels. */
+    static int fixedReplicas(Level level) {
+        return level instanceof Count count ? count.replicas() : level == Named.THREE ? 3 : level == Named.TWO ? 2 : 0;
+    }
+
     /** A fixed number of replicas in any region, 1 to 255. */
     record Count(int replicas) implements Level {
         public Count {

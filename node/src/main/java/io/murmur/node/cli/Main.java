@@ -10,6 +10,7 @@ import io.murmur.node.cli.admin.RecoverCommand;
 import io.murmur.node.cli.admin.RemoveCommand;
 import io.murmur.node.cli.admin.RepairCommand;
 import io.murmur.node.cli.admin.ReplaceCommand;
+import io.murmur.node.cli.admin.ReplicasCommand;
 import io.murmur.node.cli.admin.RingCommand;
 import io.murmur.node.cli.admin.StatusCommand;
 import io.murmur.node.cli.admin.UpgradeCommand;
@@ -55,6 +56,7 @@ import picocli.CommandLine.Spec;
             ReplaceCommand.class,
             RecoverCommand.class,
             MoveCommand.class,
+            ReplicasCommand.class,
             AbortCommand.class,
             UpgradeCommand.class,
             ConfigCommand.class,

@@ -9,6 +9,7 @@ import io.murmur.model.Limits;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.CacheSteps;
 import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
 import io.murmur.node.memory.HeapShares;
 import io.murmur.redis.RespSettings;
 import io.murmur.security.SecuritySettings;
@@ -219,7 +220,7 @@ public final class ConfigurationReader {
                         .distinct()
                         .toList());
         int initialNodes = number(Setting.INITIAL_NODES, 0, 1000);
-        int replicas = number(Setting.REPLICAS, 1, 16);
+        int replicas = number(Setting.REPLICAS, 1, Ring.MAX_CONFIGURED_REPLICAS);
         int configuredShards = number(Setting.SHARDS, 0, 256);
         int shards =
                 configuredShards == 0 ? Math.min(256, Runtime.getRuntime().availableProcessors()) : configuredShards;

@@ -79,7 +79,7 @@ public enum Setting {
             "identifies the pod or VM that runs this node; if set, 'rejoin' applies only after the value has"
                     + " changed, and not to an automatic restart"),
     PARTITIONS("partitions", "1024", "number of partitions in the ring, a power of two up to 16384"),
-    REPLICAS("replicas", "3", "number of replicas of each partition in each region, 1 to 16"),
+    REPLICAS("replicas", "3", "number of replicas of each partition in each region of a new cluster, 1 to 16"),
     SHARDS(
             "shards",
             "0",
@@ -203,7 +203,7 @@ public enum Setting {
      */
     public boolean isFixed() {
         return switch (this) {
-            case PARTITIONS, REPLICAS, HINT_WINDOW, MAX_CLOCK_DRIFT, RESP_CACHE, RESP_CACHE_BY_PREFIX -> true;
+            case PARTITIONS, HINT_WINDOW, MAX_CLOCK_DRIFT, RESP_CACHE, RESP_CACHE_BY_PREFIX -> true;
             default -> false;
         };
     }

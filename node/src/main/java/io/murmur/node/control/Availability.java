@@ -47,8 +47,8 @@ public final class Availability {
         this.self = self;
         this.reachable = Set.copyOf(reachable);
         Map<List<Object>, CacheSettings> distinct = new LinkedHashMap<>();
-        caches.forEach(
-                cache -> distinct.putIfAbsent(List.of(cache.replicas(), cache.readLevel(), cache.writeLevel()), cache));
+        caches.forEach(cache ->
+                distinct.putIfAbsent(List.of(ring.replication(cache), cache.readLevel(), cache.writeLevel()), cache));
         this.caches = distinct.values();
         this.groups = IntStream.range(0, ring.partitions())
                 .boxed()
@@ -162,7 +162,7 @@ public final class Availability {
      */
     private @Nullable String lostQuorum(int partition, NodeId node, Set<NodeId> others) {
         for (CacheSettings cache : caches) {
-            if (!ring.isOwner(node, partition, cache.replicas())) {
+            if (!ring.isOwner(node, partition, ring.replication(cache))) {
                 continue;
             }
             ReplicaPlan plan = plan(partition, cache, node);
@@ -180,7 +180,7 @@ public final class Availability {
     }
 
     private ReplicaPlan plan(int partition, CacheSettings cache, NodeId coordinator) {
-        return new ReplicaPlan(ring, partition, cache.replicas(), coordinator);
+        return new ReplicaPlan(ring, partition, ring.replication(cache), coordinator);
     }
 
     private static boolean isMet(Level level, ReplicaPlan plan, Set<NodeId> nodes) {

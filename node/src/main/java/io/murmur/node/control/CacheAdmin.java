@@ -8,7 +8,9 @@ import io.murmur.model.Database;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.CacheChange;
 import io.murmur.model.ring.Caches;
+import io.murmur.model.ring.Replication;
 import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingChange;
 import io.murmur.node.config.CacheSettingsParser;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -18,7 +20,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates, alters, clears and drops caches at run time. The nodes agree on each {@link CacheChange}, and the operation
@@ -106,7 +111,8 @@ public final class CacheAdmin {
     }
 
     /**
-     * Changes the given settings of a cache, and leaves the others unchanged.
+     * Changes the given settings of a cache, and leaves the others unchanged. A new replication factor starts a ring
+     * change, which continues after the future has completed.
      *
      * @param assignments the settings; see {@link CacheSettingsParser}
      */
@@ -116,10 +122,16 @@ public final class CacheAdmin {
             if (previous == null || name.equals(Caches.FUNCTIONS)) {
                 return unknown(name);
             }
-            CacheSettings requested = CacheSettingsParser.override(previous, assignments, ring.replicas());
-            if (requested.replicas() != previous.replicas()) {
-                throw new IllegalArgumentException("cache '" + name + "' has " + previous.replicas()
-                        + " replicas, which cannot be changed after creation; create a new cache instead");
+            CacheSettings requested = CacheSettingsParser.override(previous, assignments, Ring.MAX_CONFIGURED_REPLICAS);
+            Replication replication = ring.replication(previous);
+            if (assignments.stream().anyMatch(assignment -> assignment.startsWith("replicas="))
+                    && (requested.replicas() != replication.current() || requested.replicas() != replication.next())) {
+                if (!requested.equals(previous.withReplicas(requested.replicas()))) {
+                    throw new IllegalArgumentException("changing the replicas of cache '" + name
+                            + "' moves data; change its other settings in a separate request");
+                }
+                RingChange change = new RingChange.SetReplicas(name, requested.replicas());
+                return propose(callback -> engine.change(change, callback)).thenApply(ignored -> requested);
             }
             if (requested.equals(previous)) {
                 return CompletableFuture.completedFuture(requested);
@@ -197,8 +209,12 @@ public final class CacheAdmin {
     }
 
     private CompletableFuture<Void> propose(CacheChange change) {
+        return propose(callback -> engine.change(change, callback));
+    }
+
+    private CompletableFuture<Void> propose(Consumer<BiConsumer<@Nullable Ring, @Nullable String>> proposal) {
         CompletableFuture<Ring> agreed = new CompletableFuture<>();
-        engine.change(change, (ring, error) -> {
+        proposal.accept((ring, error) -> {
             if (ring == null) {
                 agreed.completeExceptionally(new Refused(String.valueOf(error), false));
             } else {

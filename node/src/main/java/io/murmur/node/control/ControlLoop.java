@@ -345,6 +345,7 @@ public final class ControlLoop implements MembershipListener {
 
     /** Logs each part of the configuration that the ring overrides. */
     private void logOverriddenSettings(Ring ring) {
+        logIfOverridden(Setting.REPLICAS, configuration.replicas(), ring.replicas());
         configuration.caches().forEach((name, configured) -> {
             CacheSettings agreed = ring.caches().get(name);
             if (agreed == null) {

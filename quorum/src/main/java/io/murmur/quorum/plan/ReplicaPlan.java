@@ -3,6 +3,7 @@ package io.murmur.quorum.plan;
 import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Replication;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.Failure;
 import java.util.ArrayList;
@@ -23,15 +24,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicaPlan {
 
-    private static final int MAX_REPLICAS = 31;
-
     private final int partition;
     /**
      * The epoch of the partition's last ownership change. Replicas serve only requests that carry the epoch they know.
      */
     private final long epoch;
     /** The cache's replication factor per region. */
-    private final int replicas;
+    private final Replication replication;
 
     /** The current owners in order of preference, followed by the incoming owners. */
     private final List<NodeId> owners;
@@ -51,8 +50,8 @@ public final class ReplicaPlan {
     private final Map<Level.Named, QuorumRule> rules;
 
     /** Creates a plan, looking up the coordinator's region and zone in {@code ring}. */
-    public ReplicaPlan(Ring ring, int partition, int replicas, NodeId coordinator) {
-        this(ring, partition, replicas, coordinator, ring.member(coordinator));
+    public ReplicaPlan(Ring ring, int partition, Replication replication, NodeId coordinator) {
+        this(ring, partition, replication, coordinator, ring.member(coordinator));
     }
 
     /**
@@ -60,17 +59,17 @@ public final class ReplicaPlan {
      *
      * @param local the coordinator's last known member record, for its region and zone; null if it was never a member
      */
-    ReplicaPlan(Ring ring, int partition, int replicas, NodeId coordinator, @Nullable Member local) {
+    ReplicaPlan(Ring ring, int partition, Replication replication, NodeId coordinator, @Nullable Member local) {
         this.ring = ring;
         this.partition = partition;
         epoch = ring.ownershipEpoch(partition);
-        this.replicas = replicas;
-        List<NodeId> current = ring.owners(partition, replicas);
-        List<NodeId> next = ring.nextOwners(partition, replicas);
+        this.replication = replication;
+        List<NodeId> current = ring.owners(partition, replication.current());
+        List<NodeId> next = ring.nextOwners(partition, replication);
         owners = union(current, next);
-        if (owners.size() > MAX_REPLICAS) {
+        if (owners.size() > Ring.MAX_OWNERS) {
             throw new IllegalStateException(
-                    "partition has " + owners.size() + " owners; at most " + MAX_REPLICAS + " are supported");
+                    "partition has " + owners.size() + " owners; at most " + Ring.MAX_OWNERS + " are supported");
         }
         self = owners.indexOf(coordinator);
         int currentMask = mask(current);
@@ -104,7 +103,7 @@ public final class ReplicaPlan {
         this.ring = template.ring;
         this.partition = partition;
         this.epoch = ring.ownershipEpoch(partition);
-        this.replicas = template.replicas;
+        this.replication = template.replication;
         this.owners = template.owners;
         this.self = template.self;
         this.lists = template.lists;
@@ -139,7 +138,7 @@ public final class ReplicaPlan {
     }
 
     public int replicas() {
-        return replicas;
+        return replication.current();
     }
 
     public List<NodeId> owners() {
@@ -223,7 +222,7 @@ public final class ReplicaPlan {
     List<Member> fallbackNodes() {
         List<Member> cached = fallbackNodes;
         if (cached == null) {
-            cached = ring.fallbackNodes(partition, replicas).stream()
+            cached = ring.fallbackNodes(partition, replication).stream()
                     .map(ring::member)
                     .filter(Objects::nonNull)
                     .toList();
@@ -234,9 +233,7 @@ public final class ReplicaPlan {
 
     /** Returns the failure for a level that needs more replicas than the partition has, or null for any other level. */
     public @Nullable Failure rejection(Level level) {
-        int required = level instanceof Level.Count count
-                ? count.replicas()
-                : level == Level.Named.THREE ? 3 : level == Level.Named.TWO ? 2 : 0;
+        int required = Level.fixedReplicas(level);
         if (required == 0) {
             return null;
         }

@@ -1,9 +1,12 @@
 package io.murmur.quorum.plan;
 
 import io.murmur.cluster.Timers.Timer;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Replication;
 import io.murmur.model.ring.Ring;
 import io.murmur.quorum.common.QuorumEnvironment;
 import java.time.Duration;
@@ -29,10 +32,10 @@ public final class ReplicaPlans {
     private final Map<NodeId, LatencyWindow> latencies = new HashMap<>();
     private int rankings;
 
-    /** The ring for which plans are cached, by replication factor and partition. */
+    /** The ring for which plans are cached, by current factor, next factor and partition. */
     private @Nullable Ring cachedRing;
 
-    private ReplicaPlan[][] plans = new ReplicaPlan[0][];
+    private ReplicaPlan[][][] plans = new ReplicaPlan[0][][];
 
     private final Map<Owners, ReplicaPlan> byOwners = new HashMap<>();
 
@@ -42,40 +45,56 @@ public final class ReplicaPlans {
      */
     private @Nullable Member local;
 
-    private record Owners(int replicas, List<NodeId> current, List<NodeId> next) {}
+    private record Owners(Replication replication, List<NodeId> current, List<NodeId> next) {}
 
     public ReplicaPlans(QuorumEnvironment environment) {
         this.environment = environment;
     }
 
-    /** Returns the plan for a key in the current ring. */
-    public ReplicaPlan plan(Key key, int replicas) {
-        return plan(key.slot(), replicas);
+    /**
+     * Returns the plan for a key in the current ring, with the replication factor that its cache has in that ring.
+     *
+     * @param defaultReplicas the factor to use if the ring does not define the cache
+     */
+    public ReplicaPlan plan(Key key, int defaultReplicas) {
+        return plan(key.slot(), ClearMark.cacheOf(key.cache()), defaultReplicas);
     }
 
     /** Returns the plan for a slot in the current ring. */
-    public ReplicaPlan plan(int slot, int replicas) {
+    public ReplicaPlan plan(int slot, CacheSettings cache) {
+        return plan(slot, cache.name(), cache.replicas());
+    }
+
+    private ReplicaPlan plan(int slot, String cache, int defaultReplicas) {
         Ring ring = environment.ring().current();
         if (!ring.equals(cachedRing)) {
             cachedRing = ring;
             findSelf(ring);
             byOwners.clear();
-            plans = new ReplicaPlan[ring.replicas() + 1][ring.partitions()];
+            plans = new ReplicaPlan[ring.replicas() + 1][ring.nextReplicas() + 1][];
         }
-        int capped = Math.min(replicas, ring.replicas());
+        Replication replication = ring.replication(cache, defaultReplicas);
+        ReplicaPlan[] byPartition = plans[replication.current()][replication.next()];
+        if (byPartition == null) {
+            byPartition = new ReplicaPlan[ring.partitions()];
+            plans[replication.current()][replication.next()] = byPartition;
+        }
         int partition = ring.partitionOf(slot);
-        ReplicaPlan cached = plans[capped][partition];
+        ReplicaPlan cached = byPartition[partition];
         if (cached == null) {
-            cached = createPlan(ring, partition, capped);
-            plans[capped][partition] = cached;
+            cached = createPlan(ring, partition, replication);
+            byPartition[partition] = cached;
         }
         return cached;
     }
 
-    private ReplicaPlan createPlan(Ring ring, int partition, int replicas) {
+    private ReplicaPlan createPlan(Ring ring, int partition, Replication replication) {
         ReplicaPlan template = byOwners.computeIfAbsent(
-                new Owners(replicas, ring.owners(partition, replicas), ring.nextOwners(partition, replicas)),
-                ignored -> new ReplicaPlan(ring, partition, replicas, environment.self(), local));
+                new Owners(
+                        replication,
+                        ring.owners(partition, replication.current()),
+                        ring.nextOwners(partition, replication)),
+                ignored -> new ReplicaPlan(ring, partition, replication, environment.self(), local));
         return new ReplicaPlan(template, partition);
     }
 

@@ -124,7 +124,7 @@ public final class KeyScanner {
         }
 
         private void updatePlan() {
-            plan = context.plans().plan(call.firstSlot(), cache.replicas());
+            plan = context.plans().plan(call.firstSlot(), cache);
             rule = plan.rule(level);
         }
 

@@ -146,7 +146,7 @@ public final class Replica {
         long id = request.id();
         long epoch = currentRing.epoch();
         boolean hasCaughtUp =
-                hasCaughtUp(currentRing, currentRing.partitionOf(request.key().slot()), cache.replicas());
+                hasCaughtUp(currentRing, currentRing.partitionOf(request.key().slot()), cache);
         switch (request) {
             case PeerRequest.Write write -> {
                 Version version = write.cell().version();
@@ -399,9 +399,9 @@ public final class Replica {
      */
     private boolean isForThisNode(PeerRequest request, Ring currentRing, CacheSettings cache) {
         int partition = currentRing.partitionOf(request.key().slot());
-        boolean owns = currentRing.isOwner(self, partition, cache.replicas());
+        boolean owns = currentRing.isOwner(self, partition, currentRing.replication(cache));
         return request instanceof PeerRequest.Hint hint
-                ? !owns && currentRing.isOwner(hint.target(), partition, cache.replicas())
+                ? !owns && currentRing.isOwner(hint.target(), partition, currentRing.replication(cache))
                 : owns;
     }
 
@@ -520,10 +520,13 @@ public final class Replica {
         return new PeerReply.Refused(id, epoch, new Failure.Overloaded("a fallback node could not store the hint"));
     }
 
-    private boolean hasCaughtUp(Ring currentRing, int partition, int replicas) {
+    private boolean hasCaughtUp(Ring currentRing, int partition, CacheSettings cache) {
         Transition transition = currentRing.transition();
-        return currentRing.owners(partition, replicas).contains(self)
-                || (transition != null && transition.synced().contains(self));
+        return transition == null
+                || currentRing
+                        .owners(partition, currentRing.replication(cache).current())
+                        .contains(self)
+                || transition.synced().contains(self);
     }
 
     /**

@@ -4,6 +4,7 @@ import static io.murmur.quorum.Layouts.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.model.ring.Replication;
 import io.murmur.model.ring.Ring;
 import io.murmur.quorum.Layouts;
 import java.util.Collections;
@@ -17,7 +18,7 @@ class ReplicaPlanTest {
         Ring ring = Layouts.ring(3, 2);
 
         for (int partition = 0; partition < ring.partitions(); partition++) {
-            ReplicaPlan plan = new ReplicaPlan(ring, partition, 3, node(1));
+            ReplicaPlan plan = new ReplicaPlan(ring, partition, new Replication(3, 3), node(1));
 
             assertThat(plan.owners()).isEqualTo(ring.owners(partition));
             for (int index = 0; index < plan.size(); index++) {
@@ -31,7 +32,7 @@ class ReplicaPlanTest {
 
     @Test
     void replicationFactorAppliesPerRegion() {
-        ReplicaPlan plan = new ReplicaPlan(Layouts.ring(3, 2), 0, 1, node(1));
+        ReplicaPlan plan = new ReplicaPlan(Layouts.ring(3, 2), 0, new Replication(1, 1), node(1));
 
         assertThat(plan.size()).isEqualTo(2);
         assertThat(regions(plan)).containsExactlyInAnyOrder(0b01, 0b10);
@@ -40,7 +41,7 @@ class ReplicaPlanTest {
     @Test
     void regionsAreDisjointAndLocalRegionIsFirst() {
         Ring ring = Layouts.ring(3, 2, 1);
-        ReplicaPlan plan = new ReplicaPlan(ring, 0, 3, node(4));
+        ReplicaPlan plan = new ReplicaPlan(ring, 0, new Replication(3, 3), node(4));
 
         assertThat(regions(plan)).hasSize(3);
         assertThat(plan.region(0)).isEqualTo(1 << plan.indexOf(node(4)) | 1 << plan.indexOf(node(5)));
@@ -54,15 +55,15 @@ class ReplicaPlanTest {
 
     @Test
     void localZoneExcludesOtherRegions() {
-        ReplicaPlan plan = new ReplicaPlan(Layouts.zones(), 0, 3, node(1));
+        ReplicaPlan plan = new ReplicaPlan(Layouts.zones(), 0, new Replication(3, 3), node(1));
 
         assertThat(plan.localZone()).isEqualTo(1 << plan.indexOf(node(1)) | 1 << plan.indexOf(node(3)));
     }
 
     @Test
     void localRegionMayHaveNoReplicas() {
-        ReplicaPlan outside = new ReplicaPlan(Layouts.withoutOwnersInFirstRegion(), 0, 3, node(1));
-        ReplicaPlan stranger = new ReplicaPlan(Layouts.ring(3), 0, 3, node(9));
+        ReplicaPlan outside = new ReplicaPlan(Layouts.withoutOwnersInFirstRegion(), 0, new Replication(3, 3), node(1));
+        ReplicaPlan stranger = new ReplicaPlan(Layouts.ring(3), 0, new Replication(3, 3), node(9));
 
         assertThat(outside.self()).isEqualTo(-1);
         assertThat(outside.region(0)).isZero();
@@ -111,7 +112,8 @@ class ReplicaPlanTest {
     void rejectsMoreReplicasThanFitBitMask() {
         Ring ring = Layouts.ring(32);
 
-        assertThatThrownBy(() -> new ReplicaPlan(ring, 0, 32, node(1))).hasMessageContaining("32 owners");
+        assertThatThrownBy(() -> new ReplicaPlan(ring, 0, new Replication(32, 32), node(1)))
+                .hasMessageContaining("32 owners");
     }
 
     private static int[] regions(ReplicaPlan plan) {

@@ -609,6 +609,33 @@ enum Mutant {
         }
     },
 
+    /** While a replication factor changes, requests need a quorum only of the old replicas. */
+    IGNORE_NEXT_FACTOR(Scenario.REPLICAS) {
+        @Override
+        RingSource mutateRings(RingSource rings, Supplier<@Nullable ClientRequest> currentRequest) {
+            return new PrematureRingSource(
+                    rings, (next, previous) -> previous, () -> rings.current().replicationChange() != null);
+        }
+    },
+
+    /** A request that is rerouted to a newer ring keeps the replication factor with which it started. */
+    KEEP_FACTOR_ON_REROUTE(Scenario.REPLICAS) {
+        @Override
+        RingSource mutateRings(RingSource rings, Supplier<@Nullable ClientRequest> currentRequest) {
+            return new RingSource() {
+                @Override
+                public Ring current() {
+                    return rings.current().withCaches(List.of(), List.of());
+                }
+
+                @Override
+                public void fetchNewerFrom(NodeId node) {
+                    rings.fetchNewerFrom(node);
+                }
+            };
+        }
+    },
+
     /** A new owner reports that it has caught up without copying any data. */
     SKIP_CATCH_UP(Scenario.CHANGES) {
         @Override
@@ -1125,6 +1152,11 @@ enum Mutant {
     /** Coordinators and replicas use the cache definitions of the node's configuration instead of the ring's. */
     USE_CONFIGURED_CACHES(Scenario.CHANGES) {
         @Override
+        RingSource mutateRings(RingSource rings, Supplier<@Nullable ClientRequest> currentRequest) {
+            return KEEP_FACTOR_ON_REROUTE.mutateRings(rings, currentRequest);
+        }
+
+        @Override
         Caches mutateCaches(Caches caches) {
             return Caches.of(caches.all().stream().collect(Collectors.toMap(CacheSettings::name, cache -> cache)));
         }
@@ -1359,6 +1391,8 @@ enum Mutant {
         CUTS,
         /** {@link io.murmur.simulation.TagScenario}. */
         TAGS,
+        /** {@link #CHANGES} with changing replication factors. */
+        REPLICAS,
         /** {@link IdentityScenario}. */
         IDENTITY,
         /** {@link #CLUSTER} with size-limited caches. */
@@ -1376,6 +1410,7 @@ enum Mutant {
                 case ATOMIC -> SimulationProfile.atomic(mutant);
                 case ATOMIC_CHANGES -> SimulationProfile.atomicChanges(mutant);
                 case LOCKS -> SimulationProfile.locks(mutant);
+                case REPLICAS -> SimulationProfile.replicas(mutant);
                 case TAGS -> SimulationProfile.tags(mutant);
                 case CUTS -> SimulationProfile.cuts(mutant);
                 case BOUNDED -> SimulationProfile.bounded(mutant);

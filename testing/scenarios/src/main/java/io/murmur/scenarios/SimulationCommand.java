@@ -65,6 +65,9 @@ final class SimulationCommand implements Callable<Integer> {
     @Option(names = "--cuts", description = "Isolate one node repeatedly and check the recovery time.")
     private boolean cuts;
 
+    @Option(names = "--replicas", description = "Raise and lower replication factors; each seed selects a workload.")
+    private boolean replicas;
+
     @Option(names = "--tags", description = "Invalidate entries by tag; the ring changes in every fifth seed.")
     private boolean tags;
 
@@ -101,7 +104,7 @@ final class SimulationCommand implements Callable<Integer> {
         String command = "./murmur simulate" + (changes ? " --changes" : "")
                 + (atomic ? " --atomic" : "")
                 + (locks ? " --locks" : "")
-                + (cuts ? " --cuts" : "")
+                + (cuts ? " --cuts" : "") + (replicas ? " --replicas" : "")
                 + (tags ? " --tags" : "")
                 + (identity ? " --identity" : "")
                 + (bounded ? " --bounded" : "")
@@ -111,6 +114,9 @@ final class SimulationCommand implements Callable<Integer> {
                 + (mutant == Mutant.NONE ? "" : " --bug " + mutant);
         if (identity) {
             return new SeedRunner(command, Mutant.Scenario.IDENTITY.with(mutant), System.out);
+        }
+        if (replicas) {
+            return new SeedRunner(command, SimulationProfile.replicas(mutant), System.out);
         }
         if (locks) {
             return new SeedRunner(command, SimulationProfile.locks(mutant), System.out);

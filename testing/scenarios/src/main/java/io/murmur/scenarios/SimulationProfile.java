@@ -115,10 +115,22 @@ enum SimulationProfile {
     }
 
     private ScenarioSettings scenario(boolean hasConsumers) {
+        return scenario(hasConsumers, false);
+    }
+
+    private ScenarioSettings scenario(boolean hasConsumers, boolean changesReplicas) {
         // With OLD_MARKS, values must be older than the eviction marks by the time of the final reads.
         Duration settling = Duration.ofSeconds(this == OLD_MARKS ? 40 : 3);
         return new ScenarioSettings(
-                sloppyFraction, settling, purgeAfter, true, true, eviction, this == KEPT, hasConsumers);
+                sloppyFraction,
+                settling,
+                purgeAfter,
+                true,
+                true,
+                eviction,
+                this == KEPT,
+                hasConsumers,
+                changesReplicas);
     }
 
     static SimulationProfile of(long seed) {
@@ -237,6 +249,29 @@ enum SimulationProfile {
             return seed % 5 == 0
                     ? TagScenario.run(seed, profile.scenario(), MurmurProcess.changing(mutant, profile), transcript)
                     : TagScenario.run(seed, profile.scenario(), MurmurProcess.with(mutant, profile), transcript);
+        };
+    }
+
+    /** Returns the scenario in which replication factors change. The seed modulo 11 selects the workload. */
+    static SeedRunner.Scenario replicas(Mutant mutant) {
+        return (seed, transcript) -> {
+            int workload = (int) (seed % 11);
+            SimulationProfile profile = switch (workload) {
+                case 3 -> BRIEF;
+                case 5 -> KEPT;
+                case 6 -> seed % 3 == 0 ? FOLLOWED_BRIEFLY : FOLLOWED;
+                case 7, 8 -> evicting(seed);
+                case 9 -> seed % 2 == 0 ? YOUNG_MARKS : OLD_MARKS;
+                default -> of(seed);
+            };
+            ScenarioSettings settings = profile.scenario(profile == FOLLOWED || profile == FOLLOWED_BRIEFLY, true);
+            ChangeScenario.ClusterFactory factory = MurmurProcess.changing(mutant, profile);
+            return switch (workload) {
+                case 2, 8, 9, 10 -> AtomicScenario.run(seed, settings, factory, transcript);
+                case 3 -> PermitScenario.run(seed, settings, factory, transcript);
+                case 4 -> TagScenario.run(seed, settings, factory, transcript);
+                default -> ChangeScenario.run(seed, settings, factory, transcript);
+            };
         };
     }
 

@@ -5,7 +5,9 @@ import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.model.ring.Replication;
 import io.murmur.model.ring.Ring;
+import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.NodeEnvironment;
 import java.time.Duration;
@@ -60,7 +62,7 @@ final class SuddenEvictions {
     private static void maybeEvict(Key key, long upToTimestamp, Ring ring, NodeEnvironment environment) {
         RandomGenerator random = environment.random();
         int partition = ring.partitionOf(key.slot());
-        if (random.nextInt(EVICTION_ODDS) != 0 || ring.isMoving(partition)) {
+        if (random.nextInt(EVICTION_ODDS) != 0 || (ring.isMoving(partition) && ring.replicationChange() == null)) {
             return;
         }
         int firstSlot = ring.firstSlot(partition);
@@ -70,7 +72,8 @@ final class SuddenEvictions {
                 environment.clock().monotonicNanos() + TIMEOUT.toNanos(),
                 ClearMark.key(key.cache(), firstSlot, firstSlot + ring.slotsPerPartition() - 1),
                 ClearMark.evicting(upToTimestamp));
-        for (NodeId owner : ring.owners(partition, ClusterScenario.replicasOf(key))) {
+        Replication replication = ring.replication(key.cache(), ClusterScenario.replicasOf(key));
+        for (NodeId owner : new ReplicaPlan(ring, partition, replication, environment.id()).owners()) {
             if (random.nextInt(MISS_ODDS) != 0) {
                 environment.network().send(owner, mark);
             }

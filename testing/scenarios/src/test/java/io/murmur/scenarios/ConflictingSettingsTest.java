@@ -57,6 +57,7 @@ class ConflictingSettingsTest {
     @EnumSource
     void grantsEachLockOnceDespiteDifferentCacheDefinition(Moment moment) {
         assertThat(new Cluster(moment, OTHER_CACHE, Mutant.NONE).grants()).isEqualTo(LOCKS);
+        assertThat(new Cluster(moment, OTHER_REPLICAS, Mutant.NONE).grants()).isEqualTo(LOCKS);
     }
 
     @Test
@@ -68,7 +69,7 @@ class ConflictingSettingsTest {
     @ParameterizedTest
     @EnumSource
     void nodeWithDifferentFixedSettingServesOnlyAfterCorrection(Moment moment) {
-        for (Configuration deviant : List.of(OTHER_PARTITIONS, OTHER_REPLICAS, OTHER_HINT_WINDOW)) {
+        for (Configuration deviant : List.of(OTHER_PARTITIONS, OTHER_HINT_WINDOW)) {
             Cluster cluster = new Cluster(moment, deviant, Mutant.NONE);
 
             assertThat(cluster.deviantServes()).as("%s", deviant).isFalse();

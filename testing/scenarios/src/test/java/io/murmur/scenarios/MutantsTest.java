@@ -64,6 +64,9 @@ class MutantsTest {
                 Mutant.TRUST_FENCED_NODES,
                 Mutant.IGNORE_THE_FENCE,
                 Mutant.ACCEPT_RING_WITHOUT_FENCES,
+                // Killed by ReplicationChangeTest.
+                Mutant.IGNORE_NEXT_FACTOR,
+                Mutant.KEEP_FACTOR_ON_REROUTE,
                 // Killed by WatchTest.
                 Mutant.WATCH_COMPARES_VALUES,
                 Mutant.REWRITE_COUNTS_AS_CHANGE,

@@ -41,6 +41,7 @@ class SimulationTest {
                 new Run("--healing HINTS_ALONE", SimulationProfile.HINTS_ALONE.healing(NONE), 15, 60),
                 new Run("--healing ROUNDS_ALONE", SimulationProfile.ROUNDS_ALONE.healing(NONE), 15, 60),
                 new Run("--cuts", SimulationProfile.cuts(NONE), 30, 100),
+                new Run("--replicas", SimulationProfile.replicas(NONE), 2, 66),
                 new Run("--tags", SimulationProfile.tags(NONE), 4, 100),
                 new Run("--identity", Mutant.Scenario.IDENTITY.with(NONE), 60, 200),
                 new Run("--atomic", SimulationProfile.atomic(NONE), 15, 250),

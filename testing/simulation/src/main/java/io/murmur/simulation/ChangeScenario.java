@@ -77,6 +77,10 @@ public final class ChangeScenario {
     private final World world;
     private final RandomGenerator random;
     private final boolean hasStaleLeave;
+
+    /** The lowest replication factor that operators request. If it is 1, no member is lost permanently. */
+    private final int minReplicas;
+
     private final int initialNodes;
     private final int partitions;
     private final List<NodeId> seeds = new ArrayList<>();
@@ -104,10 +108,12 @@ public final class ChangeScenario {
                 transcript);
         this.random = world.newRandom();
         this.zones = random.nextInt(1, 4);
-        this.hasStaleLeave = seed % STALE_LEAVE_SEED_INTERVAL == 0;
-        this.initialNodes = hasStaleLeave ? REPLICAS + random.nextInt(1, 3) : random.nextInt(1, 8);
-        this.partitions = random.nextBoolean() || hasStaleLeave ? 4 : 16;
-        this.gapMillis = random.nextLong(300, hasStaleLeave ? 1_500 : 6_000);
+        this.hasStaleLeave = seed % STALE_LEAVE_SEED_INTERVAL == 0 && !settings.changesReplicas();
+        this.minReplicas = settings.changesReplicas() && random.nextInt(3) > 0 ? 1 : 2;
+        this.initialNodes =
+                hasStaleLeave || settings.changesReplicas() ? REPLICAS + random.nextInt(1, 3) : random.nextInt(1, 8);
+        this.partitions = random.nextBoolean() || hasStaleLeave || settings.changesReplicas() ? 4 : 16;
+        this.gapMillis = random.nextLong(300, hasStaleLeave || settings.changesReplicas() ? 1_500 : 6_000);
         int seedCount = random.nextInt(1, Math.min(3, initialNodes) + 1);
         for (int i = 0; i < MAX_NODES; i++) {
             String name = String.valueOf((char) ('a' + i));
@@ -347,7 +353,21 @@ public final class ChangeScenario {
             environment.network().send(node, new RingMessage.Change(++lastId, change));
         }
 
+        private void changeReplicas(Ring ring) {
+            String cache = switch (operatorRandom.nextInt(5)) {
+                case 0, 1 -> ClusterScenario.CACHE.name();
+                case 2 -> ClusterScenario.SMALL.name();
+                default -> null;
+            };
+            int maxReplicas = cache == null ? REPLICAS + 2 : ring.replicas();
+            requestChange(new RingChange.SetReplicas(cache, operatorRandom.nextInt(minReplicas, maxReplicas + 1)));
+        }
+
         private void change(Ring ring) {
+            if (settings.changesReplicas() && operatorRandom.nextInt(8) > 0) {
+                changeReplicas(ring);
+                return;
+            }
             List<Member> members = ring.members();
             Member target = members.get(operatorRandom.nextInt(members.size()));
             boolean anyLost = members.stream().anyMatch(member -> world.isLost(member.id()));
@@ -363,7 +383,7 @@ public final class ChangeScenario {
                             target.id(), "zone-" + operatorRandom.nextInt(zones), 1 + operatorRandom.nextInt(3)));
                 case 4 -> {
                     // Ring consensus needs at least three voters to survive the loss of one.
-                    if (ring.transition() == null && !anyLost && members.size() >= 3) {
+                    if (ring.transition() == null && !anyLost && members.size() >= 3 && minReplicas > 1) {
                         world.lose(target.id());
                         if (operatorRandom.nextBoolean()) {
                             startSpare(target.id());

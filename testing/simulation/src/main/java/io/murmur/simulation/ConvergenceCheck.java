@@ -127,7 +127,7 @@ final class ConvergenceCheck {
 
     private @Nullable String difference(
             Ring ring, int partition, CacheSettings cache, Map<NodeId, ReplicaContents> all) {
-        List<NodeId> owners = ring.owners(partition, cache.replicas());
+        List<NodeId> owners = ring.owners(partition, ring.replication(cache).current());
         int first = ring.firstSlot(partition);
         int last = first + ring.slotsPerPartition() - 1;
         List<Map<Key, Cell>> contents = new ArrayList<>();

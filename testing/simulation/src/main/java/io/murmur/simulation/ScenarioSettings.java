@@ -16,6 +16,7 @@ import java.time.Duration;
  * @param hasClientCaching whether clients cache values. Requires invalidation messages
  * @param hasConsumers whether clients consume the change feed. Requires support for
  *     {@link io.murmur.protocol.ClientRequest.GetChanges}
+ * @param changesReplicas whether a {@link ChangeScenario} also changes replication factors
  */
 public record ScenarioSettings(
         double sloppyFraction,
@@ -25,11 +26,20 @@ public record ScenarioSettings(
         boolean areCachesCleared,
         CacheSizeLimit.Eviction eviction,
         boolean hasClientCaching,
-        boolean hasConsumers) {
+        boolean hasConsumers,
+        boolean changesReplicas) {
 
     /** Settings for processes without hints, purging, idempotent retries, clears or eviction. */
     public static final ScenarioSettings DEFAULT = new ScenarioSettings(
-            0, Duration.ofSeconds(3), Duration.ofHours(1), false, false, CacheSizeLimit.Eviction.NONE, false, false);
+            0,
+            Duration.ofSeconds(3),
+            Duration.ofHours(1),
+            false,
+            false,
+            CacheSizeLimit.Eviction.NONE,
+            false,
+            false,
+            false);
 
     boolean areValuesEvicted() {
         return eviction != CacheSizeLimit.Eviction.NONE;

@@ -166,7 +166,7 @@ final class BoundedCache {
         Ring ring = environment.ring().current();
         return found.of(settings.name()).stream()
                 .filter(value -> ring.isOwner(
-                        environment.self(), ring.partitionOf(value.key().slot()), settings.replicas()))
+                        environment.self(), ring.partitionOf(value.key().slot()), ring.replication(settings)))
                 .toList();
     }
 

@@ -69,7 +69,7 @@ final class Evictor {
     }
 
     /**
-     * Returns the slots in which this shard evicts. Moving partitions are skipped.
+     * Returns the slots in which this shard evicts. Partitions that a membership change moves are skipped.
      *
      * @param inAllPartitions whether to include all partitions that this node owns, not only those of which it is the
      *     first live replica
@@ -78,9 +78,9 @@ final class Evictor {
         Ring ring = environment.ring().current();
         BitSet slots = new BitSet();
         for (int partition = 0; partition < ring.partitions(); partition++) {
-            if (settings.handlesPartition(partition) && !ring.isMoving(partition)) {
+            if (settings.handlesPartition(partition) && mayEvictIn(ring, partition)) {
                 int firstSlot = ring.firstSlot(partition);
-                ReplicaPlan plan = quorum.plans().plan(firstSlot, cache.replicas());
+                ReplicaPlan plan = quorum.plans().plan(firstSlot, cache);
                 if (plan.self() >= 0
                         && (inAllPartitions
                                 || Integer.numberOfTrailingZeros(quorum.plans().alive(plan)) == plan.self())) {
@@ -91,6 +91,11 @@ final class Evictor {
         return slots;
     }
 
+    /** Eviction continues while a replication factor changes, because that moves every partition. */
+    private static boolean mayEvictIn(Ring ring, int partition) {
+        return !ring.isMoving(partition) || ring.replicationChange() != null;
+    }
+
     /**
      * Evicts all values up to a timestamp from the partitions that contain any of the slots. Does not wait for replies.
      */
@@ -99,13 +104,13 @@ final class Evictor {
         slots.stream()
                 .map(ring::partitionOf)
                 .distinct()
-                .filter(partition -> !ring.isMoving(partition))
+                .filter(partition -> mayEvictIn(ring, partition))
                 .forEach(partition -> {
                     int firstSlot = ring.firstSlot(partition);
                     quorum.writeUnacknowledged(
                             ClearMark.key(cache.name(), firstSlot, firstSlot + ring.slotsPerPartition() - 1),
                             ClearMark.evicting(upToTimestamp),
-                            quorum.plans().plan(firstSlot, cache.replicas()));
+                            quorum.plans().plan(firstSlot, cache));
                 });
     }
 

@@ -181,7 +181,7 @@ public final class ChangeReporter implements CellObserver {
             return false;
         }
         CacheSettings cache = settings.caches().get(key.cache());
-        return cache != null && !ring.isOwner(subscriber, partition, cache.replicas());
+        return cache != null && !ring.isOwner(subscriber, partition, ring.replication(cache));
     }
 
     /**

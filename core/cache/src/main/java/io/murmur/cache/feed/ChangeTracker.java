@@ -387,7 +387,7 @@ public final class ChangeTracker {
         if (plans == null || !plans.isFor(ring)) {
             plans = new SharedPlans(ring, self);
         }
-        return plans.of(key.slot(), replicas);
+        return plans.of(key.slot(), ring.replication(ClearMark.cacheOf(key.cache()), replicas));
     }
 
     /**

@@ -102,10 +102,9 @@ public final class InvalidationFeeds {
 
     /** Returns whether these nodes can complete a read of some key without contacting any other node. */
     private static boolean canServeReads(List<NodeId> nodes, Ring ring, CacheSettings cache) {
-        int replicas = Math.min(cache.replicas(), ring.replicas());
         for (NodeId coordinator : nodes) {
             for (int partition = 0; partition < ring.partitions(); partition++) {
-                ReplicaPlan plan = new ReplicaPlan(ring, partition, replicas, coordinator);
+                ReplicaPlan plan = new ReplicaPlan(ring, partition, ring.replication(cache), coordinator);
                 int mask = 0;
                 for (int index = 0; index < plan.size(); index++) {
                     mask |= nodes.contains(plan.node(index)) ? 1 << index : 0;

@@ -1,6 +1,7 @@
 package io.murmur.cache.feed;
 
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.Replication;
 import io.murmur.model.ring.Ring;
 import io.murmur.quorum.plan.ReplicaPlan;
 import java.util.HashMap;
@@ -19,12 +20,11 @@ final class SharedPlans {
     private final Map<List<List<NodeId>>, ReplicaPlan> byOwners = new HashMap<>();
 
     /** Indexed by replication factor and partition. */
-    private final ReplicaPlan[][] plans;
+    private final Map<Replication, ReplicaPlan[]> plans = new HashMap<>();
 
     SharedPlans(Ring ring, NodeId self) {
         this.ring = ring;
         this.self = self;
-        this.plans = new ReplicaPlan[ring.replicas() + 1][ring.partitions()];
     }
 
     /** Returns whether these plans were made for a ring of the same epoch as {@code other}. */
@@ -33,14 +33,14 @@ final class SharedPlans {
     }
 
     /** Returns the plan for a slot and a replication factor. */
-    ReplicaPlan of(int slot, int replicas) {
-        int capped = Math.min(replicas, ring.replicas());
+    ReplicaPlan of(int slot, Replication replication) {
+        ReplicaPlan[] byPartition = plans.computeIfAbsent(replication, ignored -> new ReplicaPlan[ring.partitions()]);
         int partition = ring.partitionOf(slot);
-        if (plans[capped][partition] == null) {
-            plans[capped][partition] = byOwners.computeIfAbsent(
-                    List.of(ring.owners(partition, capped), ring.nextOwners(partition, capped)),
-                    owners -> new ReplicaPlan(ring, partition, capped, self));
+        if (byPartition[partition] == null) {
+            byPartition[partition] = byOwners.computeIfAbsent(
+                    List.of(ring.owners(partition, replication.current()), ring.nextOwners(partition, replication)),
+                    owners -> new ReplicaPlan(ring, partition, replication, self));
         }
-        return plans[capped][partition];
+        return byPartition[partition];
     }
 }

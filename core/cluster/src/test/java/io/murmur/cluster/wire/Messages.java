@@ -726,6 +726,12 @@ final class Messages {
                 Combinators.combine(nodes(), names(), Arbitraries.integers().between(1, 65535))
                         .as(RingChange.Relocate::new));
         kinds.put(RingChange.Abort.class, nodes().map(RingChange.Abort::new));
+        kinds.put(
+                RingChange.SetReplicas.class,
+                Combinators.combine(
+                                Arbitraries.of("default", "a.b").injectNull(0.5),
+                                Arbitraries.integers().between(1, Ring.MAX_CONFIGURED_REPLICAS))
+                        .as(RingChange.SetReplicas::new));
         return kinds;
     }
 

@@ -41,7 +41,8 @@ public final class CacheSteps {
             if (caches.size() >= MAX_CACHES) {
                 throw new RingSteps.Refused("the limit of " + MAX_CACHES + " caches is reached; drop one first");
             }
-            caches.put(name, checkReplicas(ring, create.settings()));
+            ReplicationSteps.checkCacheFactor(ring, name, create.settings().replicas());
+            caches.put(name, create.settings());
         } else if (change instanceof CacheChange.Alter alter) {
             CacheSettings existing = requireExisting(previous, name);
             if (!existing.equals(alter.expected())) {
@@ -49,11 +50,16 @@ public final class CacheSteps {
             }
             if (existing.replicas() != alter.settings().replicas()) {
                 throw new RingSteps.Refused("cache '" + name + "' has " + existing.replicas()
-                        + " replicas, which is fixed at creation; create a new cache instead");
+                        + " replicas; change that number with 'murmur replicas'");
             }
             caches.put(name, alter.settings());
         } else if (change instanceof CacheChange.Close) {
             requireExisting(previous, name);
+            RingChange.SetReplicas inProgress = ring.replicationChange();
+            if (inProgress != null && name.equals(inProgress.cache())) {
+                throw new RingSteps.Refused(
+                        RingSteps.describe(ring, inProgress) + "; wait for that to finish, or cancel it with 'abort'");
+            }
             closed.add(name);
         } else if (change instanceof CacheChange.Drop) {
             requireExisting(previous, name);
@@ -85,14 +91,6 @@ public final class CacheSteps {
             return existing == null;
         }
         throw new IllegalStateException("unknown cache change type: " + change);
-    }
-
-    private static CacheSettings checkReplicas(Ring ring, CacheSettings settings) throws RingSteps.Refused {
-        if (settings.replicas() > ring.replicas()) {
-            throw new RingSteps.Refused("cache '" + settings.name() + "' cannot have " + settings.replicas()
-                    + " replicas; this cluster allows at most " + ring.replicas());
-        }
-        return settings;
     }
 
     private static CacheSettings requireExisting(@Nullable CacheSettings existing, String name)

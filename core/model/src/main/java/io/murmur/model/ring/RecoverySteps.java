@@ -97,8 +97,7 @@ public final class RecoverySteps {
                 if (!hasMajority(ring, lost) || !hasMajority(joint, lost) || !canCatchUp(joint, lost)) {
                     return false;
                 }
-                Transition transition = joint.transition();
-                ring = transition == null ? joint : RingSteps.complete(joint, transition);
+                ring = joint.transition() == null ? joint : RingSteps.complete(joint, joint);
             }
         }
         return true;

@@ -39,6 +39,12 @@ public final class Ring {
     /** The maximum number of owners of a partition in one region. */
     public static final int MAX_REPLICAS = 255;
 
+    /** The highest replication factor that an operator can set. */
+    public static final int MAX_CONFIGURED_REPLICAS = 16;
+
+    /** The maximum number of current and next owners of a partition, in all regions, that a request can address. */
+    public static final int MAX_OWNERS = 31;
+
     private final ClusterId cluster;
     private final int version;
     private final long epoch;
@@ -51,6 +57,7 @@ public final class Ring {
     private final List<NodeId> voters;
     private final List<Long> ownershipEpoch;
     private final @Nullable Transition transition;
+    private final Map<String, Replication> replications = new HashMap<>();
     private final SortedMap<String, CacheSettings> caches;
     private final SortedSet<String> closed;
     private final SortedMap<String, String> fixedSettings;
@@ -117,9 +124,9 @@ public final class Ring {
         this.fixedSettings = Collections.emptySortedMap();
         this.fenced = List.of();
         this.fencedIds = Set.of();
-        checkOwners(this.owners, this.members);
+        checkOwners(this.owners, this.members, replicas);
         if (transition != null) {
-            checkOwners(transition.owners(), transition.members());
+            checkOwners(transition.owners(), transition.members(), nextReplicas());
         }
         if (ownershipEpoch.size() != partitions || !byId.keySet().containsAll(voters)) {
             throw new IllegalArgumentException("voters must be members, and each partition must have its epoch");
@@ -148,6 +155,7 @@ public final class Ring {
         this.ownershipEpoch = ring.ownershipEpoch;
         this.transition = ring.transition;
         this.caches = Collections.unmodifiableSortedMap(caches);
+        indexReplications();
         this.closed = Collections.unmodifiableSortedSet(closed);
         this.fixedSettings = Collections.unmodifiableSortedMap(fixedSettings);
         this.fenced = List.copyOf(fenced);
@@ -202,10 +210,21 @@ public final class Ring {
             List<NodeId> nextVoters,
             List<Long> nextOwnershipEpochs,
             @Nullable Transition nextTransition) {
+        return next(replicas, nextMembers, nextOwners, nextVoters, nextOwnershipEpochs, nextTransition);
+    }
+
+    /** Returns a ring of the next epoch with the given replication factor. */
+    Ring next(
+            int nextReplicas,
+            Collection<Member> nextMembers,
+            List<List<NodeId>> nextOwners,
+            List<NodeId> nextVoters,
+            List<Long> nextOwnershipEpochs,
+            @Nullable Transition nextTransition) {
         Ring next = new Ring(
                 epoch + 1,
                 partitions,
-                replicas,
+                nextReplicas,
                 nextMembers,
                 nextOwners,
                 nextVoters,
@@ -227,7 +246,18 @@ public final class Ring {
         return index;
     }
 
-    private void checkOwners(List<List<NodeId>> lists, List<Member> among) {
+    private void indexReplications() {
+        RingChange.SetReplicas change = replicationChange();
+        caches.forEach((name, cache) -> replications.put(
+                name,
+                change != null && name.equals(change.cache())
+                        ? new Replication(cache.replicas(), change.replicas())
+                        : replication(cache.replicas())));
+        replications.put(Caches.LOCKS, replication(replicas));
+        replications.put(Caches.FUNCTIONS, replication(replicas));
+    }
+
+    private void checkOwners(List<List<NodeId>> lists, List<Member> among, int factor) {
         if (lists.size() != partitions) {
             throw new IllegalArgumentException(lists.size() + " lists of owners for " + partitions + " partitions");
         }
@@ -237,8 +267,8 @@ public final class Ring {
             if (new HashSet<>(list).size() != list.size() || !known.containsAll(list)) {
                 throw new IllegalArgumentException("owners must be distinct members: " + list);
             }
-            if (firstOfEachRegion(list, replicas).size() != list.size()) {
-                throw new IllegalArgumentException("more than " + replicas + " owners in a region: " + list);
+            if (firstOfEachRegion(list, factor).size() != list.size()) {
+                throw new IllegalArgumentException("more than " + factor + " owners in a region: " + list);
             }
         }
     }
@@ -295,6 +325,40 @@ public final class Ring {
         return replicas;
     }
 
+    /** Returns the cluster's replication factor once the change in progress, if any, has completed. */
+    public int nextReplicas() {
+        RingChange.SetReplicas change = replicationChange();
+        return change != null && change.cache() == null ? change.replicas() : replicas;
+    }
+
+    /** Returns the change in progress if it changes a replication factor, otherwise null. */
+    public RingChange.@Nullable SetReplicas replicationChange() {
+        return transition != null && transition.change() instanceof RingChange.SetReplicas change ? change : null;
+    }
+
+    /**
+     * Returns a cache's replication factor in this ring. Use it to select replicas: {@link CacheSettings} that were read
+     * a moment earlier or later may belong to another ring.
+     *
+     * @param defaultReplicas the factor to use if this ring does not define the cache, such as an unused Redis database
+     */
+    public Replication replication(String cache, int defaultReplicas) {
+        Replication defined = replications.get(cache);
+        return defined == null ? replication(defaultReplicas) : defined;
+    }
+
+    /** Returns a cache's replication factor in this ring; see {@link #replication(String, int)}. */
+    public Replication replication(CacheSettings cache) {
+        return replication(cache.name(), cache.replicas());
+    }
+
+    /** Returns the replication of the caches with the given factor, except one that is being changed individually. */
+    public Replication replication(int replicasOfCache) {
+        return replicasOfCache >= replicas
+                ? new Replication(replicas, nextReplicas())
+                : new Replication(replicasOfCache, Math.min(replicasOfCache, nextReplicas()));
+    }
+
     /** Returns the members sorted by id, including a leaving node but not a joining one. */
     public List<Member> members() {
         return members;
@@ -346,7 +410,7 @@ public final class Ring {
     }
 
     /**
-     * Returns the settings, other than {@link #partitions} and {@link #replicas}, that were fixed when the cluster was
+     * Returns the settings, other than {@link #partitions}, that were fixed when the cluster was
      * founded. Keys are those of the configuration file. Values are in a canonical form, so they can be compared as
      * text.
      */
@@ -405,12 +469,12 @@ public final class Ring {
      * @param replicasOfCache the cache's replication factor, at least 1; {@link #replicas()} or more selects all owners
      */
     public List<NodeId> owners(int partition, int replicasOfCache) {
-        return first(owners.get(partition), replicasOfCache);
+        return first(owners.get(partition), replicasOfCache, replicas);
     }
 
-    /** Returns whether the current transition changes a partition's owners or their order. */
+    /** Returns whether the current transition changes a partition's owners, their order, or a replication factor. */
     public boolean isMoving(int partition) {
-        return transition != null && !transition.owners().get(partition).equals(owners.get(partition));
+        return transition != null && transition.moves(partition, owners.get(partition));
     }
 
     /**
@@ -421,22 +485,32 @@ public final class Ring {
         return transition != null && isMoving(partition) ? transition.owners().get(partition) : List.of();
     }
 
-    /** Returns the future owners that will store a cache; see {@link #owners(int, int)}. */
+    /** Returns the future owners that will store the caches with a given current factor; see {@link #replication(int)}. */
     public List<NodeId> nextOwners(int partition, int replicasOfCache) {
-        return first(nextOwners(partition), replicasOfCache);
+        return nextOwners(partition, replication(replicasOfCache));
     }
 
-    private List<NodeId> first(List<NodeId> all, int replicasOfCache) {
+    /** Returns the future owners that will store a cache; see {@link #owners(int, int)}. */
+    public List<NodeId> nextOwners(int partition, Replication replication) {
+        return first(nextOwners(partition), replication.next(), nextReplicas());
+    }
+
+    private List<NodeId> first(List<NodeId> all, int replicasOfCache, int replicasOfRing) {
         if (replicasOfCache < 1) {
             throw new IllegalArgumentException("replicas must be at least 1: " + replicasOfCache);
         }
-        return replicasOfCache >= replicas ? all : firstOfEachRegion(all, replicasOfCache);
+        return replicasOfCache >= replicasOfRing ? all : firstOfEachRegion(all, replicasOfCache);
     }
 
     /** Returns whether a node is a current or future owner of a partition, and thus receives its reads and writes. */
     public boolean isOwner(NodeId node, int partition, int replicasOfCache) {
-        return owners(partition, replicasOfCache).contains(node)
-                || nextOwners(partition, replicasOfCache).contains(node);
+        return isOwner(node, partition, replication(replicasOfCache));
+    }
+
+    /** Returns whether a node is a current or future replica of a cache in a partition. */
+    public boolean isOwner(NodeId node, int partition, Replication replication) {
+        return owners(partition, replication.current()).contains(node)
+                || nextOwners(partition, replication).contains(node);
     }
 
     /** Returns the members that do not own the partition, in clockwise order. They store hints in a sloppy quorum. */
@@ -457,11 +531,11 @@ public final class Ring {
      * Returns the fallback nodes for a cache. Owners beyond the cache's replication factor come first, followed by
      * {@link #fallbackNodes(int)}.
      */
-    public List<NodeId> fallbackNodes(int partition, int replicasOfCache) {
+    public List<NodeId> fallbackNodes(int partition, Replication replication) {
         Set<NodeId> found = new LinkedHashSet<>(owners(partition));
         found.addAll(fallbackNodes(partition));
-        owners(partition, replicasOfCache).forEach(found::remove);
-        nextOwners(partition, replicasOfCache).forEach(found::remove);
+        owners(partition, replication.current()).forEach(found::remove);
+        nextOwners(partition, replication).forEach(found::remove);
         return List.copyOf(found);
     }
 

@@ -1,9 +1,11 @@
 package io.murmur.model.ring;
 
 import io.murmur.model.NodeId;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A membership change requested by an operator or a joining node. Only one can be in progress at a time.
+ * A change of the members or of a replication factor. Only one can be in progress at a time.
  * {@link RingSteps} computes the resulting rings.
  */
 public sealed interface RingChange {
@@ -46,6 +48,27 @@ public sealed interface RingChange {
 
     /** Changes a member's address. No data moves. */
     record Relocate(NodeId subject, String host, int port) implements RingChange {}
+
+    /**
+     * Changes a replication factor. When the cluster's factor changes, caches that had that factor get the new one, and
+     * the other caches keep theirs unless it exceeds the new one.
+     *
+     * @param cache the name of a cache, or null for the cluster
+     * @param replicas the new number of replicas per region, 1 to {@link Ring#MAX_CONFIGURED_REPLICAS}
+     */
+    record SetReplicas(@Nullable String cache, int replicas) implements RingChange {
+
+        /** Returns an id that belongs to no node, and identifies this change in an {@link Abort}. */
+        @Override
+        public NodeId subject() {
+            return new NodeId(Objects.hashCode(cache), replicas);
+        }
+
+        @Override
+        public int sinceVersion() {
+            return ClusterVersion.V2;
+        }
+    }
 
     /**
      * Aborts the change in progress and keeps the current owners.

@@ -59,6 +59,11 @@ public final class RingPlanner {
         return plan(current.epoch() + 1, current.partitions(), current.replicas(), members, current);
     }
 
+    /** Plans the next epoch's ring for the same members and another replication factor. */
+    static Ring withReplicas(Ring current, int replicas) {
+        return plan(current.epoch() + 1, current.partitions(), replicas, current.members(), current);
+    }
+
     private static Ring plan(
             long epoch, int partitions, int replicas, Collection<Member> members, @Nullable Ring current) {
         Ring.checkShape(partitions, replicas);

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -94,6 +95,9 @@ public final class RingSteps {
                             + "; wait for it to finish, or cancel it with 'abort'",
                     true);
         }
+        if (change instanceof RingChange.SetReplicas setReplicas) {
+            return begin(ring, ReplicationSteps.plan(ring, setReplicas), ring.voters());
+        }
         List<Member> next = members(ring, change);
         Ring planned = RingPlanner.next(ring, next);
         List<NodeId> voters = ring.voters();
@@ -103,10 +107,15 @@ public final class RingSteps {
             liveMembers.removeIf(member -> member.id().equals(dead));
             voters = Voters.of(voters, liveMembers);
         }
-        Transition transition = new Transition(change, next, planned.owners(), List.of());
-        Ring joint =
-                ring.next(ring.members(), ring.owners(), voters, ownershipEpochs(ring, planned.owners()), transition);
-        return pendingNodes(joint).isEmpty() ? complete(ring, transition) : joint;
+        return begin(ring, new Transition(change, next, planned.owners(), List.of()), voters);
+    }
+
+    private static Ring begin(Ring ring, Transition transition, List<NodeId> voters) throws Refused {
+        Ring joint = ring.next(ring.members(), ring.owners(), voters, ownershipEpochs(ring, transition), transition);
+        if (joint.replicationChange() != null) {
+            ReplicationSteps.checkQuorums(joint);
+        }
+        return pendingNodes(joint).isEmpty() ? complete(ring, joint) : joint;
     }
 
     /**
@@ -232,10 +241,10 @@ public final class RingSteps {
                 ring.members(), ring.owners(), Voters.of(ring.voters(), ring.members()), ownershipEpochs, null);
     }
 
-    private static List<Long> ownershipEpochs(Ring ring, List<List<NodeId>> next) {
+    private static List<Long> ownershipEpochs(Ring ring, Transition transition) {
         List<Long> ownershipEpochs = new ArrayList<>();
         for (int partition = 0; partition < ring.partitions(); partition++) {
-            boolean changes = !next.get(partition).equals(ring.owners(partition));
+            boolean changes = transition.moves(partition, ring.owners(partition));
             ownershipEpochs.add(changes ? ring.epoch() + 1 : ring.ownershipEpoch(partition));
         }
         return ownershipEpochs;
@@ -257,21 +266,20 @@ public final class RingSteps {
         Transition updated =
                 new Transition(transition.change(), transition.members(), transition.owners(), List.copyOf(synced));
         Ring next = ring.next(ring.members(), ring.owners(), ring.voters(), ring.ownershipEpoch(), updated);
-        return pendingNodes(next).isEmpty() ? complete(ring, updated) : next;
+        return pendingNodes(next).isEmpty() ? complete(ring, next) : next;
     }
 
-    static Ring complete(Ring ring, Transition transition) {
-        List<Long> ownershipEpochs = new ArrayList<>();
-        for (int partition = 0; partition < ring.partitions(); partition++) {
-            boolean changes = !transition.owners().get(partition).equals(ring.owners(partition));
-            ownershipEpochs.add(changes ? ring.epoch() + 1 : ring.ownershipEpoch(partition));
-        }
+    /** Returns the successor of {@code ring} in which the transition of {@code joint} has completed. */
+    static Ring complete(Ring ring, Ring joint) {
+        Transition transition = Objects.requireNonNull(joint.transition());
         return ring.next(
-                transition.members(),
-                transition.owners(),
-                Voters.of(ring.voters(), transition.members()),
-                ownershipEpochs,
-                null);
+                        joint.nextReplicas(),
+                        transition.members(),
+                        transition.owners(),
+                        Voters.of(ring.voters(), transition.members()),
+                        ownershipEpochs(ring, transition),
+                        null)
+                .withCaches(ReplicationSteps.nextCaches(joint), ring.closed());
     }
 
     /** Returns the nodes that still have to catch up, sorted by id, or an empty set if no change is in progress. */
@@ -305,22 +313,29 @@ public final class RingSteps {
     }
 
     private static boolean mustCatchUp(Ring ring, NodeId node, int partition) {
-        List<NodeId> before = ring.owners(partition);
-        List<NodeId> after = ring.nextOwners(partition);
-        if (!after.contains(node)) {
+        if (!ring.nextOwners(partition).contains(node)) {
             return false;
         }
-        if (after.size() < before.size() || before.stream().anyMatch(ring::isFenced)) {
+        if (ring.owners(partition).stream().anyMatch(ring::isFenced)) {
             return true;
+        }
+        RingChange.SetReplicas change = ring.replicationChange();
+        if (change != null && change.cache() != null) {
+            return mustCatchUp(ring, node, partition, ReplicationSteps.replication(ring, change));
         }
         // A cache with fewer replicas uses only the first owners, so an owner that moves forward may lack its data.
         for (int replicas = 1; replicas <= ring.replicas(); replicas++) {
-            if (ring.nextOwners(partition, replicas).contains(node)
-                    && !ring.owners(partition, replicas).contains(node)) {
+            if (mustCatchUp(ring, node, partition, ring.replication(replicas))) {
                 return true;
             }
         }
         return false;
+    }
+
+    private static boolean mustCatchUp(Ring ring, NodeId node, int partition, Replication replication) {
+        List<NodeId> before = ring.owners(partition, replication.current());
+        List<NodeId> after = ring.nextOwners(partition, replication);
+        return after.contains(node) && (after.size() < before.size() || !before.contains(node));
     }
 
     /**
@@ -390,6 +405,10 @@ public final class RingSteps {
 
     /** Returns a human-readable description of a change. */
     public static String describe(Ring ring, RingChange change) {
+        if (change instanceof RingChange.SetReplicas set) {
+            return "the replication factor of " + (set.cache() == null ? "the cluster" : "cache '" + set.cache() + "'")
+                    + " changes to " + set.replicas();
+        }
         String subject = name(ring, change.subject());
         if (change instanceof RingChange.Join) {
             return subject + " joins";

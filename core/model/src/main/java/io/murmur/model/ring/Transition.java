@@ -21,4 +21,10 @@ public record Transition(RingChange change, List<Member> members, List<List<Node
         owners = owners.stream().map(List::copyOf).toList();
         synced = List.copyOf(new TreeSet<>(synced));
     }
+
+    /** Returns whether this change affects a partition. A change of a replication factor affects all of them. */
+    boolean moves(int partition, List<NodeId> currentOwners) {
+        return change instanceof RingChange.SetReplicas
+                || !owners.get(partition).equals(currentOwners);
+    }
 }

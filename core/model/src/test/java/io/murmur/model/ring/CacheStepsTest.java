@@ -70,7 +70,7 @@ class CacheStepsTest {
         assertRejected(RING, new CacheChange.Create(cache(3)), "this cluster allows at most 2");
         assertRejected(created, new CacheChange.Create(OTHER), "cache 'sessions' already exists");
         assertRejected(created, new CacheChange.Alter(OTHER, CACHE), "was changed concurrently");
-        assertRejected(created, new CacheChange.Alter(CACHE, cache(1)), "has 2 replicas, which is fixed");
+        assertRejected(created, new CacheChange.Alter(CACHE, cache(1)), "has 2 replicas; change that");
         assertRejected(RING, new CacheChange.Alter(CACHE, OTHER), "there is no cache 'sessions'");
         assertRejected(created, new CacheChange.Drop("sessions"), "is in use");
         assertRejected(closed, new CacheChange.Create(CACHE), "is being dropped");

@@ -509,6 +509,7 @@ class RingStepsTest {
                                 move.zone(),
                                 move.weight())
                         : member);
+            case RingChange.SetReplicas ignored -> {}
             case RingChange.Relocate ignored -> throw new IllegalStateException("moves nothing");
             case RingChange.Abort ignored -> throw new IllegalStateException("moves nothing");
         }

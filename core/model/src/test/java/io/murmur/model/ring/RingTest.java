@@ -62,8 +62,8 @@ class RingTest {
         Member e = member(5, "east", "c");
         Ring ring = new Ring(1, 2, 2, List.of(A, B, e), List.of(List.of(B.id(), A.id()), List.of(e.id(), B.id())));
 
-        assertThat(ring.fallbackNodes(0, 1)).containsExactly(A.id(), e.id());
-        assertThat(ring.fallbackNodes(0, 2)).containsExactly(e.id());
+        assertThat(ring.fallbackNodes(0, ring.replication(1))).containsExactly(A.id(), e.id());
+        assertThat(ring.fallbackNodes(0, ring.replication(2))).containsExactly(e.id());
     }
 
     @Test

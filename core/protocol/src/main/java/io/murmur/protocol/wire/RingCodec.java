@@ -1,5 +1,6 @@
 package io.murmur.protocol.wire;
 
+import io.murmur.model.CacheSettings;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.ClusterId;
@@ -35,6 +36,7 @@ public final class RingCodec {
     private static final int MOVE = 5;
     private static final int RELOCATE = 6;
     private static final int ABORT = 7;
+    private static final int SET_REPLICAS = 8;
 
     private RingCodec() {}
 
@@ -235,6 +237,10 @@ public final class RingCodec {
             out.writeCount(relocate.port(), MAX_PORT);
         } else if (change instanceof RingChange.Abort abort) {
             writeKindAndSubject(out, ABORT, abort);
+        } else if (change instanceof RingChange.SetReplicas set) {
+            out.writeByte(SET_REPLICAS);
+            out.writeText(Objects.requireNonNullElse(set.cache(), ""), CacheSettings.MAX_NAME_LENGTH);
+            out.writeCount(set.replicas(), Ring.MAX_REPLICAS);
         } else {
             throw new IllegalStateException("unknown ring change type: " + change);
         }
@@ -262,6 +268,10 @@ public final class RingCodec {
                     new RingChange.Relocate(
                             CellCodec.readNode(in), in.readText(Member.MAX_TEXT_BYTES), in.readCount(MAX_PORT));
                 case ABORT -> new RingChange.Abort(CellCodec.readNode(in));
+                case SET_REPLICAS -> {
+                    String cache = in.readText(CacheSettings.MAX_NAME_LENGTH);
+                    yield new RingChange.SetReplicas(cache.isEmpty() ? null : cache, in.readCount(Ring.MAX_REPLICAS));
+                }
                 default -> throw new MalformedException("unknown kind of change: " + kind);
             };
         } catch (IllegalArgumentException e) {

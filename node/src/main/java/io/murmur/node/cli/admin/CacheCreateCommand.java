@@ -30,10 +30,7 @@ final class CacheCreateCommand implements Callable<Integer> {
     @Parameters(paramLabel = "NAME", description = "cache name: 1 to 64 characters from a-z A-Z 0-9 . _ -")
     private String name = "";
 
-    @Option(
-            names = "--replicas",
-            paramLabel = "N",
-            description = "replication factor; cannot be changed later (default: the cluster's)")
+    @Option(names = "--replicas", paramLabel = "N", description = "replication factor (default: the cluster's)")
     private @Nullable Integer replicas;
 
     @Mixin

@@ -12,6 +12,7 @@ import io.murmur.membership.BootstrapProgress;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Replication;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
 import io.murmur.model.ring.RingSteps;
@@ -105,13 +106,14 @@ public final class ClusterJson {
         json.put("slot", key.slot());
         json.put("partition", partition);
         json.put("epoch", ring.epoch());
-        json.put("replicas", replicas);
+        Replication replication = ring.replication(key.cache(), replicas);
+        json.put("replicas", replication.current());
         json.put("moving", ring.isMoving(partition));
-        nodes(json.putArray("owners"), ring, ring.owners(partition, replicas), gossiped);
+        nodes(json.putArray("owners"), ring, ring.owners(partition, replication.current()), gossiped);
         if (ring.isMoving(partition)) {
-            nodes(json.putArray("nextOwners"), ring, ring.nextOwners(partition, replicas), gossiped);
+            nodes(json.putArray("nextOwners"), ring, ring.nextOwners(partition, replication), gossiped);
         }
-        nodes(json.putArray("standIns"), ring, ring.fallbackNodes(partition, replicas), gossiped);
+        nodes(json.putArray("standIns"), ring, ring.fallbackNodes(partition, replication), gossiped);
         return json;
     }
 

@@ -135,7 +135,7 @@ final class RepairEndpoints implements HttpEndpointGroup {
         CacheSettings cache = RepairRequest.cache(node.caches(), request.variable("cache"));
         Ring ring = node.requireRing();
         Key key = key(cache, request);
-        ReplicaPlan plan = new ReplicaPlan(ring, ring.partitionOf(key.slot()), cache.replicas(), node.self());
+        ReplicaPlan plan = new ReplicaPlan(ring, ring.partitionOf(key.slot()), ring.replication(cache), node.self());
         TracedRead read = TracedRead.fromRequest(request, key, plan);
         EngineShard shard = node.shards().get(node.shardOfSlot(key.slot()));
         responder.respondAsync(shard.query(local -> inspect(local, key, cache.replicas(), read))

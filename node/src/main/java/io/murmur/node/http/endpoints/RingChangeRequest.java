@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Parses the body of {@code POST /ring/changes}, such as {@code {"change": "leave", "node": "b"}}. The other changes
- * are remove (with {@code evenIfAlive}), replace (with {@code by}), move (with {@code zone}, {@code weight}) and abort.
+ * are remove (with {@code evenIfAlive}), replace (with {@code by}), move (with {@code zone}, {@code weight}),
+ * replicas (with {@code replicas}, {@code cache}) and abort.
  * A node is identified by its name, id or id prefix. Parsing is strict, because a misinterpreted request would move
  * data.
  */
@@ -72,11 +73,12 @@ final class RingChangeRequest {
             case "remove" -> remove();
             case "replace" -> replace();
             case "move" -> move();
+            case "replicas" -> replicas();
             case "abort" -> abort();
             default ->
                 throw new InvalidException(
                         (kind.isEmpty() ? "\"change\" is missing" : "'" + kind + "' is not a valid change")
-                                + "; expected leave, remove, replace, move or abort");
+                                + "; expected leave, remove, replace, move, replicas or abort");
         };
     }
 
@@ -132,6 +134,16 @@ final class RingChangeRequest {
             throw new InvalidException("the weight must be an integer from 1 to " + Member.MAX_WEIGHT);
         }
         return new RingChange.Move(member.id(), zone, weight.asInt(member.weight()));
+    }
+
+    private RingChange replicas() throws InvalidException {
+        allowFields("replicas", "cache");
+        JsonNode replicas = body.path("replicas");
+        if (!replicas.isInt() || replicas.intValue() < 1 || replicas.intValue() > Ring.MAX_CONFIGURED_REPLICAS) {
+            throw new InvalidException("\"replicas\" must be an integer from 1 to " + Ring.MAX_CONFIGURED_REPLICAS);
+        }
+        return new RingChange.SetReplicas(
+                body.has("cache") ? text("cache", "the name of a cache") : null, replicas.intValue());
     }
 
     private RingChange abort() throws InvalidException {
