@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * both have the same {@linkplain Codec#canonical canonical} bytes. The second case takes a second request, with its own
  * timeout.
  *
+ * <p>The other <i>serial level</i>, {@link ConsistencyLevel#LOCAL_SERIAL}, limits these guarantees to one region.
+ *
  * <p><b>TTLs.</b> Unless the options set a TTL, a {@code put} uses the cache's default TTL. An atomic operation
  * keeps the expiry time of the value that it replaces, and uses the default TTL only if the key has no value.
  * The exception is a cache with {@link CacheOptions.Eviction#WRITTEN}.
@@ -176,10 +178,10 @@ public interface Cache<K, V> {
 
     /**
      * Deletes all entries, in a time that does not depend on their number. Always uses a majority of each key's
-     * replicas. On success, all earlier writes are gone; later writes are unaffected. After a failure, some entries may
-     * have been deleted.
+     * replicas; only those of one region if the write level needs no other. On success, all earlier writes are gone;
+     * later writes are unaffected. After a failure, some entries may have been deleted.
      *
-     * @param options may set a timeout
+     * @param options may set a consistency level and a timeout
      * @throws IllegalArgumentException if any other option is set
      * @throws MurmurException if the request fails
      */
@@ -198,12 +200,12 @@ public interface Cache<K, V> {
 
     /**
      * Invalidates all entries of this cache that have a {@linkplain RequestOptions#tags tag}, in a time that does not
-     * depend on their number. Needs a majority of the tag's replicas. No read at QUORUM and no atomic operation that
-     * starts afterwards finds such an entry. Writes that start afterwards are unaffected. After a failure, either all
-     * of the entries or none are invalidated.
+     * depend on their number. Needs a majority of the tag's replicas; only those of one region if the write level needs
+     * no other. No quorum read and no atomic operation on those replicas that starts afterwards finds such an entry.
+     * Writes that start afterwards are unaffected. After a failure, either all of the entries or none are invalidated.
      *
      * @param tag 1 to 255 bytes in UTF-8; it need not be in use
-     * @param options may set level SERIAL, tracing and a timeout
+     * @param options may set a consistency level, tracing and a timeout
      * @throws IllegalArgumentException if the tag is invalid or any other option is set
      * @throws MurmurException if the request fails
      */
@@ -235,7 +237,7 @@ public interface Cache<K, V> {
      * Atomically stores a value if the key has none. Otherwise the result has the
      * {@linkplain ConditionalResult#currentValue current value}.
      *
-     * @param options may set level SERIAL, a TTL, tags, tracing and a timeout
+     * @param options may set a serial level, a TTL, tags, tracing and a timeout
      * @throws IllegalArgumentException if any other option is set
      * @throws MurmurException if the request fails
      */
@@ -255,7 +257,7 @@ public interface Cache<K, V> {
      * Atomically stores a value if the key already has one.
      * Keeps the expiry time unless the options set a TTL.
      *
-     * @param options may set level SERIAL, a TTL, tags, tracing and a timeout
+     * @param options may set a serial level, a TTL, tags, tracing and a timeout
      * @throws IllegalArgumentException if any other option is set
      * @throws MurmurException if the request fails
      */
@@ -277,7 +279,7 @@ public interface Cache<K, V> {
      * {@link #MAX_COMPARE_AND_SET_BYTES}.
      * Keeps the expiry time unless the options set a TTL.
      *
-     * @param options may set level SERIAL, a TTL, tags, tracing and a timeout
+     * @param options may set a serial level, a TTL, tags, tracing and a timeout
      * @throws IllegalArgumentException if any other option is set
      * @throws MurmurException if the request fails
      */
@@ -297,7 +299,7 @@ public interface Cache<K, V> {
      * Atomically deletes a key if it has the expected value. Otherwise the result has the
      * {@linkplain ConditionalResult#currentValue current value}.
      *
-     * @param options may set level SERIAL, tracing and a timeout
+     * @param options may set a serial level, tracing and a timeout
      * @throws IllegalArgumentException if any other option is set
      * @throws MurmurException if the request fails
      */
@@ -317,7 +319,7 @@ public interface Cache<K, V> {
      * Atomically stores a value and returns the previous one, if any.
      * Keeps the expiry time unless the options set a TTL.
      *
-     * @param options may set level SERIAL, a TTL, tags, tracing and a timeout
+     * @param options may set a serial level, a TTL, tags, tracing and a timeout
      * @throws IllegalArgumentException if any other option is set
      * @throws MurmurException if the request fails
      */
@@ -336,7 +338,7 @@ public interface Cache<K, V> {
     /**
      * Atomically deletes a key and returns its previous value, if any.
      *
-     * @param options may set level SERIAL, tracing and a timeout
+     * @param options may set a serial level, tracing and a timeout
      * @throws IllegalArgumentException if any other option is set
      * @throws MurmurException if the request fails
      */
@@ -361,7 +363,7 @@ public interface Cache<K, V> {
      * Read it with {@link Codec#decimal}. If the current value is not such a number, or the sum overflows a
      * {@code long}, the operation fails with {@link InvalidRequestException} and changes nothing.
      *
-     * @param options may set level SERIAL, a TTL, tags, tracing and a timeout
+     * @param options may set a serial level, a TTL, tags, tracing and a timeout
      * @throws IllegalArgumentException if any other option is set
      * @throws MurmurException if the request fails
      */
@@ -402,7 +404,7 @@ public interface Cache<K, V> {
     /**
      * Atomically sets a value's TTL, counted from now. Returns false, and changes nothing, if the key has no value.
      *
-     * @param options must set {@code ttl}, {@code noExpiry} or {@code defaultTtl}, and may set level SERIAL, tracing
+     * @param options must set {@code ttl}, {@code noExpiry} or {@code defaultTtl}, and may set a serial level, tracing
      *     and a timeout
      * @throws IllegalArgumentException if no TTL or any other option is set
      * @throws MurmurException if the request fails
@@ -435,7 +437,7 @@ public interface Cache<K, V> {
      * Atomically returns the key's value, if any, and sets its TTL, counted from now. If a reply is lost, the TTL may
      * be set more than once before this method returns.
      *
-     * @param options must set {@code ttl}, {@code noExpiry} or {@code defaultTtl}, and may set level SERIAL, tracing
+     * @param options must set {@code ttl}, {@code noExpiry} or {@code defaultTtl}, and may set a serial level, tracing
      *     and a timeout
      * @throws IllegalArgumentException if no TTL or any other option is set
      * @throws MurmurException if the request fails
@@ -465,7 +467,7 @@ public interface Cache<K, V> {
      * <p>If conflicts use up the timeout, the operation fails with a {@link RequestTimeoutException}. The old and the
      * new encoded value together must not exceed {@link #MAX_COMPARE_AND_SET_BYTES}.
      *
-     * @param options may set level SERIAL, a TTL, tags, tracing and a timeout, which covers all attempts
+     * @param options may set a serial level, a TTL, tags, tracing and a timeout, which covers all attempts
      * @throws IllegalArgumentException if any other option is set
      * @throws MurmurException if the request fails
      */
@@ -488,7 +490,7 @@ public interface Cache<K, V> {
      * {@link Map#merge}, the function receives the current and the given value, and returns null to delete the key. The
      * rules of {@link #compute(Object, BiFunction, RequestOptions)} apply.
      *
-     * @param options may set level SERIAL, a TTL, tags, tracing and a timeout, which covers all attempts
+     * @param options may set a serial level, a TTL, tags, tracing and a timeout, which covers all attempts
      * @throws IllegalArgumentException if any other option is set
      * @throws MurmurException if the request fails
      */

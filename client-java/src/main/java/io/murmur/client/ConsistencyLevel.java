@@ -43,6 +43,12 @@ public interface ConsistencyLevel {
     ConsistencyLevel SERIAL = new DefaultConsistencyLevel(Level.SERIAL);
 
     /**
+     * A majority of the replicas in the client's {@linkplain MurmurClient.Builder#region region}. Requests are
+     * linearizable as long as only that region changes the key. Between regions, the last write wins.
+     */
+    ConsistencyLevel LOCAL_SERIAL = new DefaultConsistencyLevel(Level.LOCAL_SERIAL);
+
+    /**
      * Returns a level that requires {@code count} replicas, from 1 to 255, in any region.
      *
      * @throws IllegalArgumentException if the argument is out of range

@@ -98,7 +98,7 @@ public interface LoadingOptions {
      * Sets the consistency level of {@code put} and {@code delete}. The default is the cache's level. Loaded values are
      * stored atomically, which always needs a majority of the replicas.
      *
-     * @throws IllegalArgumentException if the level is {@code SERIAL}
+     * @throws IllegalArgumentException if the level is {@code SERIAL} or {@code LOCAL_SERIAL}
      */
     LoadingOptions writeConsistency(ConsistencyLevel level);
 

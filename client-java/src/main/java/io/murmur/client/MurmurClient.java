@@ -46,6 +46,9 @@ public interface MurmurClient extends AutoCloseable {
      */
     <K, V> Cache<K, V> cache(String name, Codec<K> keyCodec, Codec<V> valueCodec);
 
+    /** Returns the default level of atomic operations; see {@link Builder#serialConsistency}. */
+    ConsistencyLevel serialConsistency();
+
     /** Returns a lock like {@link #lock(String, LockOptions)}, with a lease of 30 s that is renewed automatically. */
     default FencedLock lock(String name) {
         return lock(name, LockOptions.defaults());
@@ -221,6 +224,21 @@ public interface MurmurClient extends AutoCloseable {
 
         /** Sets the zone that this client runs in. Replicas in that zone are preferred. */
         Builder zone(String zone);
+
+        /**
+         * Sets the region that this client runs in. The default is the region of the {@link #zone}, or else of the
+         * first seed. Requests go to another region only if this one does not respond, and never at
+         * {@link ConsistencyLevel#LOCAL_SERIAL}.
+         */
+        Builder region(String region);
+
+        /**
+         * Sets the default level of atomic operations, including those of loading caches. The default is
+         * {@link ConsistencyLevel#SERIAL}, which locks, semaphores, rate limiters and consumer groups always use.
+         *
+         * @throws IllegalArgumentException if the level is neither SERIAL nor LOCAL_SERIAL
+         */
+        Builder serialConsistency(ConsistencyLevel level);
 
         /**
          * Calls {@link #tls(SSLContext)} with the JDK's default context, which the {@code javax.net.ssl} system

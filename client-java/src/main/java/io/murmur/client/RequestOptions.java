@@ -37,7 +37,7 @@ public interface RequestOptions {
      * Sets the tags of stored values, for {@link Cache#invalidateTag}. Replaces any tags set earlier. Without tags, a
      * put removes the entry's previous tags, and an atomic operation keeps them.
      *
-     * <p>A write with tags first reads each tag at QUORUM, whatever its own level. A later asynchronous request can
+     * <p>A write with tags first reads each tag from a majority of replicas. A later asynchronous request can
      * therefore overtake it. Tags count towards the size limit of the value.
      *
      * @param tags at most 16 distinct tags, each of 1 to 255 bytes in UTF-8

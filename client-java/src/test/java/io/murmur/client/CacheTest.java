@@ -67,7 +67,7 @@ class CacheTest {
         assertThat(result.receivedAcks()).isEqualTo(2);
         assertThat(cache.get("greeting")).isEmpty();
         assertThat(other.get("greeting")).contains("hello");
-        assertThatThrownBy(() -> cache.clear(RequestOptions.defaults().consistency(ConsistencyLevel.ONE)))
+        assertThatThrownBy(() -> cache.clear(RequestOptions.defaults().noExpiry()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("does not apply to clear");
     }

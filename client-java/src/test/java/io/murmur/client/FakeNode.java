@@ -110,6 +110,7 @@ public final class FakeNode implements AutoCloseable {
     private final NodeId id;
     private final String name;
     private final String zone;
+    private volatile String region = "r";
     private final Channel server;
     private final Map<Key, Cell.Live> cells = new ConcurrentHashMap<>();
     private final List<Rule> rules = new ArrayList<>();
@@ -161,8 +162,12 @@ public final class FakeNode implements AutoCloseable {
         return id;
     }
 
+    void setRegion(String region) {
+        this.region = region;
+    }
+
     Member member() {
-        return new Member(id, name, "127.0.0.1", port(), "r", zone, 1);
+        return new Member(id, name, "127.0.0.1", port(), region, zone, 1);
     }
 
     void setRing(Ring known) {

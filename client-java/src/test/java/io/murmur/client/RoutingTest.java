@@ -148,6 +148,19 @@ class RoutingTest {
     }
 
     @Test
+    void staysInTheConfiguredRegionOrThatOfTheFirstSeed() {
+        n1.setRegion("east");
+        n2.setRegion("west");
+        cluster.assignOwners(1, cluster.nodes().toArray(new FakeNode[0]));
+
+        get(FakeCluster.texts(cluster.client()), 20);
+        get(FakeCluster.texts(cluster.client(builder -> builder.region("west"))), 10);
+
+        assertThat(gets(n1)).isEqualTo(20);
+        assertThat(gets(n2)).isEqualTo(10);
+    }
+
+    @Test
     void prefersRemoteReplicaOverLocalNonReplica() {
         cluster.assignOwners(1, n1);
         Cache<String, String> cache = FakeCluster.texts(cluster.client(builder -> builder.zone("z2")));

@@ -72,6 +72,7 @@ final class FrameFuzzer {
                 new ClientRequest.Change(42, 1, deadline, key, new AtomicOperation.GetAndTouch(1000)),
                 new ClientRequest.GetRing(6, 1, deadline),
                 new ClientRequest.AcquireTag(27, 1, deadline, key.cache(), "tag", 1000),
+                new ClientRequest.AcquireTag(9, 1, deadline, key.cache(), "tag", 1000, Level.LOCAL_SERIAL),
                 new ClientRequest.PutAll(
                         27, 1, deadline, List.of(entry), 1000, null, false, null, List.of(new TagGeneration("tag", 1))),
                 new ClientRequest.Change(22, 1, deadline, key, new AtomicOperation.Increment(-3, 1000)),

@@ -187,7 +187,7 @@ class RespSecurityTest {
         assertThat(client.receive()).isEqualTo("OK");
         assertThat(client.receive()).isEqualTo("OK");
         assertThat(client.receive()).isEqualTo("\"1\"");
-        assertThat(client.receive()).isEqualTo("[\"read\", \"ONE\", \"write\", \"ONE\"]");
+        assertThat(client.receive()).isEqualTo("[\"read\", \"ONE\", \"write\", \"ONE\", \"serial\", \"SERIAL\"]");
     }
 
     @Test

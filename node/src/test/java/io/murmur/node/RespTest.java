@@ -123,7 +123,8 @@ class RespTest {
         assertThat(client.run("RESET")).isEqualTo("RESET");
         assertThat(client.run("CLIENT GETNAME")).isEqualTo("nil");
         assertThat(client.run("CLIENT GETREDIR")).isEqualTo("-1");
-        assertThat(client.run("MURMUR LEVEL")).isEqualTo("[\"read\", \"LOCAL_QUORUM\", \"write\", \"LOCAL_QUORUM\"]");
+        assertThat(client.run("MURMUR LEVEL"))
+                .isEqualTo("[\"read\", \"LOCAL_QUORUM\", \"write\", \"LOCAL_QUORUM\", \"serial\", \"SERIAL\"]");
         assertThat(client.run("QUIT")).isEqualTo("OK");
         assertThat(client.isClosed()).isTrue();
     }
@@ -322,7 +323,8 @@ class RespTest {
             assertThat(client.run(command)).startsWith("(error) ERR").contains("needs 4 replicas");
         }
         assertThat(client.run("MURMUR LEVEL READ one WRITE all")).isEqualTo("OK");
-        assertThat(client.run("MURMUR LEVEL")).isEqualTo("[\"read\", \"ONE\", \"write\", \"ALL\"]");
+        assertThat(client.run("MURMUR LEVEL"))
+                .isEqualTo("[\"read\", \"ONE\", \"write\", \"ALL\", \"serial\", \"SERIAL\"]");
         assertThat(client.run("MURMUR LEVEL READ any"))
                 .isEqualTo("(error) ERR level ANY is for writes; read at ONE or above");
         assertThat(client.run("MURMUR LEVEL READ what")).startsWith("(error) ERR unknown level 'what'");
@@ -344,7 +346,8 @@ class RespTest {
     void acceptsLevelAndCacheOptionsInUserName() throws Exception {
         assertThat(client.run("AUTH anyone?read=one&write=2&cache=orders secret"))
                 .isEqualTo("OK");
-        assertThat(client.run("MURMUR LEVEL")).isEqualTo("[\"read\", \"ONE\", \"write\", \"2\"]");
+        assertThat(client.run("MURMUR LEVEL"))
+                .isEqualTo("[\"read\", \"ONE\", \"write\", \"2\", \"serial\", \"SERIAL\"]");
         assertThat(client.run("MURMUR CACHE")).isEqualTo("\"orders\"");
         assertThat(client.run("AUTH anyone?what=one secret"))
                 .startsWith("(error) ERR 'what=one' is not a login option");

@@ -12,6 +12,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.ClearMark;
 import io.murmur.model.HybridClock;
 import io.murmur.model.Key;
+import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
@@ -174,17 +175,26 @@ public final class QuorumShard {
      * @param deadlineNanos the deadline, on the monotonic clock
      */
     public <R> void change(Key key, long deadlineNanos, ChangeFunction<R> change, Consumer<CasOutcome<R>> callback) {
-        change(key, context.now(), deadlineNanos, change, callback);
+        change(key, Level.SERIAL, context.now(), deadlineNanos, change, callback);
     }
 
-    /** Applies a function to a key atomically, measuring timeouts from the arrival time {@code sinceNanos}. */
+    /**
+     * Applies a function to a key atomically, measuring timeouts from the arrival time {@code sinceNanos}.
+     *
+     * @param level see {@link ReplicaPlan#paxosLevel}
+     */
     public <R> void change(
-            Key key, long sinceNanos, long deadlineNanos, ChangeFunction<R> change, Consumer<CasOutcome<R>> callback) {
+            Key key,
+            Level level,
+            long sinceNanos,
+            long deadlineNanos,
+            ChangeFunction<R> change,
+            Consumer<CasOutcome<R>> callback) {
         if (clockGate.mustDelay()) {
-            clockGate.delay(() -> change(key, sinceNanos, deadlineNanos, change, callback));
+            clockGate.delay(() -> change(key, level, sinceNanos, deadlineNanos, change, callback));
             return;
         }
-        atomics.change(key, sinceNanos, deadlineNanos, change, null, callback);
+        atomics.change(key, level, sinceNanos, deadlineNanos, change, null, callback);
     }
 
     /**
@@ -192,12 +202,17 @@ public final class QuorumShard {
      * node.
      */
     public <R> void changeOnce(
-            Key key, long deadlineNanos, ChangeFunction<R> change, Origin origin, Consumer<CasOutcome<R>> callback) {
+            Key key,
+            Level level,
+            long deadlineNanos,
+            ChangeFunction<R> change,
+            Origin origin,
+            Consumer<CasOutcome<R>> callback) {
         if (clockGate.mustDelay()) {
-            clockGate.delay(() -> changeOnce(key, deadlineNanos, change, origin, callback));
+            clockGate.delay(() -> changeOnce(key, level, deadlineNanos, change, origin, callback));
             return;
         }
-        atomics.change(key, context.now(), deadlineNanos, change, origin, callback);
+        atomics.change(key, level, context.now(), deadlineNanos, change, origin, callback);
     }
 
     /**
@@ -209,21 +224,22 @@ public final class QuorumShard {
      */
     public <R> void changeAll(
             List<Key> keys, long deadlineNanos, TransactionFunction<R> change, Consumer<CasOutcome<R>> callback) {
-        changeAll(keys, context.now(), deadlineNanos, change, callback);
+        changeAll(keys, Level.SERIAL, context.now(), deadlineNanos, change, callback);
     }
 
-    /** Runs a transaction, measuring timeouts from the arrival time {@code sinceNanos}. */
+    /** Runs a transaction at a serial level, measuring timeouts from the arrival time {@code sinceNanos}. */
     public <R> void changeAll(
             List<Key> keys,
+            Level level,
             long sinceNanos,
             long deadlineNanos,
             TransactionFunction<R> change,
             Consumer<CasOutcome<R>> callback) {
         if (clockGate.mustDelay()) {
-            clockGate.delay(() -> changeAll(keys, sinceNanos, deadlineNanos, change, callback));
+            clockGate.delay(() -> changeAll(keys, level, sinceNanos, deadlineNanos, change, callback));
             return;
         }
-        transactions.change(keys, sinceNanos, deadlineNanos, change, callback);
+        transactions.change(keys, level, sinceNanos, deadlineNanos, change, callback);
     }
 
     /** Lists one page of a cache's keys. Calls {@code callback} exactly once, possibly before returning. */
@@ -345,12 +361,19 @@ public final class QuorumShard {
      * Changes a key atomically on the node's own behalf. The new cell gets a version of the current time, and the
      * operation does not count among the {@link #pendingCalls}, so a stopping node does not wait for it.
      */
-    public <R> void changeInBackground(Key key, ChangeFunction<R> change, Consumer<CasOutcome<R>> callback) {
+    public <R> void changeInBackground(
+            Key key, Level level, ChangeFunction<R> change, Consumer<CasOutcome<R>> callback) {
         // A prepared ballot is as old as the previous change, so it would not give the cell a current version.
         atomics.dropPreparedBallot(key);
         backgroundChanges++;
         atomics.change(
-                key, context.now(), context.now() + settings.writeTimeout().toNanos(), change, null, outcome -> {
+                key,
+                level,
+                context.now(),
+                context.now() + settings.writeTimeout().toNanos(),
+                change,
+                null,
+                outcome -> {
                     backgroundChanges--;
                     callback.accept(outcome);
                 });

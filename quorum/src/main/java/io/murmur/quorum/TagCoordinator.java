@@ -15,13 +15,18 @@ import io.murmur.quorum.call.CallLimits;
 import io.murmur.quorum.call.TraceRecorder.Caller;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.paxos.CasCoordinator;
+import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.read.ReadCoordinator;
 import java.time.Duration;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Serves {@link ClientRequest.AcquireTag}. A record is given twice the required lifetime, so most requests for a tag
- * need only a QUORUM read, and no Paxos round.
+ * need only a read from a majority, and no Paxos round.
+ *
+ * <p>A region can create a record on its own, but cannot extend one, because that could undo another region's
+ * invalidation. While a region is unreachable, it starts a new generation instead, which only causes misses.
  */
 final class TagCoordinator {
 
@@ -48,21 +53,33 @@ final class TagCoordinator {
         }
         long entryExpiry = CallLimits.expiry(request.timeToLiveMillis(), cache.timeToLive(), context.wallMillis());
         long minExpiry = entryExpiry == Cell.NEVER ? Cell.NEVER : entryExpiry + MARGIN_MILLIS;
-        reads.get(request, key, Level.QUORUM, (result, trace) -> {
+        ReplicaPlan plan = context.plans().plan(key, cache.replicas());
+        Level level = request.level() == null ? cache.writeLevel() : request.level();
+        boolean isRegional = plan.staysInRegion(level);
+        reads.get(request, key, isRegional ? Level.LOCAL_QUORUM : Level.QUORUM, (result, trace) -> {
             if (!(result instanceof ClientReply.Value found)) {
                 caller.complete(result, trace);
             } else if (found.cell() != null && found.cell().expiresAtMillis() >= minExpiry) {
                 caller.complete(new ClientReply.Changed(true, found.cell().value(), found.seen()), trace);
             } else {
+                boolean isLocal =
+                        isRegional && (found.cell() == null || !context.plans().isAvailable(plan, Level.EACH_QUORUM));
+                Cell.Live discarded = isLocal ? found.cell() : null;
                 atomics.<byte[]>change(
                         key,
+                        isLocal ? Level.LOCAL_SERIAL : context.plans().rewriteLevel(plan),
                         context.now(),
                         request.deadlineNanos(),
-                        (record, now) -> createOrExtend(record, minExpiry, now),
+                        (record, now) ->
+                                createOrExtend(isSameGeneration(record, discarded) ? null : record, minExpiry, now),
                         null,
                         outcome -> caller.complete(result(outcome), null));
             }
         });
+    }
+
+    private static boolean isSameGeneration(Cell.@Nullable Live one, Cell.@Nullable Live other) {
+        return one != null && other != null && Arrays.equals(one.value(), other.value());
     }
 
     private ChangeFunction.Step<byte[]> createOrExtend(Cell.@Nullable Live record, long minExpiry, long wallMillis) {

@@ -72,12 +72,14 @@ class StalledCoordinatorTest {
 
         bench.shard.change(
                 ShardTestBench.KEY,
+                Level.SERIAL,
                 arrivedNanos,
                 deadlineNanos,
                 (current, now) -> new ChangeFunction.Step.Put<>(new byte[1], Cell.NEVER, true),
                 outcomes::add);
         bench.shard.changeAll(
                 keys,
+                Level.SERIAL,
                 arrivedNanos,
                 deadlineNanos,
                 (current, now) -> new TransactionFunction.Changed<>(current, true),

@@ -1,6 +1,7 @@
 package io.murmur.client.internal;
 
 import io.murmur.client.ConnectionException;
+import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.Credentials;
 import io.murmur.client.CredentialsProvider;
 import io.murmur.client.MurmurClient;
@@ -9,9 +10,11 @@ import io.murmur.client.MurmurException.Effect;
 import io.murmur.client.RequestObserver;
 import io.murmur.client.internal.connection.ClientLoop;
 import io.murmur.client.internal.connection.Router;
+import io.murmur.client.internal.options.DefaultConsistencyLevel;
 import io.murmur.client.internal.options.DefaultCredentials;
 import io.murmur.client.internal.options.Durations;
 import io.murmur.model.Clock;
+import io.murmur.model.Level;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.wire.MessageCodec;
@@ -51,6 +54,8 @@ public final class DefaultClientBuilder implements MurmurClient.Builder {
     private Clock clock = new SystemClock();
     private String clientName = "java";
     private @Nullable String zone;
+    private @Nullable String region;
+    private Level serialLevel = Level.SERIAL;
     private @Nullable CredentialsProvider credentials;
     private @Nullable EventLoopGroup sharedGroup;
     private @Nullable ClientTlsFactory tls;
@@ -147,6 +152,23 @@ public final class DefaultClientBuilder implements MurmurClient.Builder {
     }
 
     @Override
+    public DefaultClientBuilder region(String region) {
+        this.region = Objects.requireNonNull(region, "region");
+        return this;
+    }
+
+    @Override
+    public DefaultClientBuilder serialConsistency(ConsistencyLevel level) {
+        Objects.requireNonNull(level, "level");
+        if (!(level instanceof DefaultConsistencyLevel given)
+                || !given.wireLevel().isSerial()) {
+            throw new IllegalArgumentException("the serial consistency must be SERIAL or LOCAL_SERIAL, not " + level);
+        }
+        this.serialLevel = given.wireLevel();
+        return this;
+    }
+
+    @Override
     public DefaultClientBuilder tls() {
         try {
             return tls(SSLContext.getDefault());
@@ -218,8 +240,8 @@ public final class DefaultClientBuilder implements MurmurClient.Builder {
                 clock,
                 MessageCodec::forClient,
                 WireWriter.zeroCopy());
-        Router router = new Router(loop, settings, zone, maxInFlight, minAttemptTimeout, seeds, observer);
-        DefaultMurmurClient client = new DefaultMurmurClient(loop, router, clock, requestTimeout);
+        Router router = new Router(loop, settings, region, zone, maxInFlight, minAttemptTimeout, seeds, observer);
+        DefaultMurmurClient client = new DefaultMurmurClient(loop, router, clock, requestTimeout, serialLevel);
         router.start();
         if (!waitsForNodes) {
             return client;

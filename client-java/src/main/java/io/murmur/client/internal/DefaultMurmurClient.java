@@ -4,6 +4,7 @@ import io.murmur.client.Cache;
 import io.murmur.client.CacheDescription;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.Codec;
+import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.FencedLock;
 import io.murmur.client.LeasedSemaphore;
 import io.murmur.client.LockOptions;
@@ -15,8 +16,10 @@ import io.murmur.client.internal.cache.CacheNames;
 import io.murmur.client.internal.cache.CacheRequests;
 import io.murmur.client.internal.connection.ClientLoop;
 import io.murmur.client.internal.connection.Router;
+import io.murmur.client.internal.options.DefaultConsistencyLevel;
 import io.murmur.client.internal.permit.ClientPermits;
 import io.murmur.model.Clock;
+import io.murmur.model.Level;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientRequest.ManageCache.Action;
@@ -38,21 +41,28 @@ public final class DefaultMurmurClient implements MurmurClient {
     private final ClientPermits clientPermits;
     private final Clock clock;
     private final Duration requestTimeout;
+    private final Level serialLevel;
 
-    DefaultMurmurClient(ClientLoop loop, Router router, Clock clock, Duration requestTimeout) {
+    DefaultMurmurClient(ClientLoop loop, Router router, Clock clock, Duration requestTimeout, Level serialLevel) {
         this.loop = loop;
         this.router = router;
         this.admin = new AdminOperations(router, clock, requestTimeout);
         this.clientPermits = new ClientPermits(router, clock, requestTimeout);
         this.clock = clock;
         this.requestTimeout = requestTimeout;
+        this.serialLevel = serialLevel;
+    }
+
+    @Override
+    public ConsistencyLevel serialConsistency() {
+        return new DefaultConsistencyLevel(serialLevel);
     }
 
     @Override
     public <K, V> Cache<K, V> cache(String name, Codec<K> keyCodec, Codec<V> valueCodec) {
         Objects.requireNonNull(keyCodec, "keyCodec");
         Objects.requireNonNull(valueCodec, "valueCodec");
-        CacheRequests requests = new CacheRequests(CacheNames.check(name), router, clock, requestTimeout);
+        CacheRequests requests = new CacheRequests(CacheNames.check(name), router, clock, requestTimeout, serialLevel);
         return new DefaultAsyncCache<>(requests, keyCodec.canonical(), valueCodec, false).synchronous();
     }
 

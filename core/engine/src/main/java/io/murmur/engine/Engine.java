@@ -35,6 +35,7 @@ import io.murmur.membership.RingConsensus;
 import io.murmur.membership.RingRecovery;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
+import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.CacheChange;
 import io.murmur.model.ring.ClusterVersion;
@@ -588,12 +589,13 @@ public final class Engine implements Receiver {
     /** Changes a key atomically; see {@link QuorumShard#change}. The callback runs on the caller's event loop. */
     public <R> void change(
             Key key,
+            Level level,
             long sinceNanos,
             long deadlineNanos,
             ChangeFunction<R> change,
             Executor callerLoop,
             Consumer<CasOutcome<R>> callback) {
-        router.shardOf(key).change(key, sinceNanos, deadlineNanos, change, callerLoop, callback);
+        router.shardOf(key).change(key, level, sinceNanos, deadlineNanos, change, callerLoop, callback);
     }
 
     /**

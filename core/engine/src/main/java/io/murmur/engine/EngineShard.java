@@ -22,6 +22,7 @@ import io.murmur.engine.clock.ClockMonitor;
 import io.murmur.handoff.HintEnvironment;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
+import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.protocol.ClientReply;
@@ -172,6 +173,7 @@ public final class EngineShard {
      */
     public <R> void changeAll(
             List<Key> keys,
+            Level level,
             long sinceNanos,
             long deadlineNanos,
             TransactionFunction<R> change,
@@ -182,12 +184,13 @@ public final class EngineShard {
                 sinceNanos,
                 callerLoop,
                 callback,
-                done -> quorum.changeAll(keys, sinceNanos, deadlineNanos, change, done));
+                done -> quorum.changeAll(keys, level, sinceNanos, deadlineNanos, change, done));
     }
 
     /** Changes a key of this shard atomically; see {@link QuorumShard#change}. Thread-safe. */
     <R> void change(
             Key key,
+            Level level,
             long sinceNanos,
             long deadlineNanos,
             ChangeFunction<R> change,
@@ -198,7 +201,7 @@ public final class EngineShard {
                 sinceNanos,
                 callerLoop,
                 callback,
-                done -> quorum.change(key, sinceNanos, deadlineNanos, change, done));
+                done -> quorum.change(key, level, sinceNanos, deadlineNanos, change, done));
     }
 
     /** Lists keys of this shard; see {@link QuorumShard#keys}. Thread-safe. */

@@ -58,6 +58,10 @@ public record CacheSettings(
             throw new IllegalArgumentException(
                     "read level of cache '" + name + "' cannot be ANY: it is for writes only");
         }
+        if (readLevel.equals(Level.LOCAL_SERIAL) || writeLevel.equals(Level.LOCAL_SERIAL)) {
+            throw new IllegalArgumentException("LOCAL_SERIAL cannot be a default level of cache '" + name
+                    + "'; select it in the client, or set resp.serial-level");
+        }
         if (timeToLive != null && (timeToLive.isNegative() || timeToLive.isZero())) {
             throw new IllegalArgumentException("time to live of cache '" + name + "' must be positive: " + timeToLive);
         }

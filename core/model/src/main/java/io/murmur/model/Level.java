@@ -10,6 +10,7 @@ import java.util.Locale;
  */
 public sealed interface Level {
 
+    // Add no default methods: Named would initialize this interface first, and these constants would be null.
     Level ANY = Named.ANY;
     Level ONE = Named.ONE;
     Level TWO = Named.TWO;
@@ -20,6 +21,10 @@ public sealed interface Level {
     Level LOCAL_QUORUM = Named.LOCAL_QUORUM;
     Level EACH_QUORUM = Named.EACH_QUORUM;
     Level SERIAL = Named.SERIAL;
+    Level LOCAL_SERIAL = Named.LOCAL_SERIAL;
+
+    /** Returns whether this is SERIAL or LOCAL_SERIAL. */
+    boolean isSerial();
 
     /** The named consistency levels. */
     enum Named implements Level {
@@ -38,7 +43,14 @@ public sealed interface Level {
         /** A majority of the replicas in every region. */
         EACH_QUORUM,
         /** A majority of all replicas, linearizable with the key's atomic operations. */
-        SERIAL
+        SERIAL,
+        /** A majority of the replicas in the coordinator's region, linearizable with that region's atomic operations. */
+        LOCAL_SERIAL;
+
+        @Override
+        public boolean isSerial() {
+            return this == SERIAL || this == LOCAL_SERIAL;
+        }
     }
 
     /** Returns the number of replicas that TWO, THREE or a {@link Count} requires, and 0 for the other levels. */
@@ -52,6 +64,11 @@ public sealed interface Level {
             if (replicas < 1 || replicas > 255) {
                 throw outOfRange(Integer.toString(replicas));
             }
+        }
+
+        @Override
+        public boolean isSerial() {
+            return false;
         }
 
         @Override
@@ -79,6 +96,7 @@ public sealed interface Level {
             }
         }
         throw new IllegalArgumentException("unknown level '" + text
-                + "': use ANY, ONE, TWO, THREE, QUORUM, ALL, LOCAL_ONE, LOCAL_QUORUM, EACH_QUORUM, SERIAL or a number");
+                + "': use ANY, ONE, TWO, THREE, QUORUM, ALL, LOCAL_ONE, LOCAL_QUORUM, EACH_QUORUM, SERIAL,"
+                + " LOCAL_SERIAL or a number");
     }
 }

@@ -3,8 +3,10 @@ package io.murmur.protocol;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.Level;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import java.util.Collections;
 import java.util.List;
@@ -24,6 +26,11 @@ public sealed interface ClientReply extends Message.Reply {
      * @param trace the request's trace, or null if none was requested or no replica was contacted
      */
     record One(long id, long epoch, Result result, @Nullable Trace trace) implements ClientReply {
+
+        @Override
+        public int sinceVersion() {
+            return trace != null && trace.level().equals(Level.LOCAL_SERIAL) ? ClusterVersion.V2 : ClusterVersion.V1;
+        }
 
         /** Creates a reply without a trace. */
         public One(long id, long epoch, Result result) {

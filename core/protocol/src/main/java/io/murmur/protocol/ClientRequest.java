@@ -4,6 +4,7 @@ import io.murmur.model.Key;
 import io.murmur.model.Level;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
+import io.murmur.model.ring.ClusterVersion;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,16 @@ public sealed interface ClientRequest extends Message.Request {
 
     /** Maximum number of keys in the reply to one {@link GetKeys}. */
     int MAX_LISTED_KEYS = 1 << 12;
+
+    /** Returns the requested consistency level, or null for the default or if the request has none. */
+    default @Nullable Level level() {
+        return null;
+    }
+
+    @Override
+    default int sinceVersion() {
+        return Level.LOCAL_SERIAL.equals(level()) ? ClusterVersion.V2 : ClusterVersion.V1;
+    }
 
     /**
      * Reads one key.
@@ -257,12 +268,12 @@ public sealed interface ClientRequest extends Message.Request {
     }
 
     /**
-     * Executes one linearizable atomic operation. It always uses a majority of the key's replicas, so it has no
-     * consistency level.
+     * Executes one linearizable atomic operation.
      *
      * @param traced see {@link Get}
      * @param origin see {@link Put}; if null, each retry applies the operation again
      * @param tags see {@link Put}; if empty, an operation that modifies an entry keeps its tags
+     * @param level SERIAL or LOCAL_SERIAL
      */
     record Change(
             long id,
@@ -272,8 +283,28 @@ public sealed interface ClientRequest extends Message.Request {
             AtomicOperation operation,
             boolean traced,
             @Nullable Origin origin,
-            List<TagGeneration> tags)
+            List<TagGeneration> tags,
+            Level level)
             implements ClientRequest {
+
+        public Change {
+            if (!level.isSerial()) {
+                throw new IllegalArgumentException("an atomic operation needs SERIAL or LOCAL_SERIAL, not " + level);
+            }
+        }
+
+        /** Creates a request at SERIAL. */
+        public Change(
+                long id,
+                long epoch,
+                long deadlineNanos,
+                Key key,
+                AtomicOperation operation,
+                boolean traced,
+                @Nullable Origin origin,
+                List<TagGeneration> tags) {
+            this(id, epoch, deadlineNanos, key, operation, traced, origin, tags, Level.SERIAL);
+        }
 
         /** Creates a request without tags. */
         public Change(
@@ -303,13 +334,26 @@ public sealed interface ClientRequest extends Message.Request {
      * {@link ClientReply.Written}, or a failure, after which the cache may be partly cleared.
      *
      * @param origin see {@link Put}
+     * @param level a write level, which selects the regions that the majority is taken from
      */
     record Clear(
             long id,
             long epoch,
             long deadlineNanos,
             String cache,
-            @Nullable Origin origin) implements ClientRequest {}
+            @Nullable Origin origin,
+            @Nullable Level level) implements ClientRequest {
+
+        /** Creates a request at QUORUM. */
+        public Clear(long id, long epoch, long deadlineNanos, String cache, @Nullable Origin origin) {
+            this(id, epoch, deadlineNanos, cache, origin, Level.QUORUM);
+        }
+
+        @Override
+        public int sinceVersion() {
+            return Level.QUORUM.equals(level) ? ClusterVersion.V1 : ClusterVersion.V2;
+        }
+    }
 
     /**
      * Creates, alters or drops a cache in the whole cluster. The result is a {@link ClientReply.Changed} or a failure.
@@ -418,13 +462,31 @@ public sealed interface ClientRequest extends Message.Request {
 
     /**
      * Returns a tag's current generation, and creates or extends its {@link TagRecord} if necessary. Idempotent. The
-     * result is a {@link ClientReply.Changed} with the record's value, or a failure. A {@link Delete} of the record at
-     * SERIAL invalidates the tag.
+     * result is a {@link ClientReply.Changed} with the record's value, or a failure. A {@link Delete} of the record
+     * invalidates the tag.
      *
      * @param timeToLiveMillis the TTL of an entry that the record must outlive, as in {@link Put}
+     * @param level the level at which that entry will be written
      */
-    record AcquireTag(long id, long epoch, long deadlineNanos, String cache, String tag, long timeToLiveMillis)
+    record AcquireTag(
+            long id,
+            long epoch,
+            long deadlineNanos,
+            String cache,
+            String tag,
+            long timeToLiveMillis,
+            @Nullable Level level)
             implements ClientRequest {
+
+        /** Creates a request at QUORUM. */
+        public AcquireTag(long id, long epoch, long deadlineNanos, String cache, String tag, long timeToLiveMillis) {
+            this(id, epoch, deadlineNanos, cache, tag, timeToLiveMillis, Level.QUORUM);
+        }
+
+        @Override
+        public int sinceVersion() {
+            return Level.QUORUM.equals(level) ? ClusterVersion.V1 : ClusterVersion.V2;
+        }
 
         /** Returns the key of the tag's record. */
         public Key key() {

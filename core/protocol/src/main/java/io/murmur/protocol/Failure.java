@@ -72,8 +72,14 @@ public sealed interface Failure {
 
         @Override
         public String message() {
+            return messageForMajority() + ", or use a lower level for plain reads and writes; atomic operations need a"
+                    + " majority of all replicas, or of one region's at LOCAL_SERIAL";
+        }
+
+        /** Returns the message for a request that needs a majority, so that no lower level would help. */
+        public String messageForMajority() {
             return "unavailable: the consistency level needs " + required + " replicas and only " + alive
-                    + " are alive; use a lower level, or restore the nodes that are down";
+                    + " are alive; restore the nodes that are down";
         }
     }
 

@@ -29,7 +29,8 @@ final class Guards {
     private static final Logger LOG = LoggerFactory.getLogger(Guards.class);
 
     private static final RequestOptions READ = RequestOptions.defaults().consistency(ConsistencyLevel.QUORUM);
-    private static final RequestOptions WRITE = RequestOptions.defaults().noExpiry();
+    private static final RequestOptions WRITE =
+            RequestOptions.defaults().consistency(ConsistencyLevel.SERIAL).noExpiry();
     private static final String COUNTER = "counter";
 
     /** The lowest valid counter value. A lower value means that the counter is new or was cleared. */

@@ -144,7 +144,7 @@ public final class MurmurSinkTask extends SinkTask {
     private void write(Cache<byte[], byte[]> cache) {
         if (clearReason != null) {
             LOG.warn("Clearing the whole cache because of {}", clearReason);
-            cache.clear();
+            cache.clear(QUORUM);
             clearReason = null;
         }
         List<Write> writes = List.copyOf(unwritten.values());

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.murmur.client.Codec;
+import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.CredentialsProvider;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.RequestObserver;
@@ -63,6 +64,8 @@ public class MurmurAutoConfiguration {
                 .connectInBackground();
         properties.getSeeds().forEach(builder::seed);
         Optional.ofNullable(properties.getZone()).ifPresent(builder::zone);
+        Optional.ofNullable(properties.getRegion()).ifPresent(builder::region);
+        builder.serialConsistency(ConsistencyLevel.parse(properties.getSerialConsistency()));
         observers.orderedStream().forEach(builder::observer);
         String user = properties.getUsername();
         if (user != null) {

@@ -34,6 +34,12 @@ public class MurmurProperties {
     /** Zone that the application runs in. Replicas in that zone are preferred. */
     private @Nullable String zone;
 
+    /** Region that the application runs in. Defaults to the region of the zone, or else of the first seed. */
+    private @Nullable String region;
+
+    /** Level of atomic operations, synchronized loads and sessions: SERIAL, or LOCAL_SERIAL for one region. */
+    private String serialConsistency = "SERIAL";
+
     /** User name, if the cluster requires authentication. */
     private @Nullable String username;
 
@@ -88,6 +94,22 @@ public class MurmurProperties {
 
     public void setZone(@Nullable String zone) {
         this.zone = zone;
+    }
+
+    public @Nullable String getRegion() {
+        return region;
+    }
+
+    public void setRegion(@Nullable String region) {
+        this.region = region;
+    }
+
+    public String getSerialConsistency() {
+        return serialConsistency;
+    }
+
+    public void setSerialConsistency(String serialConsistency) {
+        this.serialConsistency = serialConsistency;
     }
 
     public @Nullable String getUsername() {

@@ -33,7 +33,7 @@ final class ClientOptions {
             names = "--level",
             paramLabel = "LEVEL",
             description = "consistency level: ONE, TWO, THREE, QUORUM, ALL, LOCAL_ONE, LOCAL_QUORUM, EACH_QUORUM,"
-                    + " SERIAL, a replica count, or ANY for writes (default: the cache's level)")
+                    + " SERIAL, LOCAL_SERIAL, a replica count, or ANY for writes (default: the cache's level)")
     private @Nullable String level;
 
     @Option(

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.Level;
 import io.murmur.model.Limits;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.CacheSteps;
@@ -306,7 +307,14 @@ public final class ConfigurationReader {
                 cache,
                 number(Setting.RESP_MAX_CONNECTIONS, 1, 1_000_000),
                 get(Setting.RESP_CACHE_BY_PREFIX, Setting::parseBoolean),
-                get(Setting.RESP_HOLD_SOCKETS, Setting::parseBoolean));
+                get(Setting.RESP_HOLD_SOCKETS, Setting::parseBoolean),
+                get(Setting.RESP_SERIAL_LEVEL, text -> {
+                    Level level = Level.parse(text);
+                    if (!level.isSerial()) {
+                        throw new IllegalArgumentException("it must be SERIAL or LOCAL_SERIAL");
+                    }
+                    return level;
+                }));
     }
 
     /** Reads the security settings, and reports all missing ones in a single error. */

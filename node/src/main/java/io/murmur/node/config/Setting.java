@@ -32,6 +32,11 @@ public enum Setting {
     RESP_ENABLED("resp.enabled", "true", "whether to accept Redis clients"),
     RESP_PORT("resp.port", "6379", "the port for Redis clients, on 'host'; 0 picks a free port"),
     RESP_CACHE("resp.cache", "default", "the cache that Redis clients use unless they select another"),
+    RESP_SERIAL_LEVEL(
+            "resp.serial-level",
+            "SERIAL",
+            "default level of atomic Redis commands: SERIAL (across all regions) or LOCAL_SERIAL (within this"
+                    + " node's region)"),
     RESP_MAX_CONNECTIONS(
             "resp.max-connections",
             "10000",

@@ -11,6 +11,7 @@ import io.murmur.engine.ReplicaInspector;
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
+import io.murmur.model.Level;
 import io.murmur.model.ReservedKey;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
@@ -64,23 +65,25 @@ public final class DataAdapter implements DataBackend {
     @Override
     public <R> void change(
             Key key,
+            Level level,
             long sinceNanos,
             long deadlineNanos,
             ChangeFunction<R> change,
             Executor callerLoop,
             Consumer<CasOutcome<R>> callback) {
-        engine.change(key, sinceNanos, deadlineNanos, change, callerLoop, callback);
+        engine.change(key, level, sinceNanos, deadlineNanos, change, callerLoop, callback);
     }
 
     @Override
     public <R> void changeAll(
             List<Key> keys,
+            Level level,
             long sinceNanos,
             long deadlineNanos,
             TransactionFunction<R> change,
             Executor callerLoop,
             Consumer<CasOutcome<R>> callback) {
-        engine.shardOf(keys.get(0)).changeAll(keys, sinceNanos, deadlineNanos, change, callerLoop, callback);
+        engine.shardOf(keys.get(0)).changeAll(keys, level, sinceNanos, deadlineNanos, change, callerLoop, callback);
     }
 
     @Override

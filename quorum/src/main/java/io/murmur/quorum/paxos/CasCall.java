@@ -86,7 +86,9 @@ public final class CasCall<R> {
 
     /** Returns whether this operation may run while a transaction holds {@code lock}. */
     boolean canBypass(TransactionLock lock) {
-        return change instanceof TransactionStep<?> step && step.canBypass(lock);
+        return change instanceof RegionalDeletion<?> deletion
+                ? deletion.canBypass(lock)
+                : change instanceof TransactionStep<?> step && step.canBypass(lock);
     }
 
     @Nullable

@@ -20,19 +20,21 @@ import io.murmur.quorum.call.TraceRecorder.Caller;
 import io.murmur.quorum.common.QuorumCounters;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.plan.ReplicaPlan;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Starts the atomic operations that one shard coordinates, with one {@link CasProposer} for each key in use. */
+/** Starts the atomic operations that one shard coordinates, with one {@link CasProposer} per key and level. */
 public final class CasCoordinator {
 
     private final CallContext context;
     private final Runnable sendBatches;
-    private final Map<Key, CasProposer> proposers = new HashMap<>();
+    private final Map<Key, List<CasProposer>> proposers = new HashMap<>();
     private final CasProposer.Shared shared;
     private final long writeTimeoutNanos;
 
@@ -46,17 +48,19 @@ public final class CasCoordinator {
         this.context = context;
         this.sendBatches = sendBatches;
         this.shared = new CasProposer.Shared(
-                new PreparedBallot.Registry(), new CasFairness(), resolveLock, proposers::remove);
+                new PreparedBallot.Registry(), new CasFairness(), resolveLock, this::onProposerEnd);
         this.writeTimeoutNanos = context.settings().writeTimeout().toNanos();
     }
 
     /**
      * Applies a function to a key atomically, and calls {@code callback} exactly once.
      *
+     * @param level see {@link ReplicaPlan#paxosLevel}
      * @param origin the identity of the operation if its client may retry it, otherwise null
      */
     public <R> void change(
             Key key,
+            Level level,
             long sinceNanos,
             long deadlineNanos,
             ChangeFunction<R> change,
@@ -74,10 +78,18 @@ public final class CasCoordinator {
         ReplicaPlan plan = context.plans().plan(key, cache.replicas());
         OperationCaller<R> operation = new OperationCaller<>(context.slowCalls(), callback);
         TraceRecorder trace = context.startTrace(
-                Trace.Kind.CHANGE, sinceNanos, deadlineNanos, key, Level.SERIAL, plan, writeTimeoutNanos, operation);
+                Trace.Kind.CHANGE,
+                sinceNanos,
+                deadlineNanos,
+                key,
+                plan.paxosLevel(level),
+                plan,
+                writeTimeoutNanos,
+                operation);
         change(
                 trace,
                 plan,
+                level,
                 change,
                 operation.newCallback(trace, context.counters()),
                 context.times().markRetryIfDelayed(origin));
@@ -98,10 +110,11 @@ public final class CasCoordinator {
         ReplicaPlan plan = context.plans().plan(key, cache.replicas());
         long deadlineNanos = context.times().deadline(request.deadlineNanos(), request.origin());
         TraceRecorder trace = context.startTrace(
-                Trace.Kind.CHANGE, context.now(), deadlineNanos, key, Level.SERIAL, plan, writeTimeoutNanos, caller);
+                Trace.Kind.CHANGE, context.now(), deadlineNanos, key, request.level(), plan, writeTimeoutNanos, caller);
         change(
                 trace,
                 plan,
+                request.level(),
                 new ClientOperation(request.operation(), cache.timeToLive(), request.tags()),
                 new CasCall.Callback<ClientOperation.Outcome>() {
                     @Override
@@ -121,15 +134,23 @@ public final class CasCoordinator {
                 context.times().markRetryIfDelayed(request.origin()));
     }
 
-    /** Queues an atomic operation behind the other operations on its key, using a trace that the caller has started. */
+    /** Queues an atomic operation behind the others of its key and level, using a trace that the caller has started. */
     public <R> void change(
             TraceRecorder trace,
             ReplicaPlan plan,
+            Level requestedLevel,
             ChangeFunction<R> change,
             CasCall.Callback<R> callback,
             @Nullable Origin origin) {
-        CasCall<R> call = new CasCall<>(trace, change, callback, origin);
-        Failure rejection = context.clockGate().writeRejection(Level.SERIAL, plan);
+        Level level = plan.paxosLevel(requestedLevel);
+        ChangeFunction<R> function = plan.staysInRegion(level) && change.isDeletion()
+                ? new RegionalDeletion<>(change, context.plans().localRegion())
+                : change;
+        CasCall<R> call = new CasCall<>(trace, function, callback, origin);
+        Failure rejection = plan.rejection(level);
+        if (rejection == null) {
+            rejection = context.clockGate().writeRejection(level, plan);
+        }
         if (rejection == null) {
             rejection = context.times().observe(origin);
         }
@@ -138,10 +159,10 @@ public final class CasCoordinator {
             return;
         }
         sendBatches.run();
-        CasProposer existing = proposers.get(trace.key());
+        CasProposer existing = proposer(trace.key(), level);
         if (existing == null) {
-            CasProposer first = new CasProposer(context, shared, trace.key(), plan, call);
-            proposers.put(trace.key(), first);
+            CasProposer first = new CasProposer(context, shared, trace.key(), level, plan, call);
+            proposers.computeIfAbsent(trace.key(), key -> new ArrayList<>(1)).add(first);
             first.start();
         } else if (existing.isFull() && !call.isUrgent()) {
             context.counters().countOverload();
@@ -153,6 +174,29 @@ public final class CasCoordinator {
         }
     }
 
+    private @Nullable CasProposer proposer(Key key, Level level) {
+        for (CasProposer proposer : proposers.getOrDefault(key, List.of())) {
+            if (proposer.level().equals(level)) {
+                return proposer;
+            }
+        }
+        return null;
+    }
+
+    private void onProposerEnd(Key key, CasProposer proposer) {
+        List<CasProposer> ofKey = proposers.get(key);
+        if (ofKey != null && ofKey.remove(proposer) && ofKey.isEmpty()) {
+            proposers.remove(key);
+        }
+    }
+
+    /** Returns the level for a read that needs Paxos. The read joins SERIAL operations instead of preempting them. */
+    public Level readLevel(Key key, ReplicaPlan plan) {
+        return proposer(key, Level.SERIAL) != null
+                ? Level.SERIAL
+                : context.plans().rewriteLevel(plan);
+    }
+
     /** Returns whether this shard has atomic operations on {@code key} in flight. */
     public boolean isChanging(Key key) {
         return !proposers.isEmpty() && proposers.containsKey(key);
@@ -160,8 +204,8 @@ public final class CasCoordinator {
 
     /** Returns the most recently queued operation on {@code key}, or null if there is none. */
     public @Nullable CasCall<?> lastOperation(Key key) {
-        CasProposer proposer = proposers.get(key);
-        return proposer == null ? null : proposer.last();
+        List<CasProposer> ofKey = proposers.get(key);
+        return ofKey == null ? null : ofKey.getLast().last();
     }
 
     /** Forgets the ballot that was prepared in advance for {@code key}, or for all keys that a clear mark covers. */

@@ -56,6 +56,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link InDoubtProposals} resolves proposals with an unknown outcome, and {@link CasBatch} deduplicates client
  * retries.
+ * <h2>Regions</h2>
+ *
+ * <p>A proposer has one {@linkplain ReplicaPlan#paxosLevel level}, which defines its majorities. At LOCAL_SERIAL, only
+ * the replicas of this region are acceptors, and the others receive each committed cell as a plain write.
  * <h2>Ring changes</h2>
  *
  * <p>A promise is valid only for one epoch of the partition. When the epoch changes, the proposer restarts with a new
@@ -65,6 +69,12 @@ final class CasProposer implements PendingOperation {
 
     /** Interval for checking whether enough replicas are reachable again to resolve an in-doubt proposal. */
     private static final Duration IN_DOUBT_POLL_INTERVAL = Duration.ofMillis(100);
+
+    /** Interval for checking the local replica for a lock whose release needs another region. */
+    private static final long REMOTE_LOCK_POLL_NANOS = Duration.ofMillis(30).toNanos();
+
+    /** Delay of the next prepare phase under such a lock. Fast local rounds would preempt every attempt to release it. */
+    private static final long REMOTE_LOCK_BACKOFF_NANOS = Duration.ofMillis(400).toNanos();
 
     /** No request has this id. */
     private static final long NO_REQUEST_ID = -1;
@@ -105,6 +115,7 @@ final class CasProposer implements PendingOperation {
     private final CallContext context;
     private final Shared shared;
     private final Key key;
+    private final Level level;
     private final CasQueue queue;
     private final InDoubtProposals doubts = new InDoubtProposals();
     private final CasTimer timer;
@@ -122,14 +133,15 @@ final class CasProposer implements PendingOperation {
     private boolean isTimeoutShortened;
 
     /** Creates a proposer for {@code key}, and queues its first operation. */
-    CasProposer(CallContext context, Shared shared, Key key, ReplicaPlan plan, CasCall<?> first) {
+    CasProposer(CallContext context, Shared shared, Key key, Level level, ReplicaPlan plan, CasCall<?> first) {
         this.context = context;
         this.shared = shared;
         this.key = key;
+        this.level = level;
         this.queue = new CasQueue(context);
         this.timer = new CasTimer(context, shared.fairness(), key);
         this.lockWaiter = new TransactionLockWaiter(context.environment().storage(), shared.resolveLock(), key);
-        this.round = new CasRound(context, plan, false, 0);
+        this.round = new CasRound(context, plan, level, false, 0);
         this.trace = first.trace();
         this.ballot = context.hybridClock().stamp();
         add(first);
@@ -143,6 +155,10 @@ final class CasProposer implements PendingOperation {
     @Override
     public ReplicaPlan plan() {
         return round.plan();
+    }
+
+    Level level() {
+        return level;
     }
 
     boolean isFull() {
@@ -192,10 +208,10 @@ final class CasProposer implements PendingOperation {
             plan = context.plans().plan(key, plan.replicas());
         }
         queue.onRoundStart();
-        PreparedBallot prepared = shared.preparedBallots().take(key, plan.epoch());
+        PreparedBallot prepared = shared.preparedBallots().take(key, plan.epoch(), level);
         isFollowUp = prepared != null;
         if (prepared == null && doubts.isEmpty() && lockWaiter.isLockedLocally(plan, queue)) {
-            pause(CasTimer.LOCK_POLL_NANOS, this::start);
+            pause(isWaitingForOtherRegion() ? REMOTE_LOCK_POLL_NANOS : CasTimer.LOCK_POLL_NANOS, this::start);
             return;
         }
         if (prepared != null
@@ -257,7 +273,11 @@ final class CasProposer implements PendingOperation {
         id = context.calls().open(this);
         isTimeoutShortened = false;
         round = new CasRound(
-                context, plan, phaseOfRound == Phase.ACCEPTING, context.plans().alive(plan));
+                context,
+                plan,
+                level,
+                phaseOfRound == Phase.ACCEPTING,
+                context.plans().alive(plan));
         if (round.responses().cannotSucceed() && waitForReplicas()) {
             return false;
         }
@@ -356,6 +376,11 @@ final class CasProposer implements PendingOperation {
         });
     }
 
+    private boolean isWaitingForOtherRegion() {
+        return round.plan().staysInRegion(level)
+                && lockWaiter.isWaitingOutside(context.plans().localRegion());
+    }
+
     private void pause(long nanos, Runnable callback) {
         phase = Phase.PAUSED;
         context.calls().close(id);
@@ -402,7 +427,7 @@ final class CasProposer implements PendingOperation {
                 .validate(
                         key,
                         entry,
-                        Level.QUORUM,
+                        round.plan().majorityLevel(level),
                         deadlineNanos,
                         areValid -> {
                             if (round == validated && phase == Phase.PREPARING) {
@@ -442,6 +467,9 @@ final class CasProposer implements PendingOperation {
             // Steps of the transaction that holds the lock run immediately. Other operations wait for its release.
             pause(CasTimer.LOCK_POLL_NANOS, this::start);
             lockWaiter.onLockFound(batch.lock());
+            if (isWaitingForOtherRegion() && phase == Phase.PAUSED) {
+                pause(REMOTE_LOCK_BACKOFF_NANOS, this::start);
+            }
         } else if (batch.isEmpty()) {
             start();
         } else if (!batch.isChanged()
@@ -468,7 +496,7 @@ final class CasProposer implements PendingOperation {
         List<Applied<?>> inTime = batch.operations().stream()
                 .filter(applied -> queue.arrivedBeforePrepare(applied.call()))
                 .toList();
-        shared.preparedBallots().putUnused(key, current, ballot, round.plan().epoch());
+        shared.preparedBallots().putUnused(key, current, ballot, round.plan().epoch(), level);
         complete(inTime, current == null ? null : current.version(), Integer.bitCount(round.holdersOf(current)));
     }
 
@@ -486,7 +514,7 @@ final class CasProposer implements PendingOperation {
 
     private void accepted() {
         Proposal accepted = Objects.requireNonNull(proposal);
-        if (round.storeHints(id, trace, accepted.cell())) {
+        if (round.propagate(id, trace, accepted.cell())) {
             id = NO_REQUEST_ID;
         }
         doubts.clear();
@@ -502,6 +530,7 @@ final class CasProposer implements PendingOperation {
                                     accepted.cell(),
                                     accepted.next(),
                                     round.plan().epoch(),
+                                    level,
                                     true));
         }
         complete(

@@ -31,6 +31,10 @@ final class CasRound {
     private final CallContext context;
     private final QuorumRule rule;
     private final boolean isAccepting;
+
+    /** Replicas that take no part in this phase, and only receive its result: other regions' at LOCAL_SERIAL. */
+    private final int learners;
+
     private final int alive;
     private int replied;
     /** Replicas that rejected the ballot and will also reject any duplicate of the request. */
@@ -46,17 +50,18 @@ final class CasRound {
      * Creates a Paxos phase, without sending its request.
      *
      * @param isAccepting true for the accept phase, false for the prepare phase
-     * @param alive the replicas to contact
+     * @param alive the replicas that are alive
      */
-    CasRound(CallContext context, ReplicaPlan plan, boolean isAccepting, int alive) {
+    CasRound(CallContext context, ReplicaPlan plan, Level level, boolean isAccepting, int alive) {
         this.context = context;
         this.plan = plan;
-        this.rule = plan.rule(Level.SERIAL);
+        this.rule = plan.rule(level);
+        this.learners = level.equals(Level.LOCAL_SERIAL) ? plan.remoteReplicas() : 0;
         this.responses = new ResponseTracker(plan, rule, alive);
         this.startedNanos = context.now();
         this.promised = new PrepareResponses(plan.size());
         this.isAccepting = isAccepting;
-        this.alive = alive;
+        this.alive = alive & ~learners;
     }
 
     ReplicaPlan plan() {
@@ -182,25 +187,33 @@ final class CasRound {
 
     @Nullable
     Timer scheduleLivenessRetry(long deadlineNanos, Runnable retry) {
-        return context.plans().scheduleLivenessRetry(deadlineNanos, plan, alive, retry);
+        return context.plans().scheduleLivenessRetry(deadlineNanos, plan, alive | learners, retry);
     }
 
     int unreachable() {
-        return plan.all() & ~alive;
+        return plan.all() & ~alive & ~learners;
     }
 
     /**
-     * Stores hints of the accepted cell: now for replicas that are down or failed, and at the deadline for those that
-     * do not reply.
+     * Sends the committed cell to the learners as a plain write. Stores hints: now for replicas that are down or
+     * failed, and at the deadline for those that do not reply.
      *
      * @return whether late replies to request {@code id} are now awaited
      */
-    boolean storeHints(long id, TraceRecorder trace, Cell cell) {
-        int silent = alive & ~replied & ~localMask();
+    boolean propagate(long id, TraceRecorder trace, Cell cell) {
+        // A transaction's lock would only block the key in other regions.
+        int recipients = learners == 0 || TransactionLock.of(cell) != null ? 0 : learners;
+        int sent = recipients == 0 ? 0 : recipients & context.plans().alive(plan);
+        for (int left = sent; left != 0; left &= left - 1) {
+            PeerRequest write = new PeerRequest.Write(id, plan.epoch(), trace.deadlineNanos(), trace.key(), cell);
+            context.requests().send(trace, plan, Integer.numberOfTrailingZeros(left), write, trace.reason());
+        }
+        int silent = (alive & ~replied & ~localMask()) | sent;
         if (silent != 0) {
             context.lateAcknowledgements().await(id, trace, plan, cell, silent, null);
         }
-        context.requests().storeHint(trace, plan, (unreachable() | rejecting) & ~localMask(), cell);
+        context.requests()
+                .storeHint(trace, plan, (unreachable() | rejecting | (recipients & ~sent)) & ~localMask(), cell);
         return silent != 0;
     }
 

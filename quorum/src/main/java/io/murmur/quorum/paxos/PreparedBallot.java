@@ -3,6 +3,7 @@ package io.murmur.quorum.paxos;
 import io.murmur.model.Cell;
 import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
+import io.murmur.model.Level;
 import io.murmur.model.Version;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,10 +16,11 @@ import org.jspecify.annotations.Nullable;
  * @param cell the cell that a majority holds
  * @param next the ballot that the same majority has promised, or null if no follow-up was expected
  * @param epoch the partition's epoch at that time
+ * @param level the level that this majority meets
  * @param isPromisedAhead whether the ballot was promised as part of an accept request, in which case replicas reject it
  *     for operation ids that they already know; otherwise only operations without an id may use it
  */
-record PreparedBallot(Cell cell, @Nullable Version next, long epoch, boolean isPromisedAhead) {
+record PreparedBallot(Cell cell, @Nullable Version next, long epoch, Level level, boolean isPromisedAhead) {
 
     /** Maximum age at which a prepared ballot is still tried. */
     static final long MAX_AGE_MILLIS = 10_000;
@@ -35,13 +37,13 @@ record PreparedBallot(Cell cell, @Nullable Version next, long epoch, boolean isP
         private long bytes;
 
         /**
-         * Removes and returns a key's entry, or null if it has none for this epoch. A ballot is valid for one proposal
-         * only.
+         * Removes and returns a key's entry, or null if it has none for this epoch and level. A ballot is valid for one
+         * proposal only.
          */
         @Nullable
-        PreparedBallot take(Key key, long epoch) {
+        PreparedBallot take(Key key, long epoch, Level level) {
             PreparedBallot prepared = remove(key);
-            return prepared == null || prepared.epoch != epoch ? null : prepared;
+            return prepared == null || prepared.epoch != epoch || !prepared.level.equals(level) ? null : prepared;
         }
 
         /** Discards the entry of an overwritten key, or all entries that a {@link ClearMark} covers. */
@@ -67,9 +69,9 @@ record PreparedBallot(Cell cell, @Nullable Version next, long epoch, boolean isP
          * phase. {@code held} must be settled on the majority that promised the ballot; if it is null, nothing is
          * saved.
          */
-        void putUnused(Key key, @Nullable Cell held, Version ballot, long epoch) {
+        void putUnused(Key key, @Nullable Cell held, Version ballot, long epoch, Level level) {
             if (held != null) {
-                put(key, new PreparedBallot(held, ballot, epoch, false));
+                put(key, new PreparedBallot(held, ballot, epoch, level, false));
             }
         }
 

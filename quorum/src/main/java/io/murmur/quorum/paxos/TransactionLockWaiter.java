@@ -35,6 +35,11 @@ final class TransactionLockWaiter {
         return lock != null && call.canBypass(lock);
     }
 
+    /** Returns whether the proposer is waiting for a lock that {@code region} cannot release on its own. */
+    boolean isWaitingOutside(String region) {
+        return lock != null && !region.equals(lock.region());
+    }
+
     /** Discards the recorded lock, which may have been released. */
     void reset() {
         lock = null;

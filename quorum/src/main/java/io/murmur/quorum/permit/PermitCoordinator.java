@@ -59,7 +59,7 @@ public final class PermitCoordinator {
     public void coordinate(ClientRequest.Change request, PermitOperation operation, Caller caller) {
         Key key = request.key();
         CacheSettings cache = Caches.locks(context.environment().ring().current());
-        Failure rejection = Permits.isValid(key, operation)
+        Failure rejection = Permits.isValid(key, operation) && request.level().equals(Level.SERIAL)
                 ? context.rejection(key, cache)
                 : new Failure.BadRequest("invalid key or parameters: " + operation + " on " + key);
         if (rejection != null) {
@@ -81,7 +81,7 @@ public final class PermitCoordinator {
         // Operations on leases are idempotent, so only a limiter needs its retries deduplicated.
         Origin origin = operation instanceof TakePermits ? context.times().markRetryIfDelayed(request.origin()) : null;
         Execution execution = new Execution(operation, trace);
-        atomics.change(trace, plan, execution, execution, origin);
+        atomics.change(trace, plan, Level.SERIAL, execution, execution, origin);
     }
 
     /** Returns a caller that delays the rejection of a queued claim. */

@@ -38,7 +38,7 @@ public final class FallbackNodes {
             case Level.Count ignored -> false;
             case Level.Named named ->
                 switch (named) {
-                    case LOCAL_ONE, LOCAL_QUORUM, EACH_QUORUM -> true;
+                    case LOCAL_ONE, LOCAL_QUORUM, LOCAL_SERIAL, EACH_QUORUM -> true;
                     case ANY, ONE, TWO, THREE, QUORUM, ALL, SERIAL -> false;
                 };
         };

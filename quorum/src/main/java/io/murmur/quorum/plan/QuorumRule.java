@@ -37,7 +37,8 @@ public record QuorumRule(int[] requiredTotal, int[][] requiredPerRegion) {
                     case QUORUM, SERIAL -> requiredTotal[list] = majority(size);
                     case ALL -> requiredTotal[list] = Math.max(1, size);
                     case LOCAL_ONE -> requireLocally(list, 1);
-                    case LOCAL_QUORUM -> requireLocally(list, majority(Integer.bitCount(replicas & plan.region(0))));
+                    case LOCAL_QUORUM, LOCAL_SERIAL ->
+                        requireLocally(list, majority(Integer.bitCount(replicas & plan.region(0))));
                     case EACH_QUORUM -> requireInEachRegion(list, replicas, plan);
                 }
             }

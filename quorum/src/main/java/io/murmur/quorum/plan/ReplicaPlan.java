@@ -2,6 +2,7 @@ package io.murmur.quorum.plan;
 
 import io.murmur.model.Level;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Replication;
 import io.murmur.model.ring.Ring;
@@ -180,6 +181,47 @@ public final class ReplicaPlan {
         return regionMasks.length == 1;
     }
 
+    /** Returns the replicas outside the coordinator's region as a bit mask. */
+    public int remoteReplicas() {
+        return all() & ~regionMasks[0];
+    }
+
+    /** Returns whether another region has replicas, and can run Paxos on them alone. */
+    public boolean hasIndependentRegions() {
+        return !isWithinLocalRegion() && ring.version() >= ClusterVersion.V2;
+    }
+
+    /**
+     * Returns the level of the Paxos rounds of a request: LOCAL_SERIAL if the requested level needs no other region,
+     * EACH_QUORUM if it needs all regions, and otherwise SERIAL. A serial level is returned unchanged.
+     */
+    public Level paxosLevel(Level requested) {
+        if (requested.isSerial()) {
+            return requested;
+        }
+        if (!hasIndependentRegions() || requested.equals(Level.QUORUM)) {
+            return Level.SERIAL;
+        }
+        if (requested.equals(Level.EACH_QUORUM) || requested.equals(Level.ALL)) {
+            return Level.EACH_QUORUM;
+        }
+        return rule(requested).isMetBy(regionMasks[0], this) ? Level.LOCAL_SERIAL : Level.SERIAL;
+    }
+
+    /** Returns the level at which a plain request needs the same replicas as {@link #paxosLevel}. */
+    public Level majorityLevel(Level requested) {
+        Level level = paxosLevel(requested);
+        if (level.equals(Level.LOCAL_SERIAL)) {
+            return Level.LOCAL_QUORUM;
+        }
+        return level.equals(Level.SERIAL) ? Level.QUORUM : level;
+    }
+
+    /** Returns whether the {@link #paxosLevel} of a request excludes the replicas of other regions. */
+    public boolean staysInRegion(Level requested) {
+        return !isWithinLocalRegion() && paxosLevel(requested).equals(Level.LOCAL_SERIAL);
+    }
+
     int regionCount() {
         return regionMasks.length;
     }
@@ -231,8 +273,11 @@ public final class ReplicaPlan {
         return cached;
     }
 
-    /** Returns the failure for a level that needs more replicas than the partition has, or null for any other level. */
+    /** Returns the failure for a level that needs more replicas or a newer cluster version, otherwise null. */
     public @Nullable Failure rejection(Level level) {
+        if (level == Level.Named.LOCAL_SERIAL && ring.version() < ClusterVersion.V2) {
+            return new Failure.BadRequest(ClusterVersion.notFinalized("LOCAL_SERIAL", ClusterVersion.V2));
+        }
         int required = Level.fixedReplicas(level);
         if (required == 0) {
             return null;

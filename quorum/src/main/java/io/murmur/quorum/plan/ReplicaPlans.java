@@ -4,6 +4,7 @@ import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
+import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Replication;
@@ -115,6 +116,26 @@ public final class ReplicaPlans {
             recordOutages(plan, alive);
         }
         return alive;
+    }
+
+    /** Returns whether enough replicas are alive for a level. */
+    public boolean isAvailable(ReplicaPlan plan, Level level) {
+        return plan.rule(level).isMetBy(alive(plan), plan);
+    }
+
+    /**
+     * Returns the level for Paxos rounds that no client asked for. Such a round may write the value that it has found
+     * under a new version. A majority of all replicas can miss one region's latest change, which would then be undone,
+     * so the round uses a majority of each region while these are alive.
+     */
+    public Level rewriteLevel(ReplicaPlan plan) {
+        return plan.hasIndependentRegions() && isAvailable(plan, Level.EACH_QUORUM) ? Level.EACH_QUORUM : Level.SERIAL;
+    }
+
+    /** Returns this node's region, or an empty string if it has never been a member. */
+    public String localRegion() {
+        findSelf(environment.ring().current());
+        return local == null ? "" : local.region();
     }
 
     private void recordOutages(ReplicaPlan plan, int alive) {

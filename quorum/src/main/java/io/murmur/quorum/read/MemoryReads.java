@@ -106,7 +106,7 @@ final class MemoryReads {
     }
 
     private static boolean mayBeBatched(Key key, Level level, ReplicaPlan plan) {
-        return !level.equals(Level.SERIAL)
+        return !level.isSerial()
                 && key.bytes().length <= MAX_KEY_BYTES
                 && plan.rule(level).requiredInCurrentList() == 2;
     }

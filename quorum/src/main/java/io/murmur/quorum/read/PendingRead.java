@@ -3,7 +3,6 @@ package io.murmur.quorum.read;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.model.Cell;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Trace.Action;
@@ -337,7 +336,7 @@ final class PendingRead implements PendingOperation, HedgedRead.Read {
         responses.compareWith(newest);
         int equal = responses.equal() & replied;
         int older = responses.older() & replied;
-        if (call.trace().level().equals(Level.SERIAL) ? !canSkipPaxos(newest, equal) : isUnsettled(equal)) {
+        if (call.trace().level().isSerial() ? !canSkipPaxos(newest, equal) : isUnsettled(equal)) {
             close();
             call.readThroughPaxos();
             return;

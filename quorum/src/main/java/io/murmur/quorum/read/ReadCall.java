@@ -175,11 +175,19 @@ final class ReadCall {
         }
         TransactionLock lock = TransactionLock.of(visible);
         if (lock != null && !readsSingleReplica(trace.level())) {
-            readThroughPaxos();
-            return;
+            Level lockLevel = lock.levelFrom(context.plans().localRegion());
+            if (trace.level().isSerial() || lock.region() == null || !plan.staysInRegion(trace.level())) {
+                readThroughPaxos();
+                return;
+            }
+            if (lockLevel.equals(Level.LOCAL_SERIAL)) {
+                readThroughPaxos(lockLevel);
+                return;
+            }
         }
         if (lock != null) {
-            // A single-replica read may be stale anyway, so return the value from before the lock.
+            // A single replica, or a region other than the transaction's, may be stale anyway. Return the value from
+            // before the lock.
             shared.atomics().lockFound(trace.key(), lock);
             visible = Cell.visible(lock.previous(), context.wallMillis());
         }
@@ -196,13 +204,17 @@ final class ReadCall {
                 .validate(
                         trace.key(),
                         entry,
-                        trace.level(),
+                        // A LOCAL_SERIAL read could rewrite the record, and so undo another region's invalidation.
+                        trace.level().equals(Level.LOCAL_SERIAL) ? Level.LOCAL_QUORUM : trace.level(),
                         trace.deadlineNanos(),
                         areValid -> {
                             if (areValid) {
                                 end(entry, version, responses);
                             } else if (readsSingleReplica(trace.level())) {
                                 confirmMiss(entry, version, responses);
+                            } else if (!trace.level().isSerial() && plan.staysInRegion(trace.level())) {
+                                // Keep the entry: its record may still be in flight from another region.
+                                end(null, version, responses);
                             } else {
                                 // The proposer deletes the entry, unless it has been overwritten in the meantime.
                                 readThroughPaxos();
@@ -211,13 +223,13 @@ final class ReadCall {
                         this::fail);
     }
 
-    /** Validates the tags again at QUORUM if possible, because a single replica may have missed a new record. */
+    /** Validates the tags again on a majority if possible, because one replica may have missed a new record. */
     private void confirmMiss(Cell.Live entry, @Nullable Version version, int responses) {
         context.tags()
                 .validate(
                         trace.key(),
                         entry,
-                        Level.QUORUM,
+                        plan.majorityLevel(trace.level()),
                         trace.deadlineNanos(),
                         areValid -> end(areValid ? entry : null, version, responses),
                         failure -> end(null, version, responses));
@@ -238,7 +250,7 @@ final class ReadCall {
     boolean isOrderedWithPaxos() {
         return trace.level() instanceof Level.Named named
                 && switch (named) {
-                    case QUORUM, SERIAL -> true;
+                    case QUORUM, SERIAL, LOCAL_SERIAL -> true;
                     case LOCAL_QUORUM -> plan.isWithinLocalRegion();
                     case ANY, ONE, TWO, THREE, ALL, LOCAL_ONE, EACH_QUORUM -> false;
                 };
@@ -246,11 +258,17 @@ final class ReadCall {
 
     /** Repeats the read as a read-only atomic operation, to order it with the atomic operations in flight. */
     void readThroughPaxos() {
+        readThroughPaxos(
+                trace.level().isSerial() ? trace.level() : shared.atomics().readLevel(trace.key(), plan));
+    }
+
+    private void readThroughPaxos(Level level) {
         trace.startNextAttempt(Reason.CONFLICT, plan);
         shared.atomics()
                 .change(
                         trace,
                         plan,
+                        level,
                         READ_ONLY,
                         new CasCall.Callback<>() {
                             @Override

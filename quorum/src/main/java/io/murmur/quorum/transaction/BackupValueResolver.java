@@ -27,7 +27,7 @@ public final class BackupValueResolver {
             return isClientValue ? (Cell.Live) cell : null;
         }
         Cell decided = others.get(TransactionDecision.key(
-                key.cache(), key.slot(), lock.transactionId().node()));
+                key.cache(), key.slot(), lock.transactionId().node(), lock.region() != null));
         TransactionDecision decision = decided instanceof Cell.Live live ? TransactionDecision.of(live) : null;
         if (decision != null
                 && decision.transactionId().equals(lock.transactionId())

@@ -5,6 +5,7 @@ import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.Level;
 import io.murmur.model.Limits;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
@@ -88,9 +89,10 @@ public final class TransactionCoordinator {
 
     private static final Failure TIMED_OUT = new Failure.Timeout(0, 1, Failure.Effect.NONE);
 
-    /** This coordinator's request queue and last decision for one cache and slot. */
+    /** This coordinator's request queue and last decision for one cache, slot and level. */
     private static final class SlotState {
         private final Key key;
+        private final Level level;
         private final Deque<TransactionCall<?>> waiting = new ArrayDeque<>();
         private boolean isBusy;
 
@@ -103,20 +105,23 @@ public final class TransactionCoordinator {
         /** Whether the cached decision is believed to be current, and all its keys have been released. */
         private boolean isLastDecisionFinished;
 
-        private SlotState(Key key) {
+        private SlotState(Key key, Level level) {
             this.key = key;
+            this.level = level;
         }
     }
 
     /** A lock that is blocking an operation. */
     private static final class BlockingLock {
         private final Version transactionId;
+        private final Level level;
         private final long sinceNanos;
         private long nextPollNanos;
         private boolean isPolling;
         private @Nullable Version finished;
 
-        private BlockingLock(Version transactionId, long sinceNanos) {
+        private BlockingLock(Version transactionId, Level level, long sinceNanos) {
+            this.level = level;
             this.transactionId = transactionId;
             this.sinceNanos = sinceNanos;
             this.nextPollNanos = sinceNanos + POLL_INTERVAL_NANOS;
@@ -138,9 +143,11 @@ public final class TransactionCoordinator {
      * Queues a transaction that changes several keys atomically.
      *
      * @param keys sorted, distinct keys of one cache and slot
+     * @param level SERIAL or LOCAL_SERIAL
      */
     public <R> void change(
             List<Key> keys,
+            Level level,
             long sinceNanos,
             long deadlineNanos,
             TransactionFunction<R> change,
@@ -156,8 +163,8 @@ public final class TransactionCoordinator {
         }
         SlotState slotState = slotStates.computeIfAbsent(
                 TransactionDecision.key(
-                        first.cache(), first.slot(), context.environment().self()),
-                SlotState::new);
+                        first.cache(), first.slot(), context.environment().self(), level.equals(Level.LOCAL_SERIAL)),
+                key -> new SlotState(key, level));
         if (slotState.waiting.size() >= MAX_QUEUED) {
             context.counters().countOverload();
             callback.accept(new CasOutcome.Failed<>(
@@ -207,6 +214,7 @@ public final class TransactionCoordinator {
         List<TransactionCall<?>> queued = List.copyOf(slotState.waiting);
         change(
                 slotState.key,
+                slotState.level,
                 latestDeadline(slotState.waiting),
                 (current, wallMillis) -> new ChangeFunction.Step.Keep<>(Optional.ofNullable(current)),
                 outcome -> {
@@ -220,7 +228,7 @@ public final class TransactionCoordinator {
                                 startNext(slotState);
                                 return;
                             }
-                            finish(last, isFinished -> {
+                            finish(last, slotState.level, isFinished -> {
                                 slotState.isLastDecisionFinished = isFinished;
                                 if (isFinished) {
                                     startNext(slotState);
@@ -282,7 +290,7 @@ public final class TransactionCoordinator {
      * Replaces the remaining locks of a committed transaction with its new values, and reports whether all locks were
      * released.
      */
-    private void finish(TransactionDecision decision, Consumer<Boolean> callback) {
+    private void finish(TransactionDecision decision, Level level, Consumer<Boolean> callback) {
         int[] outstanding = {decision.newValues().size()};
         boolean[] isFinished = {true};
         if (outstanding[0] == 0) {
@@ -291,7 +299,10 @@ public final class TransactionCoordinator {
         }
         decision.newValues()
                 .forEach((key, next) -> release(
-                        key, new TransactionSteps.Release(decision.transactionId(), decision, next), isReleased -> {
+                        key,
+                        level,
+                        new TransactionSteps.Release(decision.transactionId(), decision, next),
+                        isReleased -> {
                             isFinished[0] &= isReleased;
                             if (--outstanding[0] == 0) {
                                 callback.accept(isFinished[0]);
@@ -300,17 +311,18 @@ public final class TransactionCoordinator {
     }
 
     /** Releases a lock, and reports whether the release is confirmed. */
-    private void release(Key key, TransactionSteps.Release release, Consumer<Boolean> callback) {
-        release(key, release, context.now() + TIMEOUT_NANOS, callback);
+    private void release(Key key, Level level, TransactionSteps.Release release, Consumer<Boolean> callback) {
+        release(key, level, release, context.now() + TIMEOUT_NANOS, callback);
     }
 
-    private void release(Key key, TransactionSteps.Release release, long deadlineNanos, Consumer<Boolean> callback) {
-        change(key, deadlineNanos, release, outcome -> {
+    private void release(
+            Key key, Level level, TransactionSteps.Release release, long deadlineNanos, Consumer<Boolean> callback) {
+        change(key, level, deadlineNanos, release, outcome -> {
             boolean isUnknown = outcome instanceof CasOutcome.Failed<Boolean> failed
                     && failed.failure().effect() == Failure.Effect.UNKNOWN;
             if (isUnknown && !hasPassed(deadlineNanos)) {
                 // A plain write overwrote the key and hid the outcome, so retry.
-                release(key, release, deadlineNanos, callback);
+                release(key, level, release, deadlineNanos, callback);
             } else {
                 callback.accept(outcome instanceof CasOutcome.Done<Boolean>);
             }
@@ -324,7 +336,8 @@ public final class TransactionCoordinator {
     public void resolveLock(Key key, TransactionLock lock) {
         BlockingLock known = blockingLocks.get(key);
         if (known == null || !known.transactionId.equals(lock.transactionId())) {
-            known = new BlockingLock(lock.transactionId(), context.now());
+            known = new BlockingLock(
+                    lock.transactionId(), lock.levelFrom(context.plans().localRegion()), context.now());
             blockingLocks.remove(key);
             blockingLocks.put(key, known);
             if (blockingLocks.size() > MAX_TRACKED) {
@@ -341,7 +354,8 @@ public final class TransactionCoordinator {
         blocking.nextPollNanos = context.now()
                 + (isOverdue ? POLL_INTERVAL_NANOS : Math.min(POLL_INTERVAL_NANOS, overdueNanos - context.now()));
         change(
-                TransactionDecision.key(key.cache(), key.slot(), blocking.transactionId.node()),
+                TransactionDecision.key(key.cache(), key.slot(), blocking.transactionId.node(), lock.region() != null),
+                blocking.level,
                 context.now() + TIMEOUT_NANOS,
                 new TransactionSteps.Resolve(blocking.transactionId, isOverdue, blocking.finished),
                 outcome -> {
@@ -360,7 +374,7 @@ public final class TransactionCoordinator {
                         key, blocking, decided.decision().newValues().containsKey(key) ? decided.decision() : null);
             case Status.Obsolete ignored -> releaseResolved(key, blocking, null);
             case Status.AwaitingPrevious behind ->
-                finish(behind.previous(), isFinished -> {
+                finish(behind.previous(), blocking.level, isFinished -> {
                     if (isFinished) {
                         blocking.finished = behind.previous().transactionId();
                         blocking.nextPollNanos = context.now();
@@ -372,13 +386,18 @@ public final class TransactionCoordinator {
     private void releaseResolved(Key key, BlockingLock blocking, @Nullable TransactionDecision decision) {
         blockingLocks.remove(key, blocking);
         Cell.Live next = decision == null ? null : decision.newValues().get(key);
-        release(key, new TransactionSteps.Release(blocking.transactionId, decision, next), ignored -> {});
+        release(
+                key,
+                blocking.level,
+                new TransactionSteps.Release(blocking.transactionId, decision, next),
+                ignored -> {});
     }
 
     // ---- helpers for transactions
 
-    private <R> void change(Key key, long deadlineNanos, ChangeFunction<R> change, Consumer<CasOutcome<R>> callback) {
-        atomics.change(key, context.now(), deadlineNanos, change, null, callback);
+    private <R> void change(
+            Key key, Level level, long deadlineNanos, ChangeFunction<R> change, Consumer<CasOutcome<R>> callback) {
+        atomics.change(key, level, context.now(), deadlineNanos, change, null, callback);
     }
 
     /** Returns why the new values exceed a limit, or null if they are allowed. */
@@ -474,13 +493,20 @@ public final class TransactionCoordinator {
             wasLastLockedAlone = outstanding == 1;
             mustRestart = false;
             isHeldByAnother = false;
+            String region =
+                    slotState.level.equals(Level.LOCAL_SERIAL) ? context.plans().localRegion() : null;
             for (Key key : keys.subList(from, to)) {
-                change(key, deadlineNanos, new TransactionSteps.Acquire(transactionId, waitsForLock), outcome -> {
-                    onLockResult(key, outcome);
-                    if (--outstanding == 0) {
-                        onAllLockResults(to);
-                    }
-                });
+                change(
+                        key,
+                        slotState.level,
+                        deadlineNanos,
+                        new TransactionSteps.Acquire(transactionId, region, waitsForLock),
+                        outcome -> {
+                            onLockResult(key, outcome);
+                            if (--outstanding == 0) {
+                                onAllLockResults(to);
+                            }
+                        });
             }
         }
 
@@ -543,7 +569,7 @@ public final class TransactionCoordinator {
                 return;
             }
             for (Key key : keys.subList(0, count)) {
-                change(key, deadlineNanos, new TransactionSteps.Validate(transactionId), outcome -> {
+                change(key, slotState.level, deadlineNanos, new TransactionSteps.Validate(transactionId), outcome -> {
                     mustRestart |= !(outcome instanceof CasOutcome.Done<Boolean> done && done.result());
                     if (--outstanding > 0) {
                         return;
@@ -605,7 +631,7 @@ public final class TransactionCoordinator {
         private void decide(TransactionDecision decision, List<TransactionCall<?>> applied) {
             byte[] value = decision.value();
             TransactionSteps.Decide decide = new TransactionSteps.Decide(transactionId, slotState.lastDecision, value);
-            change(slotState.key, deadlineNanos, decide, outcome -> {
+            change(slotState.key, slotState.level, deadlineNanos, decide, outcome -> {
                 switch (outcome) {
                     case CasOutcome.Done<Boolean> done
                     when done.result() -> {
@@ -614,7 +640,7 @@ public final class TransactionCoordinator {
                         release(keys.stream()
                                 .filter(key -> !decision.newValues().containsKey(key))
                                 .toList());
-                        finish(decision, isFinished -> {
+                        finish(decision, slotState.level, isFinished -> {
                             slotState.isLastDecisionFinished = isFinished;
                             slotState.lastDecision = value;
                             end();
@@ -643,7 +669,7 @@ public final class TransactionCoordinator {
         /** Releases locks, restoring the previous values. */
         private void release(List<Key> locked) {
             locked.forEach(key -> TransactionCoordinator.this.release(
-                    key, new TransactionSteps.Release(transactionId, null, null), ignored -> {}));
+                    key, slotState.level, new TransactionSteps.Release(transactionId, null, null), ignored -> {}));
         }
 
         /** Ends this transaction, and requeues its unfinished requests. */

@@ -25,9 +25,13 @@ record TransactionDecision(Version transactionId, Map<Key, Cell.@Nullable Live> 
     /** Upper bound on the bytes per key for the version, the expiry and the lengths. */
     private static final int OVERHEAD_BYTES = 64;
 
-    /** Returns the key of a coordinator's decisions in a slot. */
-    static Key key(String cache, int slot, NodeId coordinator) {
-        return ReservedKey.of(cache, slot, "group of " + coordinator);
+    /**
+     * Returns the key of a coordinator's decisions in a slot.
+     *
+     * @param isLocal whether they are made at LOCAL_SERIAL, whose majorities need not intersect those of SERIAL
+     */
+    static Key key(String cache, int slot, NodeId coordinator, boolean isLocal) {
+        return ReservedKey.of(cache, slot, (isLocal ? "local group of " : "group of ") + coordinator);
     }
 
     /** Decodes the decision in a cell, or returns null if the cell is not a decision. */

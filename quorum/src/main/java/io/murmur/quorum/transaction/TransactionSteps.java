@@ -30,9 +30,10 @@ public final class TransactionSteps {
     /**
      * Locks a key. Idempotent.
      *
+     * @param region see {@link TransactionLock#region}
      * @param waitsForLock whether to wait while another transaction holds the lock
      */
-    record Acquire(Version transactionId, boolean waitsForLock)
+    record Acquire(Version transactionId, @Nullable String region, boolean waitsForLock)
             implements TransactionStep<LockResult>, ChangeFunction.OfCell<LockResult> {
 
         @Override
@@ -68,7 +69,7 @@ public final class TransactionSteps {
                     && current.value().length > Limits.VALUE_CEILING_BYTES - TransactionLock.MAX_OVERHEAD_BYTES) {
                 return new Step.Keep<>(new LockResult.TooLarge());
             }
-            byte[] value = new TransactionLock(transactionId, current).value();
+            byte[] value = new TransactionLock(transactionId, current, region).value();
             return new Step.Put<>(value, Cell.NEVER, new LockResult.Acquired(cell));
         }
     }

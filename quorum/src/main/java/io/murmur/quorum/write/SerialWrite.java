@@ -14,7 +14,7 @@ import io.murmur.quorum.paxos.CasCall;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a put or delete at level SERIAL as an atomic operation that ignores the current value.
+ * Runs a put or delete as an atomic operation that ignores the current value.
  *
  * @param defaultVersion the version to report if nothing was written, because a delete found no cell
  */
@@ -31,6 +31,11 @@ record SerialWrite(QuorumCounters counters, TraceRecorder trace, Version default
     }
 
     private record BlindWrite(Cell cell, boolean isAlwaysChange) implements ChangeFunction<Boolean> {
+
+        @Override
+        public boolean isDeletion() {
+            return cell instanceof Cell.Tombstone;
+        }
 
         @Override
         public boolean usesStoredForm() {

@@ -7,6 +7,7 @@ import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
 import io.murmur.model.Level;
 import io.murmur.model.TagGeneration;
+import io.murmur.model.TagRecord;
 import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply.Failed;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Starts the puts, deletes and clears that one shard coordinates: in a {@link WriteBatch} where possible, as an atomic
- * operation at level SERIAL, otherwise as a {@link PendingWrite}.
+ * operation at a serial level or to invalidate a tag, otherwise as a {@link PendingWrite}.
  */
 public final class WriteCoordinator {
 
@@ -149,6 +150,7 @@ public final class WriteCoordinator {
         int[] partitions = IntStream.range(0, ring.partitions())
                 .filter(context.settings()::handlesPartition)
                 .toArray();
+        Level level = clear.level() == null ? cache.writeLevel() : clear.level();
         ClearResult result = new ClearResult(partitions.length, callback);
         for (int partition : partitions) {
             int first = ring.firstSlot(partition);
@@ -157,7 +159,7 @@ public final class WriteCoordinator {
                     clear,
                     sinceNanos,
                     ClearMark.key(cache.name(), first, first + ring.slotsPerPartition() - 1),
-                    Level.QUORUM,
+                    context.plans().plan(first, cache).majorityLevel(level),
                     false,
                     cache,
                     ClearMark::cell,
@@ -184,8 +186,8 @@ public final class WriteCoordinator {
             Caller caller) {
         ReplicaPlan plan = context.plans().plan(key, cache.replicas());
         Level level = requestedLevel == null ? cache.writeLevel() : requestedLevel;
-        Failure rejection = level.equals(Level.SERIAL) && sloppy
-                ? new Failure.BadRequest("level SERIAL cannot be combined with a sloppy quorum")
+        Failure rejection = level.isSerial() && sloppy
+                ? new Failure.BadRequest("level " + level + " cannot be combined with a sloppy quorum")
                 : plan.rejection(level);
         if (rejection == null) {
             rejection = context.clockGate().writeRejection(level, plan);
@@ -210,12 +212,13 @@ public final class WriteCoordinator {
                 content,
                 context.times().markRetryIfDelayed(clientOrigin),
                 caller);
-        if (level.equals(Level.SERIAL)) {
+        if (level.isSerial() || (kind == Trace.Kind.DELETE && TagRecord.isKey(key))) {
             Cell cell = content.of(call.origin(context.hybridClock()).version());
             TraceRecorder trace = call.startTrace(context);
             atomics.change(
                     trace,
                     plan,
+                    level,
                     SerialWrite.of(key, cell),
                     new SerialWrite(context.counters(), trace, cell.version()),
                     call.clientOrigin());

@@ -100,7 +100,7 @@ class JointQuorumRuleTest {
                         case QUORUM, SERIAL -> 2 * got > size;
                         case ALL -> got == size;
                         case LOCAL_ONE -> count(list, answered, local) >= 1;
-                        case LOCAL_QUORUM -> 2 * count(list, answered, local) > count(list, list, local);
+                        case LOCAL_QUORUM, LOCAL_SERIAL -> 2 * count(list, answered, local) > count(list, list, local);
                         case EACH_QUORUM ->
                             list.stream()
                                     .map(joint::regionOf)

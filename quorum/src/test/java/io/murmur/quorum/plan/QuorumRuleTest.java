@@ -37,7 +37,7 @@ class QuorumRuleTest {
                         case QUORUM, SERIAL -> 2 * got > all;
                         case ALL -> got == all;
                         case LOCAL_ONE -> localGot >= 1;
-                        case LOCAL_QUORUM -> 2 * localGot > regions.getOrDefault(local, 0);
+                        case LOCAL_QUORUM, LOCAL_SERIAL -> 2 * localGot > regions.getOrDefault(local, 0);
                         case EACH_QUORUM ->
                             regions.entrySet().stream()
                                     .allMatch(region ->

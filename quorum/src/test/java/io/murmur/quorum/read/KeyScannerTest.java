@@ -219,7 +219,7 @@ class KeyScannerTest {
     private void listLockedKey() {
         list(Level.ALL);
         Version version = new Version(5, SECOND);
-        Cell lock = new Cell.Live(version, Cell.NEVER, new TransactionLock(version, null).value());
+        Cell lock = new Cell.Live(version, Cell.NEVER, new TransactionLock(version, null, null).value());
         List.of(SELF, SECOND, THIRD)
                 .forEach(node -> replyWithPage(node, Head.of(new Storage.Entry(ShardTestBench.KEY, lock))));
         assertThat(outcomes).isEmpty();

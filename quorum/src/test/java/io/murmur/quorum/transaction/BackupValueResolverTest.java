@@ -19,14 +19,15 @@ final class BackupValueResolverTest {
     private static final NodeId COORDINATOR = new NodeId(1, 7);
     private static final Key KEY = Key.of("default", "{a}1");
     private static final Key OTHER = Key.of("default", "{a}2");
-    private static final Key DECISIONS = TransactionDecision.key("default", KEY.slot(), COORDINATOR);
+    private static final Key DECISIONS = TransactionDecision.key("default", KEY.slot(), COORDINATOR, false);
 
     private static Cell.Live cell(long timestamp, byte... value) {
         return new Cell.Live(new Version(timestamp, COORDINATOR), Cell.NEVER, value);
     }
 
     private static Cell.Live locked(long transactionId, Cell.@Nullable Live previous) {
-        return cell(transactionId, new TransactionLock(new Version(transactionId, COORDINATOR), previous).value());
+        return cell(
+                transactionId, new TransactionLock(new Version(transactionId, COORDINATOR), previous, null).value());
     }
 
     private static Cell.@Nullable Live saved(Cell cell, long transactionId, Map<Key, Cell.@Nullable Live> decided)

@@ -35,10 +35,10 @@ class TransactionStepsTest {
 
     @Test
     void lockEncodingRoundTrips() {
-        assertThat(TransactionLock.of(cell(new TransactionLock(SECOND, VALUE).value())))
-                .isEqualTo(new TransactionLock(SECOND, VALUE));
-        assertThat(TransactionLock.of(cell(new TransactionLock(SECOND, null).value())))
-                .isEqualTo(new TransactionLock(SECOND, null));
+        assertThat(TransactionLock.of(cell(new TransactionLock(SECOND, VALUE, null).value())))
+                .isEqualTo(new TransactionLock(SECOND, VALUE, null));
+        assertThat(TransactionLock.of(cell(new TransactionLock(SECOND, null, null).value())))
+                .isEqualTo(new TransactionLock(SECOND, null, null));
         assertThat(TransactionLock.of(VALUE)).isNull();
     }
 
@@ -69,7 +69,7 @@ class TransactionStepsTest {
     @Test
     void decisionKeyIsReservedAndInSameSlot() {
         for (int slot = 0; slot < 16384; slot += 7) {
-            Key key = TransactionDecision.key("cache", slot, ShardTestBench.SELF);
+            Key key = TransactionDecision.key("cache", slot, ShardTestBench.SELF, false);
             assertThat(key.slot()).isEqualTo(slot);
             assertThat(ReservedKey.isReserved(key)).isTrue();
         }

@@ -6,6 +6,7 @@ import io.murmur.model.CacheSettings;
 import io.murmur.model.Database;
 import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
+import io.murmur.model.Level;
 import io.murmur.model.ReservedKey;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
@@ -50,6 +51,7 @@ import io.murmur.redis.server.ProcessPauseDetector;
 import io.murmur.redis.server.RespServer;
 import io.murmur.redis.server.SocketKeeper;
 import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.Levels;
 import io.murmur.security.Security;
 import io.murmur.transport.ByteBudget;
 import io.murmur.transport.ClientBuffers;
@@ -84,6 +86,8 @@ public final class RespPort implements RespServer.Host {
     private static final long CHECK_INTERVAL_MILLIS = CommandObserver.TICK_MILLIS;
 
     private final RespSettings settings;
+    private final Levels levels;
+    private final RedisTopology.Source topologySource;
     private final Backend backend;
     private final NodeFacts node;
     private final ScriptCommands scripts;
@@ -117,6 +121,12 @@ public final class RespPort implements RespServer.Host {
             IntSupplier maxConnections,
             Supplier<Collection<Channel>> otherSockets) {
         this.settings = settings;
+        this.levels = settings.serialLevel().equals(Level.LOCAL_SERIAL)
+                ? new Levels(null, null, Level.LOCAL_SERIAL)
+                : Levels.CACHE_DEFAULTS;
+        this.topologySource = levels.isLocalSerial()
+                ? () -> backend.cluster().topology().thenApply(RedisTopology::withinLocalRegion)
+                : backend.cluster()::topology;
         this.backend = backend;
         this.node = backend.node();
         this.channels = new Channels(backend.pubSub()::broadcast);
@@ -139,7 +149,7 @@ public final class RespPort implements RespServer.Host {
                 buffers,
                 new ProcessPauseDetector());
         backend.changes().listen(server.tracking());
-        this.sentinelNotifier = new SentinelNotifier(backend.cluster()::topology, server, node.clock()::unixMillis);
+        this.sentinelNotifier = new SentinelNotifier(topologySource, server, node.clock()::unixMillis);
         this.keeper = settings.holdsSockets() && SocketKeeper.canOutliveNode()
                 ? new SocketKeeper(server::listening, otherSockets)
                 : null;
@@ -159,7 +169,7 @@ public final class RespPort implements RespServer.Host {
                 new HotKeysCommands(this::statistics),
                 new CommandIntrospection(this::commands),
                 new AclCommands(this::commands, this::statistics, this, security),
-                new ClusterCommands(backend.cluster()::topology, backend.data()::visitLocalKeys, security != null),
+                new ClusterCommands(topologySource, backend.data()::visitLocalKeys, security != null),
                 new SentinelCommands(this::sentinelTopology, node.clock()::unixMillis),
                 new PubSubCommands(this::channels, backend.pubSub()::capacity),
                 new MurmurCommands(node.caches()),
@@ -309,6 +319,11 @@ public final class RespPort implements RespServer.Host {
     @Override
     public CacheSettings cache() {
         return currentSettings(settings.cache());
+    }
+
+    @Override
+    public Levels levels() {
+        return levels;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.murmur.redis;
 
 import io.murmur.model.CacheSettings;
+import io.murmur.model.Level;
 
 /**
  * Configuration of the Redis port.
@@ -10,6 +11,12 @@ import io.murmur.model.CacheSettings;
  * @param maxConnections the maximum number of concurrent connections
  * @param routesByPrefix whether a key with the prefix {@code name:} is stored in the cache of that name
  * @param holdsSockets whether a helper process holds the client sockets, to close them cleanly if the node is killed
+ * @param serialLevel the default level of atomic commands: SERIAL or LOCAL_SERIAL
  */
 public record RespSettings(
-        int port, CacheSettings cache, int maxConnections, boolean routesByPrefix, boolean holdsSockets) {}
+        int port,
+        CacheSettings cache,
+        int maxConnections,
+        boolean routesByPrefix,
+        boolean holdsSockets,
+        Level serialLevel) {}

@@ -35,14 +35,19 @@ final class AtomicCalls {
     private final Engine engine;
     private final NodeEnvironment environment;
     private final boolean usesSerialGets;
+    private final Level serialLevel;
+    private final Level plainLevel;
 
     /**
      * Creates an adapter that runs register actions on {@code engine}.
      *
      * @param usesSerialGets whether reads are gets at SERIAL. Otherwise they are atomic operations that change nothing
      *     and preempt the operations in flight
+     * @param isLocal whether to use LOCAL_SERIAL and LOCAL_QUORUM instead of SERIAL and QUORUM
      */
-    AtomicCalls(Engine engine, NodeEnvironment environment, boolean usesSerialGets) {
+    AtomicCalls(Engine engine, NodeEnvironment environment, boolean usesSerialGets, boolean isLocal) {
+        this.serialLevel = isLocal ? Level.LOCAL_SERIAL : Level.SERIAL;
+        this.plainLevel = isLocal ? Level.LOCAL_QUORUM : Level.QUORUM;
         this.usesSerialGets = usesSerialGets;
         this.engine = engine;
         this.environment = environment;
@@ -73,24 +78,24 @@ final class AtomicCalls {
                                 key,
                                 bytes(write.value()),
                                 write.timeToLiveMillis() > 0 ? write.timeToLiveMillis() : ClientRequest.TTL_NONE,
-                                Level.QUORUM,
+                                plainLevel,
                                 false,
                                 false,
                                 origin),
                         callback);
             case Delete delete
             when !delete.atomic() ->
-                request(
-                        new ClientRequest.Delete(0, 0, deadlineNanos, key, Level.QUORUM, false, false, origin),
-                        callback);
+                request(new ClientRequest.Delete(0, 0, deadlineNanos, key, plainLevel, false, false, origin), callback);
             case Read ignored
-            when usesSerialGets -> request(new ClientRequest.Get(0, 0, deadlineNanos, key, Level.SERIAL), callback);
-            case Clear ignored -> request(new ClientRequest.Clear(0, 0, deadlineNanos, key.cache(), origin), callback);
+            when usesSerialGets -> request(new ClientRequest.Get(0, 0, deadlineNanos, key, serialLevel), callback);
+            case Clear ignored ->
+                request(new ClientRequest.Clear(0, 0, deadlineNanos, key.cache(), origin, plainLevel), callback);
             default -> {
                 Consumer<CasOutcome<Optional<String>>> onOutcome = outcome -> callback.accept(result(outcome));
                 if (origin == null) {
                     engine.change(
                             key,
+                            serialLevel,
                             environment.clock().monotonicNanos(),
                             deadlineNanos,
                             new ActionFunction(action),
@@ -100,13 +105,24 @@ final class AtomicCalls {
                     EngineShard shard = engine.shardOf(key);
                     shard.loop()
                             .run(() -> shard.quorum()
-                                    .changeOnce(key, deadlineNanos, new ActionFunction(action), origin, onOutcome));
+                                    .changeOnce(
+                                            key,
+                                            serialLevel,
+                                            deadlineNanos,
+                                            new ActionFunction(action),
+                                            origin,
+                                            onOutcome));
                 }
             }
         }
     }
 
     private record ActionFunction(RegisterAction action) implements ChangeFunction<Optional<String>> {
+
+        @Override
+        public boolean isDeletion() {
+            return action instanceof Delete || action instanceof RegisterAction.Remove;
+        }
 
         @Override
         public byte @Nullable [] encodeResult(Optional<String> result) {

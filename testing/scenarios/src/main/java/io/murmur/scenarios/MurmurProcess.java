@@ -141,7 +141,13 @@ final class MurmurProcess implements SimulatedProcess {
         this.shards = mutant == Mutant.NONE ? randomShards : 1;
         this.engine = Engine.open(settings(), environment(), new MutantInterception(), new RingListener());
         requireNoDamage(engine.store());
-        this.calls = new AtomicCalls(engine, environment, profile == SimulationProfile.YOUNG_MARKS);
+        boolean isRegional = profile == SimulationProfile.REGIONAL;
+        this.calls = new AtomicCalls(
+                engine,
+                environment,
+                profile == SimulationProfile.YOUNG_MARKS
+                        || (isRegional && environment.random().nextBoolean()),
+                isRegional);
         this.clientCache = new SimulatedClientCache(engine, environment);
         engine.start(member -> new EndpointAttributes(
                 member, 0, 0, EndpointStatus.UP, EndpointLoad.NONE, "simulated", ClusterVersion.SUPPORTED));

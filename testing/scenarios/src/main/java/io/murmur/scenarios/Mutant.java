@@ -30,9 +30,11 @@ import io.murmur.model.Key;
 import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
+import io.murmur.model.TagRecord;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.ClusterId;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.Transition;
 import io.murmur.protocol.AtomicOperation;
@@ -48,6 +50,7 @@ import io.murmur.protocol.Message;
 import io.murmur.protocol.Origin;
 import io.murmur.protocol.permit.Permits;
 import io.murmur.quorum.call.RequestRouter;
+import io.murmur.quorum.paxos.TransactionLock;
 import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.ForwardingDisk;
 import io.murmur.simulation.NodeEnvironment;
@@ -720,21 +723,68 @@ enum Mutant {
         }
     },
 
-    /** A tag is invalidated by a plain deletion on one replica. */
+    /** A tag is invalidated by overwriting its record on one replica. */
     INVALIDATE_TAGS_AT_ONE(Scenario.TAGS) {
         @Override
         ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
             return request instanceof ClientRequest.Delete delete
-                    ? new ClientRequest.Delete(
+                    ? new ClientRequest.Put(
                             delete.id(),
                             delete.epoch(),
                             delete.deadlineNanos(),
                             delete.key(),
+                            TagRecord.value(delete.deadlineNanos()),
+                            ClientRequest.TTL_NONE,
                             Level.ONE,
                             false,
                             false,
                             delete.origin())
                     : request;
+        }
+    },
+
+    /** The result of a LOCAL_SERIAL operation is not sent to the other regions. */
+    KEEP_RESULTS_IN_REGION(Scenario.REGIONS) {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return environment.withNetwork((to, message) -> {
+                if (!(message instanceof PeerRequest.Write write && write.origin() == null)) {
+                    environment.network().send(to, message);
+                }
+            });
+        }
+    },
+
+    /** Deletions and internal rewrites use any majority of all replicas, as in cluster version 1. */
+    IGNORE_REGIONS(Scenario.REGIONS) {
+        @Override
+        RingSource mutateRings(RingSource rings, Supplier<@Nullable ClientRequest> currentRequest) {
+            return new RingSource() {
+                @Override
+                public Ring current() {
+                    return rings.current().withVersion(ClusterVersion.V1);
+                }
+
+                @Override
+                public void fetchNewerFrom(NodeId node) {
+                    rings.fetchNewerFrom(node);
+                }
+            };
+        }
+    },
+
+    /** The lock of a LOCAL_SERIAL transaction does not record its region. */
+    OMIT_REGION_FROM_LOCKS(Scenario.REGIONS) {
+        @Override
+        PeerRequest mutatePeerRequest(PeerRequest request, RingSource rings) {
+            if (request instanceof PeerRequest.Accept it
+                    && TransactionLock.of(it.cell()) instanceof TransactionLock lock) {
+                byte[] value = new TransactionLock(lock.transactionId(), lock.previous(), null).value();
+                Cell cell = new Cell.Live(it.cell().version(), Cell.NEVER, value);
+                return new PeerRequest.Accept(
+                        it.id(), it.epoch(), it.deadlineNanos(), it.key(), cell, it.links(), it.next());
+            }
+            return request;
         }
     },
 
@@ -1393,6 +1443,8 @@ enum Mutant {
         TAGS,
         /** {@link #CHANGES} with changing replication factors. */
         REPLICAS,
+        /** {@link io.murmur.simulation.RegionScenario}. */
+        REGIONS,
         /** {@link IdentityScenario}. */
         IDENTITY,
         /** {@link #CLUSTER} with size-limited caches. */
@@ -1412,6 +1464,7 @@ enum Mutant {
                 case LOCKS -> SimulationProfile.locks(mutant);
                 case REPLICAS -> SimulationProfile.replicas(mutant);
                 case TAGS -> SimulationProfile.tags(mutant);
+                case REGIONS -> SimulationProfile.regions(mutant);
                 case CUTS -> SimulationProfile.cuts(mutant);
                 case BOUNDED -> SimulationProfile.bounded(mutant);
                 case ATOMIC_BOUNDED -> SimulationProfile.atomicBounded(mutant);
@@ -1808,7 +1861,7 @@ enum Mutant {
                     case THREE -> count(2);
                     case QUORUM, EACH_QUORUM, SERIAL -> count(owners / 2);
                     case ALL -> count(owners - 1);
-                    case LOCAL_QUORUM -> Level.LOCAL_ONE;
+                    case LOCAL_QUORUM, LOCAL_SERIAL -> Level.LOCAL_ONE;
                 };
         };
     }

@@ -30,6 +30,7 @@ import picocli.CommandLine.Parameters;
             "With --locks leases must not overlap, fencing tokens must increase, and limiters must keep their limit.",
             "With --cuts one node is isolated repeatedly. All nodes must serve one second after each cut ends.",
             "With --tags no read may find an entry whose tag was invalidated.",
+            "With --regions operations at LOCAL_SERIAL must be linearizable, even if the regions are cut apart.",
             "With --identity nodes must reject another cluster with the same name, and a copied data directory.",
             "With --bounded caches hold only a few entries and evict the rest. Combines with --atomic.",
             "With --kept clients cache values until they receive an invalidation.",
@@ -71,6 +72,9 @@ final class SimulationCommand implements Callable<Integer> {
     @Option(names = "--tags", description = "Invalidate entries by tag; the ring changes in every fifth seed.")
     private boolean tags;
 
+    @Option(names = "--regions", description = "Run atomic operations in one of two regions.")
+    private boolean regions;
+
     @Option(
             names = "--healing",
             paramLabel = "BY",
@@ -106,7 +110,7 @@ final class SimulationCommand implements Callable<Integer> {
                 + (locks ? " --locks" : "")
                 + (cuts ? " --cuts" : "") + (replicas ? " --replicas" : "")
                 + (tags ? " --tags" : "")
-                + (identity ? " --identity" : "")
+                + (regions ? " --regions" : "") + (identity ? " --identity" : "")
                 + (bounded ? " --bounded" : "")
                 + (clientCaching ? " --kept" : "")
                 + (changeFeed ? " --followed" : "")
@@ -120,6 +124,9 @@ final class SimulationCommand implements Callable<Integer> {
         }
         if (locks) {
             return new SeedRunner(command, SimulationProfile.locks(mutant), System.out);
+        }
+        if (regions) {
+            return new SeedRunner(command, SimulationProfile.regions(mutant), System.out);
         }
         if (tags) {
             return new SeedRunner(command, SimulationProfile.tags(mutant), System.out);

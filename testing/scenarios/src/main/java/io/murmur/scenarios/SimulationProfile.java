@@ -9,6 +9,7 @@ import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.CutsScenario;
 import io.murmur.simulation.HealingScenario;
 import io.murmur.simulation.PermitScenario;
+import io.murmur.simulation.RegionScenario;
 import io.murmur.simulation.ScenarioSettings;
 import io.murmur.simulation.SeedRunner;
 import io.murmur.simulation.TagScenario;
@@ -59,6 +60,9 @@ enum SimulationProfile {
 
     /** {@link SuddenEvictions} evicts values that are older than the purge boundary. */
     OLD_MARKS(largeEntryLimit()),
+
+    /** Atomic operations run at LOCAL_SERIAL, and plain writes at LOCAL_QUORUM. */
+    REGIONAL(BRIEF.hintWindow, BRIEF.purgeAfter, 0),
 
     /** Clients cache values until they receive an invalidation. */
     KEPT(BRIEF.hintWindow, BRIEF.purgeAfter, 0),
@@ -233,6 +237,13 @@ enum SimulationProfile {
         return (seed, transcript) -> seed % 5 == 0
                 ? atomicChanges(mutant).run(seed, transcript)
                 : AtomicScenario.run(seed, of(seed).scenario(), MurmurProcess.with(mutant, of(seed)), transcript);
+    }
+
+    /** Returns the scenario with atomic operations in one of two regions. The ring changes in every fifth seed. */
+    static SeedRunner.Scenario regions(Mutant mutant) {
+        return (seed, transcript) -> seed % 5 == 0
+                ? RegionScenario.run(seed, REGIONAL.scenario(), MurmurProcess.changing(mutant, REGIONAL), transcript)
+                : RegionScenario.run(seed, REGIONAL.scenario(), MurmurProcess.with(mutant, REGIONAL), transcript);
     }
 
     /** Returns the scenario with locks, semaphores and rate limiters. The ring changes in every third seed. */

@@ -60,7 +60,7 @@ class LockedKeyListingTest {
         long deadline = coordinator.clock().monotonicNanos() + TIMEOUT.toNanos();
         for (Key key : List.of(ABSENT, PRESENT)) {
             Cell.Live previous = key.equals(ABSENT) ? null : new Cell.Live(ballot, Cell.NEVER, new byte[] {1});
-            Cell lock = new Cell.Live(ballot, Cell.NEVER, new TransactionLock(ballot, previous).value());
+            Cell lock = new Cell.Live(ballot, Cell.NEVER, new TransactionLock(ballot, previous, null).value());
             List<PeerReply.Link> lineage = List.of(new PeerReply.Link(ballot, null, List.of()));
             coordinator
                     .network()

@@ -82,6 +82,10 @@ class MutantsTest {
                 // Killed by TagRecordsTest.
                 Mutant.READ_TAGS_AT_ONE,
                 Mutant.SKIP_TAG_EXTENSION,
+                // Killed by RegionRulesTest.
+                Mutant.KEEP_RESULTS_IN_REGION,
+                Mutant.IGNORE_REGIONS,
+                Mutant.OMIT_REGION_FROM_LOCKS,
                 // Killed by HotKeysTest.
                 Mutant.SKIP_RENEWALS_WHEN_BEHIND,
                 // Killed by LockedKeyListingTest.

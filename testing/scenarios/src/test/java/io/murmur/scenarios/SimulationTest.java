@@ -43,6 +43,7 @@ class SimulationTest {
                 new Run("--cuts", SimulationProfile.cuts(NONE), 30, 100),
                 new Run("--replicas", SimulationProfile.replicas(NONE), 2, 66),
                 new Run("--tags", SimulationProfile.tags(NONE), 4, 100),
+                new Run("--regions", SimulationProfile.regions(NONE), 5, 150),
                 new Run("--identity", Mutant.Scenario.IDENTITY.with(NONE), 60, 200),
                 new Run("--atomic", SimulationProfile.atomic(NONE), 15, 250),
                 new Run("--locks", SimulationProfile.locks(NONE), 3, 150),

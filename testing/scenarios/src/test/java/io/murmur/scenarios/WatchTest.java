@@ -9,6 +9,7 @@ import io.murmur.cluster.atomic.KeySnapshot;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
@@ -144,12 +145,18 @@ class WatchTest {
                 long now = node.monotonicNanos();
                 long deadline = now + TIMEOUT.toNanos();
                 if (random.nextBoolean()) {
-                    node.engine().change(KEY, now, deadline, single, Runnable::run, outcomes::add);
+                    node.engine().change(KEY, Level.SERIAL, now, deadline, single, Runnable::run, outcomes::add);
                 } else {
                     node.engine()
                             .shardOf(KEY)
                             .changeAll(
-                                    List.of(KEY, NEIGHBOUR), now, deadline, transaction, Runnable::run, outcomes::add);
+                                    List.of(KEY, NEIGHBOUR),
+                                    Level.SERIAL,
+                                    now,
+                                    deadline,
+                                    transaction,
+                                    Runnable::run,
+                                    outcomes::add);
                 }
             });
             world.runUntil(() -> !outcomes.isEmpty(), TIMEOUT);

@@ -72,6 +72,10 @@ final class AtomicLoad implements Load {
         keys.forEach(key -> history.put(key, new ArrayList<>()));
     }
 
+    List<Key> keys() {
+        return keys;
+    }
+
     private static List<Key> keys(long seed, int count) {
         List<Key> keys = new ArrayList<>();
         for (int i = 1; i <= count; i++) {

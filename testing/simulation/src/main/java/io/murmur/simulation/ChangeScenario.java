@@ -77,6 +77,7 @@ public final class ChangeScenario {
     private final World world;
     private final RandomGenerator random;
     private final boolean hasStaleLeave;
+    private final boolean hasTwoRegions;
 
     /** The lowest replication factor that operators request. If it is 1, no member is lost permanently. */
     private final int minReplicas;
@@ -108,10 +109,12 @@ public final class ChangeScenario {
                 transcript);
         this.random = world.newRandom();
         this.zones = random.nextInt(1, 4);
-        this.hasStaleLeave = seed % STALE_LEAVE_SEED_INTERVAL == 0 && !settings.changesReplicas();
+        this.hasTwoRegions = loadFactory.needsTwoRegions();
+        this.hasStaleLeave = !hasTwoRegions && seed % STALE_LEAVE_SEED_INTERVAL == 0 && !settings.changesReplicas();
         this.minReplicas = settings.changesReplicas() && random.nextInt(3) > 0 ? 1 : 2;
-        this.initialNodes =
-                hasStaleLeave || settings.changesReplicas() ? REPLICAS + random.nextInt(1, 3) : random.nextInt(1, 8);
+        this.initialNodes = hasStaleLeave || settings.changesReplicas()
+                ? REPLICAS + random.nextInt(1, 3)
+                : random.nextInt(hasTwoRegions ? 2 * REPLICAS : 1, 8);
         this.partitions = random.nextBoolean() || hasStaleLeave || settings.changesReplicas() ? 4 : 16;
         this.gapMillis = random.nextLong(300, hasStaleLeave || settings.changesReplicas() ? 1_500 : 6_000);
         int seedCount = random.nextInt(1, Math.min(3, initialNodes) + 1);
@@ -119,7 +122,16 @@ public final class ChangeScenario {
             String name = String.valueOf((char) ('a' + i));
             NodeId id = Topology.idOf(name, i + 1);
             String zone = "zone-" + i % zones;
-            machines.put(id, new Member(id, name, name, 7000, "region", zone, 1 + random.nextInt(2)));
+            machines.put(
+                    id,
+                    new Member(
+                            id,
+                            name,
+                            name,
+                            7000,
+                            hasTwoRegions ? "region-" + i % 2 : "region",
+                            zone,
+                            1 + random.nextInt(2)));
             if (i < initialNodes) {
                 world.addNode(id, name);
             } else {
@@ -370,11 +382,14 @@ public final class ChangeScenario {
             }
             List<Member> members = ring.members();
             Member target = members.get(operatorRandom.nextInt(members.size()));
+            long regionSize = members.stream()
+                    .filter(member -> member.region().equals(target.region()))
+                    .count();
             boolean anyLost = members.stream().anyMatch(member -> world.isLost(member.id()));
             switch (operatorRandom.nextInt(8)) {
                 case 0, 1 -> startSpare(null);
                 case 2 -> {
-                    if (members.size() > 1) {
+                    if (regionSize > (hasTwoRegions ? REPLICAS : 1)) {
                         requestChange(new Leave(target.id()));
                     }
                 }
@@ -383,9 +398,10 @@ public final class ChangeScenario {
                             target.id(), "zone-" + operatorRandom.nextInt(zones), 1 + operatorRandom.nextInt(3)));
                 case 4 -> {
                     // Ring consensus needs at least three voters to survive the loss of one.
-                    if (ring.transition() == null && !anyLost && members.size() >= 3 && minReplicas > 1) {
+                    if (ring.transition() == null && !anyLost && regionSize >= 3 && minReplicas > 1) {
                         world.lose(target.id());
-                        if (operatorRandom.nextBoolean()) {
+                        // The next spare may be in the other region, where it cannot replace the node.
+                        if (operatorRandom.nextBoolean() && !hasTwoRegions) {
                             startSpare(target.id());
                         }
                     }

@@ -70,7 +70,8 @@ public final class ClusterScenario {
         this.settings = settings;
         this.world = new World(seed, WorldSettings.DEFAULT, factory, transcript);
         this.random = world.newRandom();
-        this.topology = Topology.draw(random);
+        this.topology =
+                loadFactory.needsTwoRegions() ? Topology.draw(random, random.nextInt(6, 8), 2) : Topology.draw(random);
         for (Member member : topology.members()) {
             world.addNode(member.id(), member.name());
         }

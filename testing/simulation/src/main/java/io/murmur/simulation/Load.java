@@ -48,5 +48,10 @@ interface Load {
     @FunctionalInterface
     interface Factory {
         Load create(Context context);
+
+        /** Returns whether the nodes must alternate between two regions, each with at least three nodes. */
+        default boolean needsTwoRegions() {
+            return false;
+        }
     }
 }

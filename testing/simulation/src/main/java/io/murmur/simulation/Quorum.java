@@ -60,7 +60,7 @@ record Quorum(Map<String, Integer> owners, int total, Map<String, Integer> perRe
                     case QUORUM, SERIAL -> new Quorum(owners, majority(ids.size()), Map.of());
                     case ALL -> new Quorum(owners, ids.size(), owners);
                     case LOCAL_ONE -> new Quorum(owners, 1, Map.of(local, 1));
-                    case LOCAL_QUORUM -> {
+                    case LOCAL_QUORUM, LOCAL_SERIAL -> {
                         int majority = majority(owners.getOrDefault(local, 0));
                         yield new Quorum(owners, majority, Map.of(local, majority));
                     }

@@ -17,6 +17,10 @@ record Topology(List<Member> members, int regions, Ring ring) {
     static Topology draw(RandomGenerator random) {
         int nodes = random.nextInt(3, 8);
         int regions = nodes >= 5 && random.nextInt(3) == 0 ? 2 : 1;
+        return draw(random, nodes, regions);
+    }
+
+    static Topology draw(RandomGenerator random, int nodes, int regions) {
         int zones = random.nextInt(1, 4);
         List<Member> members = new ArrayList<>();
         for (int i = 0; i < nodes; i++) {

@@ -9,12 +9,14 @@ import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.connection.PendingCall;
 import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.model.Key;
+import io.murmur.model.Level;
 import io.murmur.model.Marker;
 import io.murmur.model.TagGeneration;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientRequest;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -242,16 +244,17 @@ public final class AtomicOperations<K, V> {
         return requests.submit(operation, () -> call(codec.key(key), change.get(), options), mapper);
     }
 
-    PendingCall call(Key wireKey, AtomicOperation wireChange, DefaultRequestOptions options) {
+    PendingCall call(Key wireKey, AtomicOperation wireChange, DefaultRequestOptions given) {
+        DefaultRequestOptions options = requests.withSerialLevel(given);
+        Level level = Objects.requireNonNull(options.wireLevel());
         CompletableFuture<List<TagGeneration>> tags = requests.acquireTags(options);
         PendingCall call = requests.call(
                 wireKey,
                 (id, epoch, deadline, origin) -> new ClientRequest.Change(
-                        id, epoch, deadline, wireKey, wireChange, options.isTraced(), origin, tags.join()),
+                        id, epoch, deadline, wireKey, wireChange, options.isTraced(), origin, tags.join(), level),
                 true,
                 false,
                 options);
-        call.markAtomic();
         return call.after(tags);
     }
 }

@@ -1,9 +1,11 @@
 package io.murmur.client.internal.cache;
 
 import io.murmur.client.MurmurException;
+import io.murmur.client.RequestOptions;
 import io.murmur.client.RequestTrace;
 import io.murmur.client.internal.connection.PendingCall;
 import io.murmur.client.internal.connection.Router;
+import io.murmur.client.internal.options.DefaultConsistencyLevel;
 import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.client.internal.result.DefaultRequestTrace;
 import io.murmur.model.Clock;
@@ -11,6 +13,8 @@ import io.murmur.model.Key;
 import io.murmur.model.Level;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientRequest;
@@ -30,12 +34,14 @@ public final class CacheRequests {
     private final Router router;
     private final Clock clock;
     private final Duration defaultTimeout;
+    private final Level serialLevel;
 
-    public CacheRequests(String name, Router router, Clock clock, Duration defaultTimeout) {
+    public CacheRequests(String name, Router router, Clock clock, Duration defaultTimeout, Level serialLevel) {
         this.name = name;
         this.router = router;
         this.clock = clock;
         this.defaultTimeout = defaultTimeout;
+        this.serialLevel = serialLevel;
     }
 
     public String cacheName() {
@@ -59,10 +65,29 @@ public final class CacheRequests {
             DefaultRequestOptions options) {
         long deadline = clock.monotonicNanos() + timeout(options).toNanos();
         PendingCall call = new PendingCall(key, requestFactory, isWrite, isBatch, deadline);
-        if (isWrite && Level.SERIAL.equals(options.wireLevel())) {
+        Level level = options.wireLevel();
+        if (isWrite && level != null && level.isSerial()) {
             call.markAtomic();
         }
+        if (Level.LOCAL_SERIAL.equals(level)) {
+            call.pinToRegion();
+        }
         return call;
+    }
+
+    /** Returns the options of an atomic operation, with the client's serial level unless they set a level. */
+    public DefaultRequestOptions withSerialLevel(RequestOptions options) {
+        DefaultRequestOptions given = DefaultRequestOptions.of(options);
+        return given.wireLevel() != null
+                ? given
+                : DefaultRequestOptions.of(given.consistency(new DefaultConsistencyLevel(serialLevel)));
+    }
+
+    /** Returns the level in the options, or {@code fixed} if the cluster's version supports no other for the request. */
+    @Nullable
+    Level levelOrFixed(DefaultRequestOptions options, Level fixed) {
+        Ring ring = router.ring();
+        return ring == null || ring.version() < ClusterVersion.V2 ? fixed : options.wireLevel();
     }
 
     Duration timeout(DefaultRequestOptions options) {
@@ -99,8 +124,8 @@ public final class CacheRequests {
         // Prefer the first replica, so that concurrent writers of a new tag share one Paxos round.
         PendingCall call = call(
                 TagRecord.key(name, tag),
-                (id, epoch, deadline, origin) ->
-                        new ClientRequest.AcquireTag(id, epoch, deadline, name, tag, options.wireTtl()),
+                (id, epoch, deadline, origin) -> new ClientRequest.AcquireTag(
+                        id, epoch, deadline, name, tag, options.wireTtl(), levelOrFixed(options, Level.QUORUM)),
                 false,
                 true,
                 options);

@@ -7,7 +7,6 @@ import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientRequest;
 import java.util.Map;
@@ -118,14 +117,15 @@ public final class ComputeOperations<K, V> {
             if (failIfOutOfTime(2 * timeoutNanos / RESERVE_DIVISOR)) {
                 return;
             }
+            DefaultRequestOptions serial = requests.withSerialLevel(options);
             Futures.forwardFailure(
                     requests.send(requests.call(
                                     key,
                                     (id, epoch, deadline, origin) -> new ClientRequest.Get(
-                                            id, epoch, deadline, key, Level.SERIAL, options.isTraced()),
+                                            id, epoch, deadline, key, serial.wireLevel(), options.isTraced()),
                                     false,
                                     false,
-                                    requests.withDeadline(options, deadlineNanos)))
+                                    requests.withDeadline(serial, deadlineNanos)))
                             .thenAcceptAsync(result -> update(CacheCodec.cell(result)), executor),
                     future);
         }

@@ -124,7 +124,14 @@ public final class KeyOperations<K, V> {
         PendingCall call = requests.call(
                 record,
                 (id, epoch, deadline, origin) -> new ClientRequest.Delete(
-                        id, epoch, deadline, record, Level.SERIAL, false, options.isTraced(), origin),
+                        id,
+                        epoch,
+                        deadline,
+                        record,
+                        requests.levelOrFixed(options, Level.SERIAL),
+                        false,
+                        options.isTraced(),
+                        origin),
                 true,
                 false,
                 options);
@@ -137,8 +144,13 @@ public final class KeyOperations<K, V> {
                 "clear",
                 () -> requests.call(
                         Key.of(requests.cacheName(), ""),
-                        (id, epoch, deadline, origin) ->
-                                new ClientRequest.Clear(id, epoch, deadline, requests.cacheName(), origin),
+                        (id, epoch, deadline, origin) -> new ClientRequest.Clear(
+                                id,
+                                epoch,
+                                deadline,
+                                requests.cacheName(),
+                                origin,
+                                requests.levelOrFixed(options, Level.QUORUM)),
                         true,
                         true,
                         options),

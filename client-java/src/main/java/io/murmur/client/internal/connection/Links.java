@@ -8,6 +8,7 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
+import io.murmur.protocol.Handshake;
 import io.murmur.transport.Connection.FailureKind;
 import io.murmur.transport.ConnectionSettings;
 import io.netty.channel.EventLoop;
@@ -31,13 +32,20 @@ public final class Links {
      */
     private static final long STICKY_NANOS = 20_000_000;
 
+    /** Ranks a node of another region after all local nodes, except the stalled ones and the one last tried. */
+    private static final int REMOTE_RANK = 3;
+
     private final ConnectionSettings settings;
     private final EventLoop loop;
     private final @Nullable String zone;
+    private final boolean isRegionConfigured;
     private final Link.Listener listener;
     private final Map<String, Link> byAddress = new LinkedHashMap<>();
     private final List<Link> all = new CopyOnWriteArrayList<>();
     private int roundRobin;
+
+    /** The client's region; null until the first ring arrives, unless it is configured. */
+    private @Nullable String region;
 
     /** The link that requests currently stick to. */
     private @Nullable Link stickyLink;
@@ -47,12 +55,20 @@ public final class Links {
     /**
      * Creates an empty set of connections.
      *
+     * @param region the client's region; null to infer it
      * @param zone the zone whose nodes are preferred; null for no preference
      */
-    Links(ConnectionSettings settings, EventLoop loop, @Nullable String zone, Link.Listener listener) {
+    Links(
+            ConnectionSettings settings,
+            EventLoop loop,
+            @Nullable String region,
+            @Nullable String zone,
+            Link.Listener listener) {
         this.settings = settings;
         this.loop = loop;
         this.zone = zone;
+        this.region = region;
+        this.isRegionConfigured = region != null;
         this.listener = listener;
     }
 
@@ -85,7 +101,7 @@ public final class Links {
      */
     @Nullable
     Link choose(PendingCall call, @Nullable Ring ring, boolean isConcurrent, long nowNanos) {
-        if (ring == null && call.isWrite()) {
+        if (ring == null && (call.isWrite() || call.isPinnedToRegion())) {
             // A write needs a version, which needs the cluster time that arrives with the first ring.
             return null;
         }
@@ -107,9 +123,8 @@ public final class Links {
             for (int i = 0; i < owners.size(); i++) {
                 Member owner = ring.member(owners.get(Math.floorMod(start + i, owners.size())));
                 Link link = owner == null ? null : byAddress.get(owner.address());
-                if (owner != null && link != null && link.isUsable(ring)) {
-                    int rank = rank(link, call)
-                            + (zone == null || call.isPermitRequest() || zone.equals(owner.zone()) ? 0 : 1);
+                if (owner != null && link != null && link.isUsable(ring) && mayServe(owner, call)) {
+                    int rank = rank(link, call) + distance(owner, call);
                     if (rank < bestRank || (rank == bestRank && link.equals(sticky))) {
                         best = link;
                         bestRank = rank;
@@ -117,7 +132,7 @@ public final class Links {
                 }
             }
         }
-        if (best != null && bestRank < 4) {
+        if (best != null && bestRank < REMOTE_RANK) {
             if (sticky == null && !call.prefersFirstReplica()) {
                 stickyLink = best;
                 stickySinceNanos = nowNanos;
@@ -126,13 +141,60 @@ public final class Links {
         }
         for (int i = 0; i < all.size(); i++) {
             Link link = all.get(Math.floorMod(roundRobin + i, all.size()));
-            int rank = rank(link, call) + 2;
-            if (link.isUsable(ring) && rank < bestRank) {
+            Member member = ring == null ? null : memberOf(link, ring);
+            int rank = rank(link, call) + Math.max(2, distance(member, call));
+            if (link.isUsable(ring) && rank < bestRank && mayServe(member, call)) {
                 best = link;
                 bestRank = rank;
             }
         }
         return best;
+    }
+
+    private boolean mayServe(@Nullable Member node, PendingCall call) {
+        return !call.isPinnedToRegion() || distance(node, call) < REMOTE_RANK;
+    }
+
+    private int distance(@Nullable Member node, PendingCall call) {
+        if (call.isPermitRequest()) {
+            return 0;
+        }
+        if (node == null || !node.region().equals(region)) {
+            return REMOTE_RANK;
+        }
+        return zone == null || zone.equals(node.zone()) ? 0 : 1;
+    }
+
+    private static @Nullable Member memberOf(Link link, Ring ring) {
+        Handshake.Welcome welcome = link.welcome();
+        return welcome == null ? null : ring.member(welcome.node());
+    }
+
+    @Nullable
+    String region() {
+        return region;
+    }
+
+    /** Returns the region of the client's zone, or else of its first known seed. Seeds decide an ambiguous zone. */
+    private String inferRegion(Ring ring, List<String> seeds) {
+        List<String> ofZone = ring.members().stream()
+                .filter(member -> member.zone().equals(zone))
+                .map(Member::region)
+                .distinct()
+                .toList();
+        if (ofZone.size() == 1) {
+            return ofZone.get(0);
+        }
+        for (String seed : seeds) {
+            Link link = byAddress.get(seed);
+            Member connected = link == null ? null : memberOf(link, ring);
+            for (Member member : ring.members()) {
+                if (member.equals(connected) || member.address().equals(seed)) {
+                    return member.region();
+                }
+            }
+        }
+        return ring.members().get(0).region();
     }
 
     @SuppressWarnings("ReferenceEquality") // There is one link per node.
@@ -142,6 +204,10 @@ public final class Links {
 
     /** Connects to the ring's members, and stops routing requests to any other node that is not a seed. */
     void connectToRing(Ring ring, List<String> seeds) {
+        if (!isRegionConfigured
+                && ring.members().stream().noneMatch(member -> member.region().equals(region))) {
+            region = inferRegion(ring, seeds);
+        }
         Set<String> addresses = new HashSet<>(seeds);
         for (Member member : ring.members()) {
             addresses.add(member.address());

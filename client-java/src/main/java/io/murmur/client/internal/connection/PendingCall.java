@@ -40,6 +40,7 @@ public final class PendingCall {
     /** Whether to prefer the key's first replica, which all keys of a batch share, over round-robin selection. */
     private final boolean prefersFirstReplica;
 
+    private boolean isPinnedToRegion;
     private final long deadlineNanos;
     private final CompletableFuture<ClientReply> reply = new CompletableFuture<>();
 
@@ -121,12 +122,24 @@ public final class PendingCall {
         copy.prefer(lastLink);
         copy.markAtomic();
         copy.markPartlyApplied();
+        copy.isPinnedToRegion = isPinnedToRegion;
         return copy;
     }
 
     /** Creates a follow-up request for the remaining keys, with the same routing and the same deadline. */
     public PendingCall continuation(RequestFactory rest) {
-        return new PendingCall(key, rest, isWrite, prefersFirstReplica, deadlineNanos);
+        PendingCall next = new PendingCall(key, rest, isWrite, prefersFirstReplica, deadlineNanos);
+        next.isPinnedToRegion = isPinnedToRegion;
+        return next;
+    }
+
+    /** Keeps all attempts in the client's region. Another region would not detect a retry, and apply it again. */
+    public void pinToRegion() {
+        isPinnedToRegion = true;
+    }
+
+    boolean isPinnedToRegion() {
+        return isPinnedToRegion;
     }
 
     public @Nullable Key key() {

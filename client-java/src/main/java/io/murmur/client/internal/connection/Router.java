@@ -106,6 +106,7 @@ public final class Router implements Link.Listener {
     public Router(
             ClientLoop clientLoop,
             ConnectionSettings settings,
+            @Nullable String region,
             @Nullable String zone,
             int maxInFlight,
             Duration minAttemptTimeout,
@@ -119,7 +120,7 @@ public final class Router implements Link.Listener {
         this.seeds = List.copyOf(seeds);
         this.observer = observer;
         this.known = new KnownRing();
-        this.links = new Links(settings.withWelcomeValidator(known::rejectionReason), loop, zone, this);
+        this.links = new Links(settings.withWelcomeValidator(known::rejectionReason), loop, region, zone, this);
     }
 
     public void start() {
@@ -266,7 +267,12 @@ public final class Router implements Link.Listener {
                             "overloaded: this client's send buffer is full; send fewer requests concurrently",
                             call.effect()));
         } else if (left <= 0) {
-            fail(call, links.unreachable("no node could be reached in time", call.effect()));
+            fail(
+                    call,
+                    links.unreachable(
+                            "no node" + (call.isPinnedToRegion() ? " of region '" + links.region() + "'" : "")
+                                    + " could be reached in time",
+                            call.effect()));
         } else {
             if (call.needsVersion() && known.ring() != null) {
                 call.assignVersion(

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 public final class FeedRequests {
 
     public static final RequestOptions QUORUM = RequestOptions.defaults().consistency(ConsistencyLevel.QUORUM);
-    private static final RequestOptions NO_EXPIRY = RequestOptions.defaults().noExpiry();
+    public static final RequestOptions SERIAL = RequestOptions.defaults().consistency(ConsistencyLevel.SERIAL);
+    private static final RequestOptions NO_EXPIRY = SERIAL.noExpiry();
 
     private final InternalCache<Key, byte[]> cache;
     /**

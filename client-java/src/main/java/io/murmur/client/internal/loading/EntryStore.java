@@ -8,6 +8,7 @@ import io.murmur.client.LoadingCache;
 import io.murmur.client.MurmurException;
 import io.murmur.client.ReadResult;
 import io.murmur.client.RequestOptions;
+import io.murmur.client.UnavailableException;
 import io.murmur.client.internal.cache.InternalCache;
 import io.murmur.client.internal.near.NearCacheSource.Found;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
@@ -51,6 +52,15 @@ final class EntryStore<V> {
 
     /** Sends a request through the circuit breaker, which fails fast during an outage. */
     <T> CompletableFuture<T> guarded(byte[] key, Supplier<CompletableFuture<T>> request) {
+        return guarded(key, false, request);
+    }
+
+    /** Sends an atomic operation through the circuit breaker. A missing majority does not block plain requests. */
+    <T> CompletableFuture<T> guardedAtomic(byte[] key, Supplier<CompletableFuture<T>> request) {
+        return guarded(key, true, request);
+    }
+
+    private <T> CompletableFuture<T> guarded(byte[] key, boolean isAtomic, Supplier<CompletableFuture<T>> request) {
         try {
             circuitBreaker.throwIfOpen(nowNanos());
         } catch (MurmurException e) {
@@ -59,7 +69,8 @@ final class EntryStore<V> {
         return request.get().whenComplete((result, failure) -> {
             if (failure == null) {
                 circuitBreaker.recordSuccess();
-            } else if (Steps.unwrap(failure) instanceof MurmurException e) {
+            } else if (Steps.unwrap(failure) instanceof MurmurException e
+                    && !(isAtomic && e instanceof UnavailableException)) {
                 circuitBreaker.recordFailure(e, key, nowNanos());
             }
         });
@@ -145,7 +156,7 @@ final class EntryStore<V> {
      * @param loaded the encoded value; null if the loader found none
      */
     CompletableFuture<Optional<EntryVersion>> replace(byte[] key, byte[] previous, byte @Nullable [] loaded) {
-        return guarded(key, () -> {
+        return guardedAtomic(key, () -> {
                     if (loaded != null) {
                         return entries.compareAndSet(key, previous, loaded, options.writeOptions());
                     }

@@ -206,7 +206,7 @@ final class LeasedLoad<K, V> {
 
         CompletableFuture<Void> acquire() {
             long tick = inFlight.tick();
-            return store.guarded(key.bytes(), () -> lease.acquire(undecodable, key.tags()))
+            return store.guardedAtomic(key.bytes(), () -> lease.acquire(undecodable, key.tags()))
                     .thenCompose(result -> {
                         if (result.applied()) {
                             state = State.LEASED;

@@ -204,11 +204,16 @@ final class ReadThrough<K, V> {
     }
 
     CompletableFuture<Void> clear() {
-        return store.guarded(new byte[0], store.entries()::clear).thenRun(inFlight::clear);
+        return store.guarded(
+                        new byte[0], () -> store.entries().clear(store.options().deleteOptions()))
+                .thenRun(inFlight::clear);
     }
 
     CompletableFuture<Void> invalidateTag(String tag) {
         byte[] name = DefaultRequestOptions.checkTag(tag).getBytes(StandardCharsets.UTF_8);
-        return store.guarded(name, () -> store.entries().invalidateTag(tag)).thenRun(() -> {});
+        return store.guarded(
+                        name,
+                        () -> store.entries().invalidateTag(tag, store.options().deleteOptions()))
+                .thenRun(() -> {});
     }
 }

@@ -1,6 +1,5 @@
 package io.murmur.client.internal.loading;
 
-import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.LoadingCache;
 import io.murmur.client.ReadResult;
 import io.murmur.client.RequestOptions;
@@ -132,7 +131,7 @@ final class Refresher<K, V> {
     private CompletableFuture<Boolean> ifStillDue(
             EncodedKey<K> key, byte[] previous, Executor executor, Supplier<CompletableFuture<Boolean>> step) {
         return store.entries()
-                .read(key.bytes(), RequestOptions.defaults().consistency(ConsistencyLevel.SERIAL))
+                .read(key.bytes(), store.entries().requests().withSerialLevel(RequestOptions.defaults()))
                 .thenComposeAsync(
                         read -> Arrays.equals(read.value().orElse(null), previous) && isDue(read)
                                 ? step.get()

@@ -12,8 +12,8 @@ public enum CacheOperation {
     READ("read", Option.READ_CONSISTENCY, Option.TRACE),
     PUT("put", Option.CONSISTENCY, Option.TTL, Option.TAGS, Option.SLOPPY_QUORUM, Option.TRACE),
     DELETE("delete", Option.CONSISTENCY, Option.SLOPPY_QUORUM, Option.TRACE),
-    CLEAR("clear"),
-    INVALIDATE_TAG("invalidateTag", Option.SERIAL, Option.TRACE),
+    CLEAR("clear", Option.CONSISTENCY),
+    INVALIDATE_TAG("invalidateTag", Option.CONSISTENCY, Option.TRACE),
     PUT_IF_ABSENT("putIfAbsent", Option.SERIAL, Option.TTL, Option.TAGS, Option.TRACE),
     REPLACE("replace", Option.SERIAL, Option.TTL, Option.TAGS, Option.TRACE),
     COMPARE_AND_SET("compareAndSet", Option.SERIAL, Option.TTL, Option.TAGS, Option.TRACE),
@@ -39,7 +39,7 @@ public enum CacheOperation {
 
         /** Any consistency level except ANY. */
         READ_CONSISTENCY,
-        /** Level SERIAL only. */
+        /** Level SERIAL or LOCAL_SERIAL. */
         SERIAL,
         TTL,
         TAGS,
@@ -67,9 +67,9 @@ public enum CacheOperation {
         DefaultRequestOptions given = DefaultRequestOptions.of(options);
         Level level = given.wireLevel();
         if (level != null && supported.contains(Option.SERIAL)) {
-            if (!level.equals(Level.SERIAL)) {
-                throw new IllegalArgumentException(
-                        methodName + " is atomic and supports only consistency level SERIAL, not " + level);
+            if (!level.isSerial()) {
+                throw new IllegalArgumentException(methodName
+                        + " is atomic and supports only consistency level SERIAL or LOCAL_SERIAL, not " + level);
             }
         } else if (level != null && supported.contains(Option.READ_CONSISTENCY)) {
             if (level.equals(Level.ANY)) {
@@ -86,8 +86,8 @@ public enum CacheOperation {
         }
         checkOption(!given.tagNames().isEmpty(), Option.TAGS, "a tag");
         checkOption(given.isSloppy(), Option.SLOPPY_QUORUM, "a sloppy quorum");
-        if (given.isSloppy() && Level.SERIAL.equals(level)) {
-            throw new IllegalArgumentException(methodName + " cannot combine level SERIAL with a sloppy quorum");
+        if (given.isSloppy() && level != null && level.isSerial()) {
+            throw new IllegalArgumentException(methodName + " cannot combine level " + level + " with a sloppy quorum");
         }
         checkOption(given.isTraced(), Option.TRACE, "tracing");
         return given;

@@ -183,9 +183,9 @@ public final class DefaultLoadingOptions implements LoadingOptions {
 
     @Override
     public LoadingOptions writeConsistency(ConsistencyLevel level) {
-        if (level.equals(ConsistencyLevel.SERIAL)) {
+        if (level.equals(ConsistencyLevel.SERIAL) || level.equals(ConsistencyLevel.LOCAL_SERIAL)) {
             throw new IllegalArgumentException(
-                    "consistency level SERIAL does not apply to plain writes; use QUORUM instead");
+                    "consistency level " + level + " does not apply to plain writes; use QUORUM instead");
         }
         return with(copy -> copy.writeConsistency = level);
     }

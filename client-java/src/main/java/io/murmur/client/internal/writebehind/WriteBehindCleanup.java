@@ -4,9 +4,9 @@ import io.murmur.client.Cache;
 import io.murmur.client.ChangeEvent;
 import io.murmur.client.EntryVersion;
 import io.murmur.client.MurmurException;
-import io.murmur.client.RequestOptions;
 import io.murmur.client.internal.cache.InternalCache;
 import io.murmur.client.internal.connection.Futures;
+import io.murmur.client.internal.feed.FeedRequests;
 import io.murmur.model.Key;
 import io.murmur.model.Marker;
 import java.time.Duration;
@@ -67,7 +67,7 @@ final class WriteBehindCleanup {
     private CompletableFuture<?> release(UnwrittenRow row) {
         byte[] stored = row.stored();
         if (stored != null && Marker.isDeletion(stored)) {
-            return cache.compareAndDelete(row.key(), stored);
+            return cache.compareAndDelete(row.key(), stored, FeedRequests.SERIAL);
         }
         if (stored == null
                 || timeToLive == null
@@ -75,8 +75,7 @@ final class WriteBehindCleanup {
                 || 2 * stored.length > Cache.MAX_COMPARE_AND_SET_BYTES) {
             return CompletableFuture.completedFuture(false);
         }
-        return cache.compareAndSet(
-                        row.key(), stored, stored, RequestOptions.defaults().ttl(timeToLive))
+        return cache.compareAndSet(row.key(), stored, stored, FeedRequests.SERIAL.ttl(timeToLive))
                 .thenAccept(change -> {
                     if (change.applied()) {
                         ttlUpdates.put(row.key(), new TtlUpdate(change.version(), stored));

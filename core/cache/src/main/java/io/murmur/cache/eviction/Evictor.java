@@ -9,6 +9,7 @@ import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
+import io.murmur.model.Level;
 import io.murmur.model.ring.Ring;
 import io.murmur.quorum.QuorumShard;
 import io.murmur.quorum.common.QuorumEnvironment;
@@ -259,8 +260,21 @@ final class Evictor {
             callback.accept(Outcome.UNCHANGED);
             return;
         }
+        CacheSettings cache = settings.caches().get(key.cache());
+        if (cache == null) {
+            callback.accept(Outcome.FAILED);
+            return;
+        }
+        ReplicaPlan plan = quorum.plans().plan(key, cache.replicas());
+        Level level = quorum.plans().rewriteLevel(plan);
+        if (change.isRewrite() && plan.hasIndependentRegions() && !level.equals(Level.EACH_QUORUM)) {
+            // A renewal could undo a deletion in the unreachable region, so let the value be evicted.
+            callback.accept(Outcome.UNCHANGED);
+            return;
+        }
         quorum.changeInBackground(
                 key,
+                level,
                 change,
                 outcome -> callback.accept(
                         outcome instanceof CasOutcome.Done<Outcome> done ? done.result() : Outcome.FAILED));

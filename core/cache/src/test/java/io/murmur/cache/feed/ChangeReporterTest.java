@@ -91,7 +91,7 @@ class ChangeReporterTest {
 
     @Test
     void omitsLargeValuesAndLocks() {
-        for (byte[] value : List.of(new byte[5_000], new TransactionLock(CELL.version(), null).value())) {
+        for (byte[] value : List.of(new byte[5_000], new TransactionLock(CELL.version(), null, null).value())) {
             Cell cell = new Cell.Live(CELL.version(), Cell.NEVER, value);
             assertThat(reportOf(() -> reporter.changed(KEY, null, cell)).changes())
                     .containsExactly(VERSION_ONLY);

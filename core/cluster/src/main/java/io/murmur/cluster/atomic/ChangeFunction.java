@@ -35,6 +35,14 @@ public interface ChangeFunction<R> {
         return false;
     }
 
+    /**
+     * Returns whether this function leaves the key absent, whatever it holds. If it runs within one of several regions,
+     * it writes a tombstone even for an absent key, because another region may have a value.
+     */
+    default boolean isDeletion() {
+        return false;
+    }
+
     /** Returns whether this shard will soon change the key again, so that the next ballot is worth preparing. */
     default boolean expectsFollowUp() {
         return false;

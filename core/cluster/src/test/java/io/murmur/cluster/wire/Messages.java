@@ -219,7 +219,14 @@ final class Messages {
                                 id, ~id, deadline, all, timeToLive, level, sloppy, origin, tags)));
         kinds.put(
                 ClientRequest.AcquireTag.class,
-                Combinators.combine(longs(), longs(), deadlines(), keys().map(Key::cache), tagNames(), timesToLive())
+                Combinators.combine(
+                                longs(),
+                                longs(),
+                                deadlines(),
+                                keys().map(Key::cache),
+                                tagNames(),
+                                timesToLive(),
+                                levelsOrQuorum())
                         .as(ClientRequest.AcquireTag::new));
         kinds.put(
                 ClientRequest.DeleteAll.class,
@@ -237,9 +244,9 @@ final class Messages {
                 Combinators.combine(longs(), longs(), deadlines()).as(ClientRequest.GetRing::new));
         kinds.put(
                 ClientRequest.Clear.class,
-                Combinators.combine(longs(), longs(), deadlines(), keys(), origins())
-                        .as((id, epoch, deadline, key, origin) ->
-                                new ClientRequest.Clear(id, epoch, deadline, key.cache(), origin)));
+                Combinators.combine(longs(), longs(), deadlines(), keys(), origins(), levelsOrQuorum())
+                        .as((id, epoch, deadline, key, origin, level) ->
+                                new ClientRequest.Clear(id, epoch, deadline, key.cache(), origin, level)));
         kinds.put(
                 ClientRequest.ManageCache.class,
                 Combinators.combine(
@@ -305,8 +312,17 @@ final class Messages {
                                         id, ~id, deadline, cache, journal, number, limit, shares, refusesEviction)));
         kinds.put(
                 ClientRequest.Change.class,
-                Combinators.combine(longs(), longs(), deadlines(), keys(), operations(), booleans(), origins(), tags())
-                        .as(ClientRequest.Change::new));
+                Combinators.combine(
+                                longs(),
+                                deadlines(),
+                                keys(),
+                                operations(),
+                                booleans(),
+                                origins(),
+                                tags(),
+                                Arbitraries.of(Level.SERIAL, Level.LOCAL_SERIAL))
+                        .as((id, deadline, key, operation, traced, origin, tags, level) -> new ClientRequest.Change(
+                                id, ~id, deadline, key, operation, traced, origin, tags, level)));
         kinds.put(
                 ClientReply.One.class,
                 Combinators.combine(longs(), longs(), results(), traces().injectNull(0.5))
@@ -874,7 +890,7 @@ final class Messages {
         return Combinators.combine(
                         keys(),
                         Arbitraries.integers().between(1, Ring.MAX_REPLICAS),
-                        levels(),
+                        levels().filter(level -> !Level.LOCAL_SERIAL.equals(level)),
                         Arbitraries.of(Durability.class),
                         Arbitraries.longs()
                                 .between(1, 1L << 50)
@@ -1025,6 +1041,11 @@ final class Messages {
                 .ofMinLength(1)
                 .ofMaxLength(64);
         return Combinators.combine(caches, bytes(40)).as(Key::new);
+    }
+
+    /** Favours QUORUM, for which some requests have a type code of their own. */
+    private static Arbitrary<@Nullable Level> levelsOrQuorum() {
+        return Arbitraries.oneOf(levels(), Arbitraries.just(Level.QUORUM));
     }
 
     private static Arbitrary<@Nullable Level> levels() {

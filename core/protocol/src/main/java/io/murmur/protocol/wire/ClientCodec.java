@@ -2,6 +2,7 @@ package io.murmur.protocol.wire;
 
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.Level;
 import io.murmur.model.Limits;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
@@ -35,6 +36,9 @@ final class ClientCodec {
     private static final int DELETE_ALL = 25;
     private static final int GET_INVALIDATIONS = 28;
     private static final int ACQUIRE_TAG = 27;
+    private static final int LOCAL_CHANGE = 26;
+    private static final int CLEAR_AT_LEVEL = 29;
+    private static final int ACQUIRE_TAG_AT_LEVEL = 9;
 
     /** Maximum number of caches in one reply, well above the number that a cluster can have. */
     private static final int MAX_LISTED = 1 << 16;
@@ -57,7 +61,10 @@ final class ClientCodec {
                 || type == GET_CHANGES
                 || type == GET_INVALIDATIONS
                 || type == DELETE_ALL
-                || type == ACQUIRE_TAG;
+                || type == ACQUIRE_TAG
+                || type == LOCAL_CHANGE
+                || type == CLEAR_AT_LEVEL
+                || type == ACQUIRE_TAG_AT_LEVEL;
     }
 
     static boolean isReply(int type) {
@@ -117,14 +124,22 @@ final class ClientCodec {
         } else if (request instanceof ClientRequest.GetRing m) {
             header.writeRequest(out, GET_RING, m);
         } else if (request instanceof ClientRequest.AcquireTag m) {
-            header.writeRequest(out, ACQUIRE_TAG, m);
+            boolean hasLevel = !Level.QUORUM.equals(m.level());
+            header.writeRequest(out, hasLevel ? ACQUIRE_TAG_AT_LEVEL : ACQUIRE_TAG, m);
             CellCodec.writeCache(out, m.cache());
             TagCodec.writeTag(out, m.tag());
             out.writeVarint(m.timeToLiveMillis());
+            if (hasLevel) {
+                FieldCodec.writeLevel(out, m.level());
+            }
         } else if (request instanceof ClientRequest.Clear m) {
-            header.writeRequest(out, CLEAR, m);
+            boolean hasLevel = !Level.QUORUM.equals(m.level());
+            header.writeRequest(out, hasLevel ? CLEAR_AT_LEVEL : CLEAR, m);
             CellCodec.writeCache(out, m.cache());
             header.writeOrigin(out, m.origin(), null);
+            if (hasLevel) {
+                FieldCodec.writeLevel(out, m.level());
+            }
         } else if (request instanceof ClientRequest.ManageCache m) {
             header.writeRequest(out, MANAGE_CACHE, m);
             out.writeByte(ACTIONS.indexOf(m.action()));
@@ -158,7 +173,7 @@ final class ClientCodec {
             out.writeInt(m.shares());
             FieldCodec.writeBoolean(out, m.failsIfEvictable());
         } else if (request instanceof ClientRequest.Change m) {
-            header.writeRequest(out, CHANGE, m);
+            header.writeRequest(out, m.level().equals(Level.SERIAL) ? CHANGE : LOCAL_CHANGE, m);
             CellCodec.writeKey(out, m.key());
             OperationCodec.write(out, m.operation());
             FieldCodec.writeBoolean(out, m.traced());
@@ -258,11 +273,23 @@ final class ClientCodec {
                         in.readBoolean(),
                         header.readOrigin(in, null));
             case GET_RING -> new ClientRequest.GetRing(id, epoch, deadline);
-            case ACQUIRE_TAG ->
+            case ACQUIRE_TAG, ACQUIRE_TAG_AT_LEVEL ->
                 new ClientRequest.AcquireTag(
-                        id, epoch, deadline, CellCodec.readCache(in), TagCodec.readTag(in), in.readVarint());
-            case CLEAR ->
-                new ClientRequest.Clear(id, epoch, deadline, CellCodec.readCache(in), header.readOrigin(in, null));
+                        id,
+                        epoch,
+                        deadline,
+                        CellCodec.readCache(in),
+                        TagCodec.readTag(in),
+                        in.readVarint(),
+                        type == ACQUIRE_TAG ? Level.QUORUM : FieldCodec.readLevel(in));
+            case CLEAR, CLEAR_AT_LEVEL ->
+                new ClientRequest.Clear(
+                        id,
+                        epoch,
+                        deadline,
+                        CellCodec.readCache(in),
+                        header.readOrigin(in, null),
+                        type == CLEAR ? Level.QUORUM : FieldCodec.readLevel(in));
             case MANAGE_CACHE ->
                 new ClientRequest.ManageCache(
                         id,
@@ -304,7 +331,7 @@ final class ClientCodec {
                         in.readCount(ClientRequest.MAX_BATCH),
                         in.readInt(),
                         in.readBoolean());
-            case CHANGE ->
+            case CHANGE, LOCAL_CHANGE ->
                 new ClientRequest.Change(
                         id,
                         epoch,
@@ -313,7 +340,8 @@ final class ClientCodec {
                         OperationCodec.read(in),
                         in.readBoolean(),
                         header.readOrigin(in, null),
-                        TagCodec.read(in));
+                        TagCodec.read(in),
+                        type == CHANGE ? Level.SERIAL : Level.LOCAL_SERIAL);
             default -> throw new MalformedException("unknown request type: " + type);
         };
     }

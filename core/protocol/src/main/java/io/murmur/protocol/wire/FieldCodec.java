@@ -36,7 +36,8 @@ public final class FieldCodec {
             Level.Named.LOCAL_ONE,
             Level.Named.LOCAL_QUORUM,
             Level.Named.EACH_QUORUM,
-            Level.Named.SERIAL);
+            Level.Named.SERIAL,
+            Level.Named.LOCAL_SERIAL);
 
     private FieldCodec() {}
 

@@ -26,8 +26,8 @@ final class SessionCache {
     /** Prevents a forged cookie from addressing any other entry of the cache. */
     private static final String KEY_PREFIX = "session:";
 
-    /** Requests at this level are ordered with compare-and-set in all regions, whatever the cache's defaults are. */
-    private static final ConsistencyLevel LEVEL = ConsistencyLevel.QUORUM;
+    /** Requests at this level are ordered with the client's compare-and-set, whatever the cache's defaults are. */
+    private final ConsistencyLevel level;
 
     private final MurmurClient client;
     private final String name;
@@ -36,6 +36,9 @@ final class SessionCache {
     SessionCache(MurmurClient client, String name) {
         this.client = client;
         this.name = name;
+        this.level = client.serialConsistency().equals(ConsistencyLevel.LOCAL_SERIAL)
+                ? ConsistencyLevel.LOCAL_QUORUM
+                : ConsistencyLevel.QUORUM;
         this.cache = client.cache(name, Codec.string(), Codec.bytes());
         try {
             // While the cluster is down, this fails after the request timeout, whereas creation would take 30 s.
@@ -56,13 +59,13 @@ final class SessionCache {
     Optional<StoredSession> get(String id) {
         return id.length() > MAX_ID_LENGTH
                 ? Optional.empty()
-                : request(() -> cache.get(KEY_PREFIX + id, LEVEL)).flatMap(StoredSession::decode);
+                : request(() -> cache.get(KEY_PREFIX + id, level)).flatMap(StoredSession::decode);
     }
 
     /** Stores a session under an id that has never been used. */
     void insert(String id, StoredSession session) {
         request(() ->
-                cache.put(KEY_PREFIX + id, session.encode(), expiryOf(session).consistency(LEVEL)));
+                cache.put(KEY_PREFIX + id, session.encode(), expiryOf(session).consistency(level)));
     }
 
     /**

@@ -189,7 +189,7 @@ final class ShellSession implements Closeable {
                                     .skip(2)
                                     .map(ShellWords::text)
                                     .map(word -> word.toUpperCase(Locale.ROOT))
-                                    .filter(Set.of("LEVEL", "READ", "WRITE")::contains)
+                                    .filter(Set.of("LEVEL", "READ", "WRITE", "SERIAL")::contains)
                                     .collect(Collectors.joining(" ", " ", ""))
                     : name;
             if (name.equals("SELECT") && ShellWords.text(command.get(1)).matches("\\d+")) {

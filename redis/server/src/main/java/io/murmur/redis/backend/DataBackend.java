@@ -35,9 +35,14 @@ public interface DataBackend {
     /** Hints that these keys are about to be read, so that they can be loaded into the CPU's caches. */
     void prefetch(List<Key> keys);
 
-    /** Applies a function to the value of one key. Linearizable. */
+    /**
+     * Applies a function to the value of one key atomically.
+     *
+     * @param level a serial level, or a write level, which selects the regions that the majority is taken from
+     */
     <R> void change(
             Key key,
+            Level level,
             long sinceNanos,
             long deadlineNanos,
             ChangeFunction<R> change,
@@ -47,6 +52,7 @@ public interface DataBackend {
     /** Applies a function to the values of several keys of one slot. All its changes take effect, or none. */
     <R> void changeAll(
             List<Key> keys,
+            Level level,
             long sinceNanos,
             long deadlineNanos,
             TransactionFunction<R> change,

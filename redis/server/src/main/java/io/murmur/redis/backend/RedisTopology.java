@@ -98,6 +98,18 @@ public record RedisTopology(NodeId self, @Nullable Ring ring, Map<NodeId, NodeEn
         return serving > 1 && serving >= endpoints.size() - 1;
     }
 
+    /** Returns a copy without the nodes of other regions, so that clients cannot discover them. */
+    public RedisTopology withinLocalRegion() {
+        NodeEndpoint local = endpoints.get(self);
+        if (local == null) {
+            return this;
+        }
+        Map<NodeId, NodeEndpoint> near = new LinkedHashMap<>(endpoints);
+        near.values()
+                .removeIf(node -> !node.member().region().equals(local.member().region()));
+        return new RedisTopology(self, ring, near);
+    }
+
     /** Returns the ring's epoch, or 0 if there is no ring yet. */
     public long epoch() {
         return ring == null ? 0 : ring.epoch();

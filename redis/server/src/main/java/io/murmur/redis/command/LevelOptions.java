@@ -7,14 +7,19 @@ import io.murmur.redis.session.Levels;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Consistency levels parsed from command arguments: {@code READ one}, {@code WRITE quorum}, or {@code LEVEL one} for
- * both.
+ * Consistency levels parsed from command arguments: {@code READ one}, {@code WRITE quorum}, {@code LEVEL one} for both,
+ * or {@code SERIAL local_serial}.
  *
  * @param read the read level, or null if not specified
  * @param write the write level, or null if not specified
+ * @param serial the level of atomic operations, or null if not specified
  * @param end the index of the first argument after the levels
  */
-public record LevelOptions(@Nullable Level read, @Nullable Level write, int end) {
+public record LevelOptions(
+        @Nullable Level read,
+        @Nullable Level write,
+        @Nullable Level serial,
+        int end) {
 
     /** The name of MURMUR WITH, whose arguments are consistency levels followed by another command. */
     public static final String WITH = "murmur|with";
@@ -27,6 +32,7 @@ public record LevelOptions(@Nullable Level read, @Nullable Level write, int end)
     public static LevelOptions of(CommandRequest request, int from) {
         Level read = null;
         Level write = null;
+        Level serial = null;
         int index = from;
         while (index + 1 < request.size()) {
             if (request.is(index, "level")) {
@@ -36,6 +42,8 @@ public record LevelOptions(@Nullable Level read, @Nullable Level write, int end)
                 read = level(request.text(index + 1));
             } else if (request.is(index, "write")) {
                 write = level(request.text(index + 1));
+            } else if (request.is(index, "serial")) {
+                serial = serialLevel(request.text(index + 1));
             } else {
                 break;
             }
@@ -45,7 +53,7 @@ public record LevelOptions(@Nullable Level read, @Nullable Level write, int end)
             throw new CommandException(
                     "ERR expected a consistency level, such as LEVEL one or WRITE quorum; see MURMUR HELP");
         }
-        return new LevelOptions(read, write, index);
+        return new LevelOptions(read, write, serial, index);
     }
 
     /** Returns the command nested in a MURMUR WITH request. Returns any other request unchanged. */
@@ -65,8 +73,20 @@ public record LevelOptions(@Nullable Level read, @Nullable Level write, int end)
         }
     }
 
+    /** Parses SERIAL or LOCAL_SERIAL, and throws a {@link CommandException} for any other text. */
+    public static Level serialLevel(String text) {
+        Level level = level(text);
+        if (!level.isSerial()) {
+            throw new CommandException("ERR the serial level must be SERIAL or LOCAL_SERIAL, not " + level);
+        }
+        return level;
+    }
+
     /** Returns the given levels, overridden by the levels specified in these options. */
     public Levels applyTo(Levels defaults) {
-        return new Levels(read == null ? defaults.read() : read, write == null ? defaults.write() : write);
+        return new Levels(
+                read == null ? defaults.read() : read,
+                write == null ? defaults.write() : write,
+                serial == null ? defaults.serial() : serial);
     }
 }

@@ -23,18 +23,26 @@ record AppliedChange<R>(
      * shard.
      */
     static <R> ChangeFunction.OfCell<AppliedChange<R>> of(ChangeFunction<R> change) {
-        return (current, now) -> {
-            try {
-                Step<R> step = change.applyToCell(current, now);
-                AppliedChange<R> applied =
-                        new AppliedChange<>(step.result(), KeyChange.of(Cell.visible(current, now), step), null);
-                return switch (step) {
-                    case Step.Keep<R> ignored -> new Step.Keep<>(applied);
-                    case Step.Put<R> put -> new Step.Put<>(put.value(), put.expiresAtMillis(), applied);
-                    case Step.Remove<R> remove -> new Step.Remove<>(applied, remove.isAlwaysChange());
-                };
-            } catch (RuntimeException e) {
-                return new Step.Keep<>(new AppliedChange<>(null, null, e));
+        return new ChangeFunction.OfCell<>() {
+            @Override
+            public boolean isDeletion() {
+                return change.isDeletion();
+            }
+
+            @Override
+            public Step<AppliedChange<R>> applyToCell(Cell current, long now) {
+                try {
+                    Step<R> step = change.applyToCell(current, now);
+                    AppliedChange<R> applied =
+                            new AppliedChange<>(step.result(), KeyChange.of(Cell.visible(current, now), step), null);
+                    return switch (step) {
+                        case Step.Keep<R> ignored -> new Step.Keep<>(applied);
+                        case Step.Put<R> put -> new Step.Put<>(put.value(), put.expiresAtMillis(), applied);
+                        case Step.Remove<R> remove -> new Step.Remove<>(applied, remove.isAlwaysChange());
+                    };
+                } catch (RuntimeException e) {
+                    return new Step.Keep<>(new AppliedChange<>(null, null, e));
+                }
             }
         };
     }

@@ -8,6 +8,7 @@ import io.murmur.model.ClearMark;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
+import io.murmur.model.Level;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
@@ -115,6 +116,15 @@ public final class ClusterKeyspace implements Keyspace {
         call.reply(ClusterErrors.reply(failure, call.hasChanged()));
     }
 
+    private void failAtomic(CommandCall call, Failure failure) {
+        boolean mayRunLocally = !call.levels().isLocalSerial()
+                && !call.levels().requiresSerial()
+                && failure instanceof Failure.Unavailable unavailable
+                && unavailable.required()
+                        > Math.min(call.cache().replicas(), data.ring().replicas()) / 2 + 1;
+        call.reply(ClusterErrors.atomicReply(failure, call.hasChanged(), mayRunLocally));
+    }
+
     /**
      * Chooses which of two failures to report. An unknown outcome takes precedence over a failure that had no effect.
      */
@@ -201,6 +211,7 @@ public final class ClusterKeyspace implements Keyspace {
             change(
                     call,
                     key,
+                    unconditionalLevel(call),
                     (current, now) -> new ChangeFunction.Step.Put<>(value, expiresAtMillis, value),
                     done -> callback.run());
             return;
@@ -236,7 +247,7 @@ public final class ClusterKeyspace implements Keyspace {
     public void clear(CommandCall call, Runnable callback) {
         String cache = call.cache().name();
         long deadline = call.nanosForWrite() + Math.max(writeTimeoutNanos, MIN_BULK_TIMEOUT_NANOS);
-        dispatch(call, new ClientRequest.Clear(0, 0, deadline, cache, null), reply -> {
+        dispatch(call, new ClientRequest.Clear(0, 0, deadline, cache, null, unconditionalLevel(call)), reply -> {
             int partitionEnd = data.ring().slotsPerPartition() - 1;
             // WAIT checks the clear mark of the first partition as a proxy for all partitions.
             written(call, ClearMark.key(cache, 0, partitionEnd), reply, callback);
@@ -359,9 +370,18 @@ public final class ClusterKeyspace implements Keyspace {
 
     @Override
     public <R> void change(CommandCall call, byte[] key, ChangeFunction<R> change, Consumer<R> callback) {
+        change(call, key, call.levels().atomic(), change, callback);
+    }
+
+    private static Level unconditionalLevel(CommandCall call) {
+        return call.levels().unconditional(call.cache().writeLevel());
+    }
+
+    private <R> void change(CommandCall call, byte[] key, Level level, ChangeFunction<R> change, Consumer<R> callback) {
         change(
                 call,
                 key(call, key),
+                level,
                 change,
                 outcome -> handleOutcome(call, outcome, done -> {
                     notifier.changed(call, key, done.change());
@@ -370,9 +390,14 @@ public final class ClusterKeyspace implements Keyspace {
     }
 
     private <R> void change(
-            CommandCall call, Key key, ChangeFunction<R> change, Consumer<CasOutcome<AppliedChange<R>>> callback) {
+            CommandCall call,
+            Key key,
+            Level level,
+            ChangeFunction<R> change,
+            Consumer<CasOutcome<AppliedChange<R>>> callback) {
         data.<AppliedChange<R>>change(
                 key,
+                level,
                 call.nanos(),
                 writeDeadline(call),
                 AppliedChange.of(change),
@@ -422,12 +447,14 @@ public final class ClusterKeyspace implements Keyspace {
             change(
                     call,
                     all.get(0),
+                    call.levels().atomic(),
                     StagedCall.forSingleKey(change),
                     outcome -> handleOutcome(call, outcome, done -> callback.accept(done.result())));
             return;
         }
         data.changeAll(
                 all,
+                call.levels().atomic(),
                 call.nanos(),
                 writeDeadline(call),
                 change,
@@ -442,10 +469,10 @@ public final class ClusterKeyspace implements Keyspace {
                 }));
     }
 
-    private static <R> void handleOutcome(CommandCall call, CasOutcome<R> outcome, Consumer<R> callback) {
+    private <R> void handleOutcome(CommandCall call, CasOutcome<R> outcome, Consumer<R> callback) {
         switch (outcome) {
             case CasOutcome.Done<R> done -> callback.accept(done.result());
-            case CasOutcome.Failed<R> failed -> fail(call, failed.failure());
+            case CasOutcome.Failed<R> failed -> failAtomic(call, failed.failure());
         }
     }
 
@@ -502,10 +529,12 @@ public final class ClusterKeyspace implements Keyspace {
         int to = Math.min(keys.size(), from + ClientRequest.MAX_BATCH);
         List<Key> part = keys.subList(from, to);
         List<CasOutcome<AppliedChange<R>>> outcomes = new ArrayList<>(Collections.nCopies(part.size(), null));
+        Level level =
+                change.isDeletion() ? unconditionalLevel(call) : call.levels().atomic();
         int[] missing = {part.size()};
         for (int index = 0; index < part.size(); index++) {
             int at = index;
-            change(call, part.get(index), change, outcome -> {
+            change(call, part.get(index), level, change, outcome -> {
                 outcomes.set(at, outcome);
                 if (--missing[0] > 0) {
                     return;
@@ -523,7 +552,7 @@ public final class ClusterKeyspace implements Keyspace {
                     }
                 }
                 if (failure != null) {
-                    fail(call, failure);
+                    failAtomic(call, failure);
                     return;
                 }
                 changeFrom(call, keys, to, change, results, callback);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>All methods are called on the connection's event loop and do not block. The callback runs on the same loop,
  * possibly synchronously. If an operation fails, the command receives an error reply and the callback is not invoked,
  * so handlers only implement the success path. Reads and plain writes use the command's
- * {@linkplain CommandCall#levels consistency levels}; {@link #change} is always linearizable.
+ * {@linkplain CommandCall#levels consistency levels}; {@link #change} and {@link #transact} use its serial level.
  *
  * <p>Except in {@link #transact}, multi-key operations are neither isolated nor atomic: if some keys fail, others may
  * have been changed.

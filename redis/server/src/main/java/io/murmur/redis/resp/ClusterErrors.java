@@ -22,10 +22,14 @@ public final class ClusterErrors {
      * @param hasChanged whether an earlier step of the command has changed data
      */
     static String of(Failure failure, boolean hasChanged) {
+        return of(failure, failure.message(), hasChanged);
+    }
+
+    private static String of(Failure failure, String message, boolean hasChanged) {
         String code = code(failure);
         boolean isRetryable = code.equals("CLUSTERDOWN") || code.equals("TRYAGAIN");
         return (isRetryable && (hasChanged || isOutcomeUnknown(failure)) ? "PARTIAL" : code)
-                + " " + failure.message()
+                + " " + message
                 + (hasChanged ? PARTIAL_SUFFIX : "")
                 + (isOutcomeUnknown(failure) ? UNKNOWN_OUTCOME_SUFFIX : "");
     }
@@ -39,6 +43,20 @@ public final class ClusterErrors {
         boolean mayBeLocalFailure = failure instanceof Failure.Unavailable || failure instanceof Failure.Timeout;
         return new Reply.Failed(
                 of(failure, hasChanged), mayBeLocalFailure && !hasChanged && !isOutcomeUnknown(failure));
+    }
+
+    /**
+     * Returns the error reply for a failed atomic operation, for which a lower read or write level is no remedy.
+     *
+     * @param mayRunLocally whether the operation would need fewer replicas at LOCAL_SERIAL
+     */
+    public static Reply.Failed atomicReply(Failure failure, boolean hasChanged, boolean mayRunLocally) {
+        if (!(failure instanceof Failure.Unavailable unavailable)) {
+            return reply(failure, hasChanged);
+        }
+        String advice =
+                mayRunLocally ? ", or run atomic commands within this region: MURMUR LEVEL SERIAL local_serial" : "";
+        return new Reply.Failed(of(failure, unavailable.messageForMajority() + advice, hasChanged), !hasChanged);
     }
 
     public static boolean isOutcomeUnknown(Failure failure) {

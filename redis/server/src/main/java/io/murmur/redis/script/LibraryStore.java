@@ -3,6 +3,7 @@ package io.murmur.redis.script;
 import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
+import io.murmur.model.Level;
 import io.murmur.model.ReservedKey;
 import io.murmur.model.ring.Caches;
 import io.murmur.redis.keyspace.Keyspace;
@@ -25,6 +26,9 @@ final class LibraryStore {
     private static final byte[] KEY =
             ReservedKey.of(CACHE.name(), 0, "libraries").bytes();
 
+    private static final Levels ALL_REGIONS = new Levels(null, null, Level.SERIAL);
+    private static final Levels LOCAL_REGION = new Levels(Level.LOCAL_QUORUM, null, null);
+
     /**
      * The result of a change.
      *
@@ -37,23 +41,37 @@ final class LibraryStore {
     private final CachedLibraries.Times times;
     private volatile CachedLibraries cached;
 
+    /** The last copy read within this region. It may be stale, so only calls at LOCAL_SERIAL use it. */
+    private volatile CachedLibraries regional;
+
     LibraryStore(Keyspace keyspace, CachedLibraries.Times times) {
         this.keyspace = keyspace;
         this.times = times;
         long expiredNanos = System.nanoTime() - times.lease().toNanos();
         this.cached = new CachedLibraries(Libraries.NONE, expiredNanos, expiredNanos);
+        this.regional = cached;
     }
 
     /** Passes the current libraries to the callback, reading them from the cluster if the cached copy is not valid. */
     void get(CommandCall call, Consumer<Libraries> callback) {
         long startNanos = call.nanos();
-        CachedLibraries snapshot = cached;
+        boolean isLocal = call.levels().isLocalSerial();
+        CachedLibraries snapshot = isLocal ? regional : cached;
         if (snapshot.isValid(startNanos, times)) {
             callback.accept(snapshot.libraries());
             return;
         }
         if (call.isStaged()) {
-            throw StagedKeyspace.restartAfter((parent, restart) -> get(parent, ignored -> restart.run()));
+            throw StagedKeyspace.restartAfter((parent, restart) ->
+                    get(parent.child(parent.cache(), call.levels(), parent::reply), ignored -> restart.run()));
+        }
+        if (isLocal) {
+            keyspace.get(call.child(CACHE, LOCAL_REGION, call::reply), KEY, cell -> {
+                Libraries libraries = Libraries.of(cell == null ? null : cell.value(), regional.libraries());
+                regional = new CachedLibraries(libraries, startNanos, startNanos);
+                callback.accept(libraries);
+            });
+            return;
         }
         keyspace.get(
                 onFunctionsCache(call), KEY, cell -> whenActive(call, refreshCache(of(cell), startNanos), callback));
@@ -93,7 +111,7 @@ final class LibraryStore {
     }
 
     private static CommandCall onFunctionsCache(CommandCall call) {
-        return call.child(CACHE, Levels.CACHE_DEFAULTS, call::reply);
+        return call.child(CACHE, ALL_REGIONS, call::reply);
     }
 
     private Libraries of(Cell.@Nullable Live cell) {

@@ -118,6 +118,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         this.nanoTime = nanoTime;
         this.quietSinceNanos = nanoTime.getAsLong();
         this.session = new ClientSession(id, channel.eventLoop(), server.host().cache(), this);
+        session.setDefaultLevels(server.host().levels());
         this.requests = new RequestStream(
                 server.boundsOf(session), server.requestBytes(), channel.eventLoop(), new RequestListener());
         this.routing = server.redirects().new ClientRouting();

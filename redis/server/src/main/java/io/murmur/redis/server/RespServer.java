@@ -14,6 +14,7 @@ import io.murmur.redis.resp.ReplyWriter;
 import io.murmur.redis.resp.RequestDecoder;
 import io.murmur.redis.session.ClientInfo;
 import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.Levels;
 import io.murmur.redis.session.Transaction;
 import io.murmur.security.RejectionLog;
 import io.murmur.security.Security;
@@ -105,6 +106,9 @@ public final class RespServer implements Clients {
 
         /** Returns the default cache of a new connection. */
         CacheSettings cache();
+
+        /** Returns the consistency levels of a new connection. */
+        Levels levels();
 
         @Override
         default CacheSettings cacheOf(ClientSession session, byte[] key) {

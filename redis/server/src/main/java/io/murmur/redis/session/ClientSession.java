@@ -107,7 +107,8 @@ public final class ClientSession {
     private CacheSettings cache;
     private CacheSettings cacheOutsideTransaction;
     private int protocol = 2;
-    private Levels levels = Levels.CACHE_DEFAULTS;
+    private Levels defaultLevels = Levels.CACHE_DEFAULTS;
+    private Levels levels = defaultLevels;
     private @Nullable User user;
     private String name = "";
     private String clientLibrary = "";
@@ -192,6 +193,16 @@ public final class ClientSession {
 
     public Levels levels() {
         return levels;
+    }
+
+    /** Sets the levels of a new connection, to which {@link #resetLevels} returns. */
+    public void setDefaultLevels(Levels defaults) {
+        defaultLevels = defaults;
+        resetLevels();
+    }
+
+    public void resetLevels() {
+        levels = defaultLevels;
     }
 
     public void setLevels(Levels next) {
@@ -434,7 +445,7 @@ public final class ClientSession {
     /** Restores the initial state, except for the user, for {@code RESET}. */
     public void reset() {
         protocol = 2;
-        levels = Levels.CACHE_DEFAULTS;
+        resetLevels();
         cache = defaultCache;
         cacheOutsideTransaction = defaultCache;
         name = "";

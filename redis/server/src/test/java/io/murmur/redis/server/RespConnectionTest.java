@@ -20,6 +20,7 @@ import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.KeyPositions;
+import io.murmur.redis.session.Levels;
 import io.murmur.security.SecretHash;
 import io.murmur.security.Security;
 import io.murmur.security.SecuritySettings;
@@ -129,6 +130,11 @@ class RespConnectionTest {
             }
         }));
         RespServer.Host host = new RespServer.Host() {
+            @Override
+            public Levels levels() {
+                return Levels.CACHE_DEFAULTS;
+            }
+
             private final Channels channels = new Channels(message -> {});
 
             @Override

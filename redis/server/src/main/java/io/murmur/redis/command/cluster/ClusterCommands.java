@@ -222,10 +222,12 @@ public final class ClusterCommands implements CommandGroup {
 
     /** Returns a handler that caches its reply until the topology changes, because clients poll every few seconds. */
     private Command.Handler caching(String name, TopologyFormatter formatter) {
-        return call -> CommandSupport.onResult(source.fetch(), call, topology -> {
+        return call -> CommandSupport.onResult(source.fetch(), call, whole -> {
+            boolean isLocal = call.levels().isLocalSerial();
+            RedisTopology topology = isLocal ? whole.withinLocalRegion() : whole;
             int replicas = call.session().cache().replicas();
             CachedReply cached = cachedReplies.compute(
-                    name + replicas,
+                    name + replicas + isLocal,
                     (key, last) -> last != null && last.topology().equals(topology)
                             ? last
                             : new CachedReply(topology, formatter.of(topology, SlotMap.of(topology, replicas))));

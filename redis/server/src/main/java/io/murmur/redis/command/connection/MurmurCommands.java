@@ -12,7 +12,6 @@ import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.Levels;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -57,10 +56,12 @@ public final class MurmurCommands implements CommandGroup {
                                 "murmur",
                                 "",
                                 "LEVEL",
-                                "    Return the connection's read and write consistency levels.",
-                                "LEVEL (LEVEL <level> | READ <level> | WRITE <level>) ...",
-                                "    Set the connection's levels. LEVEL DEFAULT restores the cache's defaults.",
-                                "WITH (LEVEL <level> | READ <level> | WRITE <level>) ... <command> [<arg> ...]",
+                                "    Return the connection's read, write and serial consistency levels.",
+                                "LEVEL (LEVEL <level> | READ <level> | WRITE <level> | SERIAL <level>) ...",
+                                "    Set the connection's levels. LEVEL DEFAULT restores the defaults.",
+                                "    SERIAL local_serial runs atomic commands within this node's region.",
+                                "WITH (LEVEL <level> | READ <level> | WRITE <level> | SERIAL <level>) ..."
+                                        + " <command> [<arg> ...]",
                                 "    Run one command at the given levels.",
                                 "CACHE [<name>]",
                                 "    Return or select the connection's cache.",
@@ -76,7 +77,7 @@ public final class MurmurCommands implements CommandGroup {
             return;
         }
         if (request.size() == 3 && request.is(2, "default")) {
-            session.setLevels(Levels.CACHE_DEFAULTS);
+            session.resetLevels();
         } else {
             LevelOptions requested = LevelOptions.of(request, 2);
             if (requested.end() != request.size()) {
@@ -95,7 +96,9 @@ public final class MurmurCommands implements CommandGroup {
                 CommandSupport.pair(
                         "read", text(session.levels().read(), session.cache().readLevel())),
                 CommandSupport.pair(
-                        "write", text(session.levels().write(), session.cache().writeLevel()))));
+                        "write", text(session.levels().write(), session.cache().writeLevel())),
+                CommandSupport.pair(
+                        "serial", CommandSupport.bulk(session.levels().atomic().toString()))));
     }
 
     private static Reply text(@Nullable Level requested, Level cacheDefault) {

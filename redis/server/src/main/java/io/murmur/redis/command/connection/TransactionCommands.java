@@ -17,6 +17,7 @@ import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.KeyPositions;
+import io.murmur.redis.session.Levels;
 import io.murmur.redis.session.ResolvedCommand;
 import io.murmur.redis.session.Transaction;
 import java.util.ArrayList;
@@ -256,7 +257,13 @@ public final class TransactionCommands implements CommandGroup {
                 });
                 return;
             }
-            CommandCall partCall = call.child(part.cache, failed -> {
+            // A command that was queued with MURMUR WITH must not lose its request for SERIAL.
+            Levels levels = part.indexes.stream()
+                    .map(index -> commands.get(index).levels())
+                    .filter(Levels::requiresSerial)
+                    .findAny()
+                    .orElse(call.levels());
+            CommandCall partCall = call.child(part.cache, levels, failed -> {
                 if (parts.size() == 1) {
                     call.reply(failed);
                 } else {

@@ -39,6 +39,7 @@ record UsernameOptions(Levels levels, @Nullable CacheSettings cache) {
         }
         Level read = defaults.read();
         Level write = defaults.write();
+        Level serial = defaults.serial();
         CacheSettings cache = null;
         for (String option : userWithOptions.substring(mark + 1).split("&", -1)) {
             int equals = option.indexOf('=');
@@ -51,13 +52,14 @@ record UsernameOptions(Levels levels, @Nullable CacheSettings cache) {
                 }
                 case "read" -> read = LevelOptions.level(value);
                 case "write" -> write = LevelOptions.level(value);
+                case "serial" -> serial = LevelOptions.serialLevel(value);
                 case "cache" -> cache = CommandSupport.cache(value, caches);
                 default ->
                     throw new CommandException("ERR '" + option
-                            + "' is not a login option; use level=, read=, write= or cache=, as in"
+                            + "' is not a login option; use level=, read=, write=, serial= or cache=, as in"
                             + " alice?read=one&write=quorum");
             }
         }
-        return new UsernameOptions(new Levels(read, write), cache);
+        return new UsernameOptions(new Levels(read, write, serial), cache);
     }
 }

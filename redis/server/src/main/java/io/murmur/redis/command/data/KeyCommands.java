@@ -110,13 +110,25 @@ public final class KeyCommands implements CommandGroup {
         keyspace.count(call, call.request().arguments(1), count -> call.reply(Reply.number(count)));
     }
 
+    /** Deletes a key, and returns whether it existed. */
+    private record Deletion() implements ChangeFunction<Boolean> {
+
+        @Override
+        public Step<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
+            return current == null ? new Step.Keep<>(false) : new Step.Remove<>(true);
+        }
+
+        @Override
+        public boolean isDeletion() {
+            return true;
+        }
+    }
+
     private void delete(CommandCall call) {
-        ChangeFunction<Boolean> removal =
-                (current, now) -> current == null ? new Step.Keep<>(false) : new Step.Remove<>(true);
         keyspace.changeAll(
                 call,
                 call.request().arguments(1),
-                removal,
+                new Deletion(),
                 removed -> call.reply(Reply.number(
                         removed.stream().filter(isRemoved -> isRemoved).count())));
     }

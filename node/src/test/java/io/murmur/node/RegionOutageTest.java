@@ -1,0 +1,170 @@
+package io.murmur.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.murmur.client.Cache;
+import io.murmur.client.ConsistencyLevel;
+import io.murmur.client.LoadingOptions;
+import io.murmur.client.MurmurClient;
+import io.murmur.client.MurmurException;
+import io.murmur.client.RequestOptions;
+import io.murmur.fixtures.RespClient;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Verifies Java and Redis clients on two regions of three nodes, of which the region "west" is down. */
+@Tag("slow")
+class RegionOutageTest {
+
+    private static final RequestOptions LOCAL = RequestOptions.defaults().consistency(ConsistencyLevel.LOCAL_SERIAL);
+
+    private static TestCluster cluster;
+
+    @BeforeAll
+    static void startBothRegionsAndStopOne(@TempDir Path folder) throws Exception {
+        List<String> west = List.of("x", "y", "z");
+        cluster =
+                new TestCluster(folder, List.of("a", "b", "c", "x", "y", "z"), Map.of("region", "east", "shards", "1"));
+        cluster.start("a");
+        cluster.start("b");
+        cluster.start("c", "resp.serial-level", "local_serial");
+        for (String name : west) {
+            cluster.start(name, "region", "west");
+        }
+        cluster.awaitConnected();
+        try (RespClient redis = redis("a")) {
+            redis.send(
+                    "FUNCTION",
+                    "LOAD",
+                    "#!lua name=lib\nredis.register_function('bump', function(k) return redis.call('INCR', k[1]) end)");
+            assertThat(redis.receive()).isEqualTo("\"lib\"");
+        }
+        for (String name : west) {
+            cluster.stop(name);
+        }
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        cluster.close();
+    }
+
+    private static RespClient redis(String node) throws IOException {
+        return new RespClient(cluster.node(node).respPort());
+    }
+
+    private static MurmurClient.Builder builder() {
+        return MurmurClient.builder().seed("127.0.0.1:" + cluster.port("a")).requestTimeout(Duration.ofSeconds(20));
+    }
+
+    @Test
+    void redisDeletesWorkWithDefaultSettings() throws IOException {
+        try (RespClient redis = redis("a")) {
+            assertThat(redis.run("MSET d1 1 d2 2 d3 3")).isEqualTo("OK");
+            assertThat(redis.run("DEL d1 d1 absent")).isEqualTo("1");
+            assertThat(redis.run("UNLINK d2")).isEqualTo("1");
+            assertThat(redis.run("EXISTS d1 d2 d3")).isEqualTo("1");
+            assertThat(redis.run("FLUSHALL")).isEqualTo("OK");
+            assertThat(redis.run("EXISTS d3")).isEqualTo("0");
+        }
+    }
+
+    @Test
+    void errorNamesTheCommandThatHelps() throws IOException {
+        try (RespClient redis = redis("a")) {
+            assertThat(redis.run("INCR n"))
+                    .endsWith("MURMUR LEVEL SERIAL local_serial")
+                    .doesNotContain("lower level");
+            assertThat(redis.run("MURMUR LEVEL SERIAL one")).contains("must be SERIAL or LOCAL_SERIAL");
+            assertThat(redis.run("MURMUR LEVEL SERIAL local_serial")).isEqualTo("OK");
+            for (String command : List.of("INCR n", "EXPIRE n 100", "SETNX nx 1", "HSET h f v", "FCALL bump 1 f")) {
+                assertThat(redis.run(command)).as(command).isEqualTo("1");
+            }
+            assertThat(redis.run("CLUSTER INFO")).contains("cluster_known_nodes:3");
+        }
+    }
+
+    @Test
+    void nodeDefaultCoversTransactionsAndScripts() throws IOException {
+        try (RespClient redis = redis("c")) {
+            for (String command : List.of("RESET", "WATCH {t}1", "MULTI", "INCR {t}1", "FCALL bump 1 {t}2")) {
+                assertThat(redis.run(command)).doesNotContain("error");
+            }
+            assertThat(redis.run("EXEC")).isEqualTo("[1, 1]");
+            redis.send("EVAL", "return redis.call('INCR', KEYS[1]) + redis.call('INCR', KEYS[2])", "2", "{t}1", "{t}2");
+            assertThat(redis.receive()).isEqualTo("4");
+        }
+    }
+
+    @Test
+    void nodeDefaultNeverWeakensAnExplicitLevel() throws IOException {
+        try (RespClient redis = redis("c")) {
+            for (String command : List.of(
+                    "MURMUR WITH SERIAL serial INCR s",
+                    "MURMUR WITH LEVEL serial INCR s",
+                    "MURMUR WITH SERIAL serial DEL s",
+                    "MURMUR WITH WRITE quorum DEL s",
+                    "MURMUR WITH WRITE quorum FLUSHDB",
+                    "FUNCTION FLUSH")) {
+                assertThat(redis.run(command)).as(command).contains("needs 4 replicas");
+            }
+            redis.run("MULTI");
+            redis.run("MURMUR WITH SERIAL serial INCR s");
+            assertThat(redis.run("EXEC")).contains("needs 4 replicas");
+        }
+    }
+
+    @Test
+    void javaInvalidationsWorkWithDefaultSettings() {
+        try (MurmurClient client = builder().build()) {
+            Cache<String, String> cache = TestCluster.strings(client);
+            List<Runnable> invalidations = List.of(
+                    () -> cache.delete("key"),
+                    () -> cache.deleteAll(List.of("key")),
+                    () -> cache.deleteByPrefix("ke"),
+                    () -> cache.invalidateTag("tag"),
+                    cache::clear);
+            for (Runnable invalidation : invalidations) {
+                cache.put("key", "value", RequestOptions.defaults().tags("tag"));
+                assertThat(cache.get("key")).contains("value");
+                invalidation.run();
+                assertThat(cache.get("key")).isEmpty();
+            }
+            assertThat(cache.increment("counter", 1, LOCAL)).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void clientDefaultCoversComputeAndLoadLeases() {
+        try (MurmurClient client =
+                builder().serialConsistency(ConsistencyLevel.LOCAL_SERIAL).build()) {
+            Cache<String, String> cache = TestCluster.strings(client);
+            cache.loading(LoadingOptions.defaults().failWhenUnavailable()).get("loaded", key -> Optional.of("a"));
+            cache.merge("loaded", "b", String::concat);
+
+            assertThat(cache.get("loaded", LOCAL)).contains("ab");
+        }
+    }
+
+    @Test
+    void localSerialRequestDoesNotFailOverToAnotherRegion() {
+        try (MurmurClient client = builder().zone("zone-x").build()) {
+            Cache<String, String> cache = TestCluster.strings(client);
+
+            assertThatThrownBy(() -> cache.increment("pinned", 1, LOCAL.timeout(Duration.ofMillis(100))))
+                    .isInstanceOf(MurmurException.class)
+                    .hasMessageContaining("no node of region 'west'");
+            assertThat(cache.get("pinned")).isEmpty();
+        }
+    }
+}
