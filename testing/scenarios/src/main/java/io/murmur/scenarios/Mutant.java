@@ -777,8 +777,11 @@ enum Mutant {
     OMIT_REGION_FROM_LOCKS(Scenario.REGIONS) {
         @Override
         PeerRequest mutatePeerRequest(PeerRequest request, RingSource rings) {
-            if (request instanceof PeerRequest.Accept it
-                    && TransactionLock.of(it.cell()) instanceof TransactionLock lock) {
+            if (!(request instanceof PeerRequest.Accept it)) {
+                return request;
+            }
+            TransactionLock lock = TransactionLock.of(it.cell());
+            if (lock != null) {
                 byte[] value = new TransactionLock(lock.transactionId(), lock.previous(), null).value();
                 Cell cell = new Cell.Live(it.cell().version(), Cell.NEVER, value);
                 return new PeerRequest.Accept(
