@@ -148,7 +148,7 @@ final class MerkleDiff {
             purgeBoundaryMillis = theirs.purgeBoundaryMillis();
             // Clear marks are stored in the partition's first slot.
             boolean mayDifferInClears = !areClearsEqual
-                    && !local.get(0).equals(theirs.digests().get(0))
+                    && !Digests.match(local.get(0), theirs.digests().get(0))
                     && !context.replicas().cachesWith(scope.minReplicas()).isEmpty();
             inheritPromises(
                     theirs.timestamp(),

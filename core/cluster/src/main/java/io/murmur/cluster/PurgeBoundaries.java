@@ -1,6 +1,7 @@
 package io.murmur.cluster;
 
 import io.murmur.model.Cell;
+import io.murmur.model.ExpiredStub;
 import io.murmur.model.Version;
 
 /**
@@ -42,7 +43,7 @@ public interface PurgeBoundaries {
      */
     static boolean isPurgeable(Cell cell, long purgeBoundaryMillis) {
         return isOlder(cell, purgeBoundaryMillis)
-                && !(cell instanceof Cell.Live live && live.expiresAtMillis() >= purgeBoundaryMillis);
+                && !(cell instanceof Cell.Live live && ExpiredStub.originalExpiry(live) >= purgeBoundaryMillis);
     }
 
     /**

@@ -81,6 +81,9 @@ public final class Engine implements Receiver {
     /** How often shutdown checks whether the requests in flight have completed. */
     private static final Duration DRAIN_POLL_INTERVAL = Duration.ofMillis(5);
 
+    /** How long an expired value stays on disk, beyond the clock drift, for requests in flight and expiry events. */
+    private static final Duration EXPIRED_VALUE_RETENTION = Duration.ofSeconds(30);
+
     private final EngineSettings settings;
     private final Loop control;
     private final Fatal fatal;
@@ -164,6 +167,17 @@ public final class Engine implements Receiver {
             settings.membership().caches().adopt(storedRing);
         }
         this.ring = storedRing;
+        store.setExpiryCutoff(this::expiryCutoffMillis);
+    }
+
+    /** Returns the time before which compaction may drop expired values, or 0 if some node may not understand stubs. */
+    private long expiryCutoffMillis() {
+        Ring current = ring();
+        Duration retention =
+                EXPIRED_VALUE_RETENTION.plus(settings.quorum().apply(0).maxClockDrift());
+        return current == null || current.version() < ClusterVersion.V2
+                ? 0
+                : clocks.retentionClock().wallMillis() - retention.toMillis();
     }
 
     private ClockMonitor clockMonitor(EngineEnvironment environment) {

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * reordered.
  *
  * <p>The higher version wins. Different cells share a version only if a node's clock went backwards across a restart.
- * To keep the order total, a tombstone then wins over a value, and values are compared as unsigned bytes.
+ * To keep the order total, a tombstone then wins over a value, and values are compared as unsigned bytes. An
+ * {@link ExpiredStub} is equivalent to the value that it replaced.
  */
 public sealed interface Cell {
 
@@ -109,6 +110,9 @@ public sealed interface Cell {
             return byVersion;
         }
         if (a instanceof Live left && b instanceof Live right) {
+            if (ExpiredStub.isStub(left) || ExpiredStub.isStub(right)) {
+                return ExpiredStub.compare(left, right);
+            }
             int byValue = Arrays.compareUnsigned(left.value, right.value);
             return byValue != 0 ? byValue : Long.compare(left.expiresAtMillis, right.expiresAtMillis);
         }

@@ -16,6 +16,9 @@ public record Digest(Version version, int checksum) {
             return new Digest(tombstone.version(), 0);
         }
         if (cell instanceof Cell.Live live) {
+            if (ExpiredStub.isStub(live)) {
+                return new Digest(live.version(), ExpiredStub.originalChecksum(live));
+            }
             CRC32C crc = new CRC32C();
             crc.update(live.value(), 0, live.value().length);
             // An empty value without expiry must not get checksum 0, which denotes a tombstone.

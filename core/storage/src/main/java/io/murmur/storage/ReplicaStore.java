@@ -11,6 +11,7 @@ import io.murmur.model.Slots;
 import io.murmur.storage.cell.Timestamps;
 import io.murmur.storage.compaction.ClearMarkIndex;
 import io.murmur.storage.compaction.CompactionStrategy;
+import io.murmur.storage.compaction.Garbage;
 import io.murmur.storage.compaction.TombstonePurge;
 import io.murmur.storage.log.CommitLog;
 import io.murmur.storage.log.LogBatch;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,6 +68,8 @@ public final class ReplicaStore implements AutoCloseable {
     private final TombstonePurge purge = new TombstonePurge(clears);
     private final PurgeCycle purgeCycle;
     private final IdleFlush idleFlush;
+    private final Garbage garbage;
+    private final GarbageCheck garbageCheck;
     private final BackgroundJobs jobs = new BackgroundJobs();
     private final CompactionStrategy compactions;
     private final long greatestTimestamp;
@@ -124,7 +128,10 @@ public final class ReplicaStore implements AutoCloseable {
                 counters,
                 replayed,
                 callbacks);
-        this.compactions = new CompactionStrategy(tables, threads.background(), jobs, damageHandler, purge, counters);
+        this.garbage = new Garbage(tables, clears);
+        this.compactions =
+                new CompactionStrategy(tables, threads.background(), jobs, damageHandler, purge, garbage, counters);
+        this.garbageCheck = new GarbageCheck(shards, threads, jobs, garbage, compactions);
         this.purgeCycle = new PurgeCycle(
                 shards, threads, jobs, settings.purgeInterval(), log, tables, purge, compactions::startIfNeeded);
         this.greatestPromise = replayed.promised();
@@ -139,6 +146,7 @@ public final class ReplicaStore implements AutoCloseable {
         this.greatestTimestamp = greatest;
         // A process that repeatedly crashes before its first flush must not accumulate SSTables.
         compactions.startIfNeeded();
+        garbageCheck.schedule();
         new Scrub(tables, threads, jobs, counters, damageHandler).start();
         if (hasPurgeBoundaries()) {
             purgeCycle.onBoundaryRaised();
@@ -201,6 +209,16 @@ public final class ReplicaStore implements AutoCloseable {
     /** Registers the observer of a shard's changes. Call it at most once, before the shard's first operation. */
     public void observe(int shard, CellObserver observer) {
         shards.get(shard).observe(observer);
+    }
+
+    /**
+     * Lets compaction replace expired values with {@linkplain io.murmur.model.ExpiredStub stubs}. Thread-safe.
+     *
+     * @param cutoff returns the time, in epoch milliseconds, before which a value must have expired, or 0 to keep all
+     *     values; must be thread-safe
+     */
+    public void setExpiryCutoff(LongSupplier cutoff) {
+        garbage.setExpiryCutoff(cutoff);
     }
 
     /** Returns the highest ballot timestamp promised before the store was opened, or 0 if none. */
@@ -344,6 +362,7 @@ public final class ReplicaStore implements AutoCloseable {
 
     private void onFlushed() {
         log.deleteUnneededSoon();
+        garbageCheck.schedule();
         compactions.startIfNeeded();
     }
 

@@ -424,6 +424,12 @@ final class ShardStore implements Storage {
         flush.startIfNeeded(this::onFlushed);
     }
 
+    /** Returns the key's newest cell in this shard's memtables, or null. */
+    @Nullable
+    Cell unflushedCell(Key key) {
+        return owns(key.slot()) ? memtables.get(key) : null;
+    }
+
     private void onFlushed() {
         updateOldestNeeded();
         whenFlushed.run();

@@ -2,6 +2,7 @@ package io.murmur.storage;
 
 import io.murmur.cluster.Disk;
 import io.murmur.simulation.ForwardingDisk;
+import io.murmur.storage.sstable.SsTable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
@@ -20,6 +21,7 @@ final class FaultyDisk extends ForwardingDisk {
     private boolean isOutOfDescriptors;
     private @Nullable String unreadableFile;
     private int openUnreadableSources;
+    private long tableBytesWritten;
 
     FaultyDisk(Disk disk) {
         super(disk);
@@ -43,6 +45,10 @@ final class FaultyDisk extends ForwardingDisk {
     /** Makes reads fail whenever this file is opened from now on. */
     void failReadsOf(String file) {
         unreadableFile = file;
+    }
+
+    long tableBytesWritten() {
+        return tableBytesWritten;
     }
 
     int openUnreadableSources() {
@@ -69,6 +75,7 @@ final class FaultyDisk extends ForwardingDisk {
         return new ForwardingAppender(super.create(name)) {
             @Override
             public void append(ByteBuffer bytes) throws IOException {
+                tableBytesWritten += name.startsWith(SsTable.FOLDER) ? bytes.remaining() : 0;
                 boolean fails = failing != null && name.startsWith(failing);
                 if (fails || (fullFolder != null && name.startsWith(fullFolder))) {
                     failing = fails ? null : failing;

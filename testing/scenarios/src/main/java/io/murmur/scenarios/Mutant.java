@@ -26,6 +26,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.ClearMark;
 import io.murmur.model.Clock;
 import io.murmur.model.Durability;
+import io.murmur.model.ExpiredStub;
 import io.murmur.model.Key;
 import io.murmur.model.Level;
 import io.murmur.model.NodeId;
@@ -1075,6 +1076,14 @@ enum Mutant {
                 return true;
             }
             return false;
+        }
+    },
+
+    /** A replica reports a key as absent, without a version, once compaction has dropped its expired value. */
+    HIDE_EXPIRED_STUBS {
+        @Override
+        Storage mutateStorage(Storage storage) {
+            return hidingCells(storage, (key, cell) -> cell instanceof Cell.Live live && ExpiredStub.isStub(live));
         }
     },
 

@@ -48,6 +48,7 @@ class MutantsTest {
                 Mutant.REPLACE_DROPS_TTL,
                 Mutant.REPEAT_RETRIED_TOUCH,
                 Mutant.DROP_LARGE_RESULTS,
+                Mutant.HIDE_EXPIRED_STUBS,
                 // Killed by ConflictingSettingsTest.
                 Mutant.USE_CONFIGURED_CACHES,
                 Mutant.OMIT_FIXED_SETTINGS,

@@ -7,6 +7,7 @@ import io.murmur.model.Key;
 import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.RingPlanner;
 import io.murmur.protocol.AtomicOperation;
@@ -39,16 +40,20 @@ final class SingleKeyClient {
     private static final NodeId ID = new NodeId(9, 9);
 
     private final Queue<Message> replies = new ArrayDeque<>();
-    private final List<Member> coordinators = new ArrayList<>(MEMBERS);
+    private final List<NodeId> coordinators =
+            new ArrayList<>(MEMBERS.stream().map(Member::id).toList());
     private final World world;
     private final ClientEnvironment environment;
     private int lastId;
 
     SingleKeyClient(Mutant mutant) {
-        world = new World(
-                1, WorldSettings.DEFAULT, MurmurProcess.with(mutant, SimulationProfile.BRIEF), Transcript.NONE);
+        this(mutant, SimulationProfile.BRIEF, ClusterVersion.V2);
+    }
+
+    SingleKeyClient(Mutant mutant, SimulationProfile profile, int clusterVersion) {
+        world = new World(1, WorldSettings.DEFAULT, MurmurProcess.with(mutant, profile), Transcript.NONE);
         MEMBERS.forEach(member -> world.addNode(member.id(), member.name()));
-        world.publish(RingPlanner.first(16, 3, MEMBERS));
+        world.publish(RingPlanner.first(16, 3, MEMBERS).withVersion(clusterVersion));
         environment = world.addClient(ID, "client", (from, reply) -> replies.add(reply));
         world.startAll();
         world.run(Duration.ofSeconds(3));
@@ -74,8 +79,32 @@ final class SingleKeyClient {
         world.run(duration);
     }
 
-    void crashLastCoordinator() {
-        world.crash(coordinators.remove(lastId % coordinators.size()).id());
+    NodeId crashLastCoordinator() {
+        NodeId node = coordinators.remove(lastId % coordinators.size());
+        world.crash(node);
+        return node;
+    }
+
+    void start(NodeId node) {
+        world.start(node);
+        coordinators.add(node);
+    }
+
+    /** Returns the size of the SSTables of each running node. */
+    List<Long> tableBytes() {
+        List<Long> sizes = new ArrayList<>();
+        for (NodeId node : coordinators) {
+            world.runInProcess(
+                    node,
+                    process -> sizes.add(((MurmurProcess) process)
+                            .engine()
+                            .store()
+                            .counters()
+                            .tableBytes()));
+        }
+        assertThat(world.runUntil(() -> sizes.size() == coordinators.size(), TIMEOUT))
+                .isTrue();
+        return sizes;
     }
 
     byte @Nullable [] read() {
@@ -89,9 +118,7 @@ final class SingleKeyClient {
     }
 
     private ClientReply.Result send(ClientRequest request) {
-        environment
-                .network()
-                .send(coordinators.get(lastId % coordinators.size()).id(), request);
+        environment.network().send(coordinators.get(lastId % coordinators.size()), request);
         assertThat(world.runUntil(() -> !replies.isEmpty(), TIMEOUT)).isTrue();
         return ((ClientReply.One) replies.remove()).result();
     }

@@ -6,6 +6,7 @@ import io.murmur.cluster.Storage.ScanOutcome;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.ClearMark;
+import io.murmur.model.ExpiredStub;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
@@ -144,12 +145,20 @@ final class ConvergenceCheck {
             contents.add(served);
         }
         for (int i = 1; i < owners.size(); i++) {
-            if (!contents.get(i).equals(contents.get(0))) {
+            if (!withStubs(contents.get(i)).equals(withStubs(contents.get(0)))) {
                 return "partition " + partition + ": " + world.formatter().of(owners.get(0)) + " holds "
                         + contents.get(0) + ", " + world.formatter().of(owners.get(i)) + " holds " + contents.get(i);
             }
         }
         return null;
+    }
+
+    /** Replaces all expiring values with their stubs, because replicas compact at different times. */
+    private static Map<Key, Cell> withStubs(Map<Key, Cell> cells) {
+        Map<Key, Cell> result = new TreeMap<>(cells);
+        result.replaceAll((key, cell) ->
+                cell instanceof Cell.Live live && live.expiresAtMillis() != Cell.NEVER ? ExpiredStub.of(live) : cell);
+        return result;
     }
 
     private static long maxPurgeBoundary(Map<NodeId, ReplicaContents> all, List<NodeId> owners, int slot) {

@@ -3,6 +3,7 @@ package io.murmur.cluster.message;
 import io.murmur.cluster.Storage.Entry;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
+import io.murmur.model.ExpiredStub;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
@@ -88,7 +89,7 @@ public sealed interface SyncReply extends PeerMessage, Message.Reply {
         public static Head of(Entry entry) {
             if (entry.cell() instanceof Cell.Live live) {
                 boolean needsRead = TypedValue.dependsOnOtherKeys(live);
-                return new Head(entry.key(), live.version(), live.expiresAtMillis(), needsRead);
+                return new Head(entry.key(), live.version(), ExpiredStub.originalExpiry(live), needsRead);
             }
             return new Head(entry.key(), entry.cell().version(), 0, false);
         }

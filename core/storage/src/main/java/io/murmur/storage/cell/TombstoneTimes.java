@@ -2,6 +2,7 @@ package io.murmur.storage.cell;
 
 import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.model.Cell;
+import io.murmur.model.ExpiredStub;
 import java.util.function.IntToLongFunction;
 
 /**
@@ -25,7 +26,7 @@ public record TombstoneTimes(long count, long oldest, short[] slots, long[] dele
     public static long deletionTimeOf(Cell cell) {
         return switch (cell) {
             case Cell.Tombstone tombstone -> tombstone.version().wallMillis();
-            case Cell.Live live -> Math.max(live.version().wallMillis(), live.expiresAtMillis());
+            case Cell.Live live -> Math.max(live.version().wallMillis(), ExpiredStub.originalExpiry(live));
         };
     }
 

@@ -6,6 +6,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
+import io.murmur.model.Version;
 import io.murmur.storage.sstable.SsTable;
 import io.murmur.storage.sstable.SsTableCaches;
 import java.util.HashMap;
@@ -85,8 +86,12 @@ public final class ClearMarkIndex {
 
     /** Returns whether a clear mark hides the cell. */
     public boolean hides(Key key, Cell cell) {
+        return hides(key, cell.version());
+    }
+
+    boolean hides(Key key, Version version) {
         Cell bound = of(key).cell();
-        return bound != null && !cell.version().isAfter(bound.version());
+        return bound != null && !version.isAfter(bound.version());
     }
 
     public boolean hides(Entry entry) {

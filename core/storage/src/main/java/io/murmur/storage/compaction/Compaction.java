@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * the inputs.
  *
  * <p>Writes the newest cell of each key, unless {@link TombstonePurge} allows dropping it. A tombstone or expired cell
- * is retained if an SSTable outside the compaction may contain its key.
+ * is retained if an SSTable outside the compaction may contain its key. An expired value that is retained becomes
+ * an {@link io.murmur.model.ExpiredStub}.
  */
 final class Compaction {
 
@@ -30,6 +31,7 @@ final class Compaction {
     private final SsTableSet tables;
     private final List<SsTable> inputs;
     private final TombstonePurge purge;
+    private final long expiryCutoffMillis;
     private final StoreCounters counters;
     private final Set<SsTable> overlapping = new HashSet<>();
     private long retainedTombstones;
@@ -42,11 +44,17 @@ final class Compaction {
      *
      * @param inputs the input SSTables, which {@link #start} has acquired and which stay open until the last step
      */
-    private Compaction(SsTableSet tables, List<SsTable> inputs, TombstonePurge purge, StoreCounters counters)
+    private Compaction(
+            SsTableSet tables,
+            List<SsTable> inputs,
+            TombstonePurge purge,
+            long expiryCutoffMillis,
+            StoreCounters counters)
             throws IOException {
         this.tables = tables;
         this.inputs = inputs;
         this.purge = purge;
+        this.expiryCutoffMillis = expiryCutoffMillis;
         this.counters = counters;
         long expectedEntries = 0;
         int largestCellBytes = 0;
@@ -69,7 +77,12 @@ final class Compaction {
 
     /** Starts compacting the given SSTables. Returns null if one of them has been quarantined meanwhile. */
     static @Nullable Compaction start(
-            SsTableSet tables, List<SsTable> inputs, TombstonePurge purge, StoreCounters counters) throws IOException {
+            SsTableSet tables,
+            List<SsTable> inputs,
+            TombstonePurge purge,
+            long expiryCutoffMillis,
+            StoreCounters counters)
+            throws IOException {
         List<SsTable> acquired = new ArrayList<>();
         boolean isStarted = false;
         try {
@@ -79,7 +92,7 @@ final class Compaction {
                 }
                 acquired.add(table);
             }
-            Compaction compaction = new Compaction(tables, inputs, purge, counters);
+            Compaction compaction = new Compaction(tables, inputs, purge, expiryCutoffMillis, counters);
             isStarted = true;
             return compaction;
         } finally {
@@ -108,7 +121,7 @@ final class Compaction {
             if (purge.isCleared(entry) || canPurge(entry)) {
                 purged++;
             } else {
-                writer.add(entry);
+                writer.add(Garbage.withoutExpiredValue(entry, expiryCutoffMillis));
             }
         }
         return true;

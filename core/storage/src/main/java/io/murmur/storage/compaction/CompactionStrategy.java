@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The strategy is size-tiered: SSTables of similar size are compacted once there are enough of them, so write
  * amplification is logarithmic in the data size. If no tier qualifies, {@link TombstonePurge} proposes SSTables with
- * many droppable cells.
+ * many droppable cells. {@link Garbage} takes precedence over both when it finds that a large share of all bytes is dead.
  */
 public final class CompactionStrategy {
 
@@ -45,6 +45,8 @@ public final class CompactionStrategy {
     private final BackgroundJobs jobs;
     private final DamageHandler damageHandler;
     private final TombstonePurge purge;
+    private final Garbage garbage;
+    private final AtomicBoolean isGarbageCheckDue = new AtomicBoolean();
     private final StoreCounters counters;
     private final AtomicBoolean running = new AtomicBoolean();
 
@@ -54,19 +56,27 @@ public final class CompactionStrategy {
             BackgroundJobs jobs,
             DamageHandler damageHandler,
             TombstonePurge purge,
+            Garbage garbage,
             StoreCounters counters) {
         this.tables = tables;
         this.background = background;
         this.jobs = jobs;
         this.damageHandler = damageHandler;
         this.purge = purge;
+        this.garbage = garbage;
         this.counters = counters;
+    }
+
+    /** Checks for {@link Garbage} as soon as no compaction is running. Thread-safe. */
+    public void checkGarbage() {
+        isGarbageCheckDue.set(true);
+        startIfNeeded();
     }
 
     /** Starts a compaction if one is needed and none is running. Thread-safe. */
     public void startIfNeeded() {
         List<SsTable> live = tables.tables();
-        if (selectBySize(live).isEmpty() && !purge.isDue(live)) {
+        if (!isGarbageCheckDue.get() && selectBySize(live).isEmpty() && !purge.isDue(live)) {
             return;
         }
         if (running.compareAndSet(false, true)) {
@@ -80,26 +90,34 @@ public final class CompactionStrategy {
 
     private void start() {
         dropCleared();
-        List<SsTable> live = tables.tables();
-        List<SsTable> bySize = selectBySize(live);
-        List<SsTable> chosen = bySize.isEmpty() ? purge.choose(live) : bySize;
-        if (chosen.isEmpty()) {
-            finish();
-            return;
-        }
         try {
-            Compaction compaction = Compaction.start(tables, chosen, purge, counters);
+            List<SsTable> chosen = select();
+            Compaction compaction = chosen.isEmpty()
+                    ? null
+                    : Compaction.start(tables, chosen, purge, garbage.expiryCutoffMillis(), counters);
             if (compaction == null) {
                 finish();
             } else {
                 step(compaction);
             }
+        } catch (DamagedTableException e) {
+            onReadFailure(new UncheckedIOException(e));
         } catch (IOException e) {
             LOG.warn("could not start a compaction; retrying after the next flush: {}", e.toString());
             finish();
         } catch (UncheckedIOException e) {
             onReadFailure(e);
         }
+    }
+
+    private List<SsTable> select() throws IOException {
+        List<SsTable> byGarbage = isGarbageCheckDue.getAndSet(false) ? garbage.select() : List.of();
+        if (!byGarbage.isEmpty()) {
+            return byGarbage;
+        }
+        List<SsTable> live = tables.tables();
+        List<SsTable> bySize = selectBySize(live);
+        return bySize.isEmpty() ? purge.choose(live) : bySize;
     }
 
     /** Returns SSTables of similar size to compact, or an empty list if no tier has enough. */

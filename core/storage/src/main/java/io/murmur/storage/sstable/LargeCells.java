@@ -2,6 +2,7 @@ package io.murmur.storage.sstable;
 
 import io.murmur.model.Cell;
 import io.murmur.model.Limits;
+import io.murmur.model.Version;
 import io.murmur.protocol.wire.CellCodec;
 import io.murmur.protocol.wire.MalformedException;
 import io.murmur.protocol.wire.WireReader;
@@ -63,6 +64,15 @@ final class LargeCells {
             store.get(in.readVarint(), new Part(value, from));
         }
         return new Cell.Live(cell.version(), ((Cell.Live) cell).expiresAtMillis(), value, cell.lastChange());
+    }
+
+    /** Reads the version of a row's cell, without loading a split value. */
+    static Version readVersion(byte[] row) {
+        WireReader in = new WireReader(row);
+        if (row.length > 0 && row[0] == SPLIT_MARKER) {
+            in.readByte();
+        }
+        return CellCodec.readCell(in).version();
     }
 
     /** A slice of a value, serialized directly from and into the value's array. */

@@ -4,6 +4,7 @@ import io.murmur.cluster.Disk;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
+import io.murmur.model.Version;
 import io.murmur.storage.cell.TombstoneTimes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -171,6 +172,16 @@ public final class SsTable {
         try {
             byte[] cell = cells.get(SsTableKey.of(key));
             return cell == null ? null : cell(cell);
+        } catch (RuntimeException e) {
+            throw toIoException(number, e);
+        }
+    }
+
+    /** Returns the version of a key's cell, or null. Cheaper than {@link #get} for large values. */
+    public @Nullable Version versionOf(Key key) throws IOException {
+        try {
+            byte[] row = cells.get(SsTableKey.of(key));
+            return row == null ? null : LargeCells.readVersion(row);
         } catch (RuntimeException e) {
             throw toIoException(number, e);
         }

@@ -17,6 +17,7 @@ import io.murmur.handoff.HintedNode;
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.Digest;
+import io.murmur.model.ExpiredStub;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
@@ -447,11 +448,11 @@ public final class RepairJson {
             case Cell.Live ghost when Cell.isGhost(ghost) -> line.put("kind", "evicted");
             case Cell.Live live -> {
                 line.put("kind", "value");
-                line.put("bytes", live.value().length);
+                line.put("bytes", ExpiredStub.isStub(live) ? 0 : live.value().length);
                 if (live.expiresAtMillis() == Cell.NEVER) {
                     line.putNull("expires");
                 } else {
-                    line.put("expires", formatTime(live.expiresAtMillis()));
+                    line.put("expires", formatTime(ExpiredStub.originalExpiry(live)));
                     line.put("expired", live.expiresAtMillis() <= clock.wallMillis());
                 }
             }

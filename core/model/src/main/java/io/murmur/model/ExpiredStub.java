@@ -1,0 +1,53 @@
+package io.murmur.model;
+
+import java.nio.ByteBuffer;
+
+/**
+ * Creates and recognizes expired stubs: the small cells with which compaction replaces expired values until they can be
+ * purged. They exist since cluster version 2.
+ *
+ * <p>A stub has the version, {@link Digest} and purge time of the original cell, and {@linkplain Cell#compare compares}
+ * equal to it. Replicas therefore agree whether or not they have compacted, which they would not with a tombstone.
+ *
+ * <p>A stub is a {@link Cell.Live} whose expiry time is a negative constant, so it is unreadable at any clock setting.
+ * Its value holds the original expiry time and checksum.
+ */
+public final class ExpiredStub {
+
+    /** Size of a stub's value, in bytes. */
+    public static final int VALUE_BYTES = Long.BYTES + Integer.BYTES;
+
+    /** Lower than the expiry of any ghost entry, but high enough that time differences do not overflow. */
+    private static final long MARKER_EXPIRY = Long.MIN_VALUE / 2;
+
+    private ExpiredStub() {}
+
+    /** Returns the stub for a value that has expired. */
+    public static Cell.Live of(Cell.Live expired) {
+        byte[] value = ByteBuffer.allocate(VALUE_BYTES)
+                .putLong(originalExpiry(expired))
+                .putInt(Digest.of(expired).checksum())
+                .array();
+        return new Cell.Live(expired.version(), MARKER_EXPIRY, value, expired.lastChange());
+    }
+
+    /** Returns whether a cell is a stub. */
+    public static boolean isStub(Cell.Live cell) {
+        return cell.expiresAtMillis() == MARKER_EXPIRY && cell.value().length == VALUE_BYTES;
+    }
+
+    /** Returns the expiry time of a cell or, for a stub, of the cell that it replaced, in epoch milliseconds. */
+    public static long originalExpiry(Cell.Live cell) {
+        return isStub(cell) ? ByteBuffer.wrap(cell.value()).getLong() : cell.expiresAtMillis();
+    }
+
+    static int originalChecksum(Cell.Live stub) {
+        return ByteBuffer.wrap(stub.value()).getInt(Long.BYTES);
+    }
+
+    /** Compares two cells of the same version, of which at least one is a stub. A stub wins over a different value. */
+    static int compare(Cell.Live a, Cell.Live b) {
+        int byChecksum = Integer.compare(Digest.of(a).checksum(), Digest.of(b).checksum());
+        return byChecksum == 0 || isStub(a) == isStub(b) ? byChecksum : Boolean.compare(isStub(a), isStub(b));
+    }
+}

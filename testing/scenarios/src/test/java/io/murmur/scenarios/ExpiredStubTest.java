@@ -1,0 +1,52 @@
+package io.murmur.scenarios;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.protocol.AtomicOperation;
+import io.murmur.protocol.ClientRequest;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Verifies that an expired value leaves the disk early, and still supersedes older values (invariant 5). */
+class ExpiredStubTest {
+
+    private static final byte[] LARGE = new byte[3 << 20];
+
+    @Test
+    void stubSupersedesValueOfReplicaThatWasDown() {
+        assertThat(readAfterStaleReplicaReturns(Mutant.NONE)).isNull();
+        assertThat(readAfterStaleReplicaReturns(Mutant.HIDE_EXPIRED_STUBS)).isNotNull();
+    }
+
+    @Test
+    void keepsExpiredValuesUntilUpgradeIsFinalized() {
+        SingleKeyClient client = new SingleKeyClient(Mutant.NONE, SimulationProfile.ROUNDS_ALONE, ClusterVersion.V1);
+
+        expireLargeValue(client);
+
+        assertThat(client.tableBytes()).allMatch(bytes -> bytes > LARGE.length);
+    }
+
+    private static byte @Nullable [] readAfterStaleReplicaReturns(Mutant mutant) {
+        SingleKeyClient client = new SingleKeyClient(mutant, SimulationProfile.ROUNDS_ALONE, ClusterVersion.V2);
+        client.apply(new AtomicOperation.GetAndPut(new byte[1], ClientRequest.TTL_NONE), null);
+        client.advance(Duration.ofSeconds(1));
+        NodeId stale = client.crashLastCoordinator();
+        expireLargeValue(client);
+        assertThat(client.tableBytes()).allMatch(bytes -> bytes < LARGE.length);
+        // The restart empties the row cache, which still has the whole value.
+        NodeId compacted = client.crashLastCoordinator();
+        client.crashLastCoordinator();
+        client.start(compacted);
+        client.start(stale);
+        return client.read();
+    }
+
+    private static void expireLargeValue(SingleKeyClient client) {
+        client.apply(new AtomicOperation.GetAndPut(LARGE, 1_000), null);
+        client.advance(Duration.ofSeconds(130));
+    }
+}
