@@ -4,6 +4,7 @@ import io.murmur.cluster.Backoff;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.cluster.message.SyncRequest;
+import io.murmur.model.CacheRange;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
 import java.time.Duration;
@@ -182,6 +183,22 @@ public final class SyncShard {
             }
             context.environment().timers().after(Duration.ZERO, () -> digests(partitions, next + 1, found, callback));
         });
+    }
+
+    /**
+     * Sends the recent writes that only this node has to the replicas of a range.
+     *
+     * @param ring a ring without a transition, in which this node does not own the range
+     * @param range one cache's part of one of this shard's partitions
+     * @param callback called once, with whether the local cells are no longer needed
+     */
+    public void handOver(Ring ring, CacheRange range, Duration hintWindow, Consumer<Boolean> callback) {
+        new Handover(context, ring, range, hintWindow, callback).start();
+    }
+
+    /** Discards the cached digests of a range from which cells have been removed. */
+    public void invalidateDigests(CacheRange range) {
+        cachedDigests.changed(range.firstSlot(), range.lastSlot());
     }
 
     /** Schedules an early repair because a replica missed a write. Does nothing unless this node owns the partition. */

@@ -1,6 +1,7 @@
 package io.murmur.node;
 
 import io.murmur.antientropy.SyncSettings;
+import io.murmur.engine.Cleanup;
 import io.murmur.engine.EngineSettings;
 import io.murmur.engine.Membership;
 import io.murmur.gossip.GossipSettings;
@@ -15,6 +16,8 @@ import io.murmur.node.memory.HeapShares;
 import io.murmur.quorum.common.QuorumSettings;
 import io.murmur.storage.StoreSettings;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 
 /** Derives the engine's settings from the node configuration. */
 final class EngineConfiguration {
@@ -57,7 +60,8 @@ final class EngineConfiguration {
                 parts::sync,
                 configuration.hints(),
                 INSPECTION_TIMEOUT,
-                MIN_KEYS_PER_REPORT);
+                MIN_KEYS_PER_REPORT,
+                Collections.max(List.of(Cleanup.MIN_DELAY, configuration.readTimeout(), configuration.writeTimeout())));
     }
 
     /** Returns the shard that a slot belongs to. */

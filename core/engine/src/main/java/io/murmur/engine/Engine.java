@@ -94,6 +94,7 @@ public final class Engine implements Receiver {
     private final List<EngineShard> shards = new ArrayList<>();
     private final ShardRouter router;
     private final KeyCountEstimator keyCountEstimator;
+    private final Cleanup cleanup;
     private final @Nullable Membership membership;
     private final RingSource rings;
     private final ChangeTracker changes;
@@ -156,6 +157,7 @@ public final class Engine implements Receiver {
                 this::ring,
                 settings.membership().caches());
         this.keyCountEstimator = new KeyCountEstimator(settings.self().id(), clock, shards, this::ring);
+        this.cleanup = new Cleanup(settings, control, testHooks.cleanup(new ShardCleanupSteps(shards, store)));
         SizeLimitShares shares = new SizeLimitShares();
         for (int index = 0; index < environment.shards().size(); index++) {
             shards.add(new EngineShard(index, settings, environment, testHooks, rings, clocks, shares, store));
@@ -376,6 +378,7 @@ public final class Engine implements Receiver {
                 fatal.stop(conflict, new SettingsConflictException());
                 return;
             }
+            cleanup.beforeAdopting(next);
             settings.membership().caches().adopt(next);
             ring = next;
             listener.adopted(next);
@@ -656,6 +659,11 @@ public final class Engine implements Receiver {
     /** Returns all shards, ordered by index. */
     public List<EngineShard> shards() {
         return List.copyOf(shards);
+    }
+
+    /** Returns the cleanup of data that this node no longer owns. */
+    public Cleanup cleanup() {
+        return cleanup;
     }
 
     /** Returns the storage of all shards. */

@@ -19,6 +19,7 @@ import java.util.function.IntFunction;
  * @param inspectionTimeout how long {@link ReplicaInspector} waits for replicas to reply
  * @param minKeysPerReport minimum number of changed keys, per shard in the cluster, for which the change feed takes
  *     values from change reports; fewer keys are cheaper to read directly
+ * @param cleanupDelay time between the end of a ring change and the {@link Cleanup}, in which earlier requests finish
  */
 public record EngineSettings(
         Member self,
@@ -29,4 +30,5 @@ public record EngineSettings(
         IntFunction<SyncSettings> sync,
         boolean hintsEnabled,
         Duration inspectionTimeout,
-        int minKeysPerReport) {}
+        int minKeysPerReport,
+        Duration cleanupDelay) {}

@@ -37,6 +37,11 @@ public interface EngineTestHooks {
         return router;
     }
 
+    /** Wraps the steps that remove unowned data. */
+    default CleanupSteps cleanup(CleanupSteps steps) {
+        return steps;
+    }
+
     /** Wraps the hint store. */
     default Hints hints(Hints hints) {
         return hints;

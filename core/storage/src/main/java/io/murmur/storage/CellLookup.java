@@ -18,6 +18,7 @@ import io.murmur.storage.sstable.SsTableSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,7 @@ final class CellLookup {
     private final SlotMetadata slotMetadata;
     private final StoreCounters counters;
     private RowCache cached;
+    private @Nullable Predicate<Key> excluded;
 
     /** Accumulates prefetch results, so that the JIT compiler cannot eliminate the loads. */
     long prefetchSink;
@@ -98,8 +100,14 @@ final class CellLookup {
         return slotMetadata.isDamaged(key.slot()) ? null : cached.get(key);
     }
 
+    /** Selects the keys that may not enter the row cache, or none if null. Cached rows are still updated. */
+    void excludeFromRowCache(@Nullable Predicate<Key> keys) {
+        excluded = keys;
+    }
+
     void cache(Key key, Cell newest) {
-        if (!slotMetadata.isDamaged(key.slot())) {
+        boolean isExcluded = excluded != null && excluded.test(key) && cached.get(key) == null;
+        if (!isExcluded && !slotMetadata.isDamaged(key.slot())) {
             cached.put(key, newest);
         }
     }

@@ -7,6 +7,7 @@ import io.murmur.storage.runtime.BackgroundJobs;
 import io.murmur.storage.runtime.StoreThreads;
 import io.murmur.storage.sstable.SsTableSet;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -37,8 +38,10 @@ final class PurgeCycle {
     private final SsTableSet tables;
     private final TombstonePurge purge;
     private final Runnable onPurgeAllowed;
+    private final List<Runnable> afterNextRound = new ArrayList<>();
+    private List<Runnable> afterThisRound = List.of();
     private boolean due;
-    private boolean scheduled;
+    private Timers.@Nullable Timer scheduled;
     private int shardsPreparing;
     private int shardsAllowing;
     private boolean running;
@@ -79,15 +82,33 @@ final class PurgeCycle {
         });
     }
 
+    /**
+     * Starts a round as soon as possible. Thread-safe.
+     *
+     * @param callback called on shard 0's thread when no earlier write remains in a memtable or in the commit log
+     */
+    void runNow(Runnable callback) {
+        threads.runOnShard(0, () -> {
+            afterNextRound.add(callback);
+            schedule();
+        });
+    }
+
     private void schedule() {
-        if (due && !scheduled && !running) {
-            scheduled = true;
-            threads.timers().after(interval, this::startRound);
+        if (!afterNextRound.isEmpty() && !running) {
+            startRound();
+        } else if (due && scheduled == null && !running) {
+            scheduled = threads.timers().after(interval, this::startRound);
         }
     }
 
     private void startRound() {
-        scheduled = false;
+        if (scheduled != null) {
+            scheduled.cancel();
+            scheduled = null;
+        }
+        afterThisRound = List.copyOf(afterNextRound);
+        afterNextRound.clear();
         due = false;
         running = true;
         shardsPreparing = shards.size();
@@ -165,6 +186,7 @@ final class PurgeCycle {
         if (--shardsAllowing == 0) {
             running = false;
             purge.startRound(tables.tables());
+            afterThisRound.forEach(Runnable::run);
             onPurgeAllowed.run();
             schedule();
         }

@@ -72,6 +72,7 @@ public final class ReplicaStore implements AutoCloseable {
     private final GarbageCheck garbageCheck;
     private final BackgroundJobs jobs = new BackgroundJobs();
     private final CompactionStrategy compactions;
+    private final RangeRemover remover;
     private final long greatestTimestamp;
     private final long greatestPromise;
     private boolean intervalSyncIsDue;
@@ -134,6 +135,7 @@ public final class ReplicaStore implements AutoCloseable {
         this.garbageCheck = new GarbageCheck(shards, threads, jobs, garbage, compactions);
         this.purgeCycle = new PurgeCycle(
                 shards, threads, jobs, settings.purgeInterval(), log, tables, purge, compactions::startIfNeeded);
+        this.remover = new RangeRemover(shards, threads, jobs, tables, purge, purgeCycle, compactions, damageHandler);
         this.greatestPromise = replayed.promised();
         long greatest = greatestPromise;
         for (SsTable table : tables.tables()) {
@@ -275,6 +277,11 @@ public final class ReplicaStore implements AutoCloseable {
         } finally {
             jobs.finish();
         }
+    }
+
+    /** Returns the remover of data that this node no longer owns. Thread-safe. */
+    public RangeRemover remover() {
+        return remover;
     }
 
     /** Returns one message for each data loss that has not been rebuilt yet. Thread-safe. */

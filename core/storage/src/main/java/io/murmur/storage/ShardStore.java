@@ -15,6 +15,7 @@ import io.murmur.storage.cell.PackedCells;
 import io.murmur.storage.cell.Timestamps;
 import io.murmur.storage.compaction.ClearMarkIndex;
 import io.murmur.storage.compaction.Flush;
+import io.murmur.storage.compaction.RangeRemoval;
 import io.murmur.storage.compaction.TombstonePurge;
 import io.murmur.storage.log.CommitLog;
 import io.murmur.storage.log.LogBatch;
@@ -75,6 +76,7 @@ final class ShardStore implements Storage {
     private final ShardScans scans;
     private final ShardRebuild rebuild = new ShardRebuild();
     private @Nullable CellObserver observer;
+    private @Nullable RangeRemoval removal;
     private Runnable whenFlushed = () -> {};
     private Runnable whenRaised = () -> {};
     private Consumer<Boolean> whenCleared = isEviction -> {};
@@ -237,7 +239,7 @@ final class ShardStore implements Storage {
     public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
         if (slotMetadata.isDamaged(key.slot())) {
             reject(callback, StorageFault.DAMAGED, slotMetadata.damageMessage(key.slot()));
-        } else if (admit(cell, callback)) {
+        } else if (admit(key, cell, callback)) {
             if (purgeBoundaries.isOlder(key.slot(), cell) && !ClearMark.isKey(key)) {
                 lateWrites.submit(
                         key,
@@ -250,8 +252,12 @@ final class ShardStore implements Storage {
         }
     }
 
-    /** Applies backpressure: rejects the write and returns false if too much work is queued. */
-    private boolean admit(Cell cell, Consumer<WriteOutcome> callback) {
+    /** Applies backpressure: rejects the write and returns false if it cannot be stored now. */
+    private boolean admit(Key key, Cell cell, Consumer<WriteOutcome> callback) {
+        if (removal != null && !removal.isStopped() && removal.covers(key)) {
+            reject(callback, StorageFault.OVERLOADED, "the key's partition is being removed from this node");
+            return false;
+        }
         boolean isLarge = cell.weightBytes() >= LARGE_CELL_BYTES;
         if (log.isFull(isLarge)) {
             reject(callback, StorageFault.OVERLOADED, log.backlog());
@@ -504,6 +510,30 @@ final class ShardStore implements Storage {
         purgeBoundaries.allowPurge();
     }
 
+    // ---- removal of ranges
+
+    /** Rejects writes to the removed ranges, and calls back once the row cache has none of their cells. */
+    void startRemoval(RangeRemoval started, Runnable callback) {
+        removal = started;
+        cells.excludeFromRowCache(started::covers);
+        evictRows(started, 0, callback);
+    }
+
+    private void evictRows(RangeRemoval started, long cursor, Runnable callback) {
+        long next = cells.rowCache().evict(cursor, started::covers);
+        shardExecutor.execute(next == 0 ? callback : () -> evictRows(started, next, callback));
+    }
+
+    /** Ends a removal. Repeats the SSTable reads in flight, because they may have found removed cells. */
+    void endRemoval(RangeRemoval ended, Runnable callback) {
+        reads.tableLost();
+        if (ended.equals(removal)) {
+            removal = null;
+            cells.excludeFromRowCache(null);
+        }
+        callback.run();
+    }
+
     // ---- damage
 
     Rebuild rebuild() {
@@ -570,7 +600,7 @@ final class ShardStore implements Storage {
         @Override
         public void write(Key key, Cell cell, Consumer<WriteOutcome> callback) {
             // Accept cells of any age: the local purge boundary does not apply to the data of other replicas.
-            if (admit(cell, callback)) {
+            if (admit(key, cell, callback)) {
                 log(key, cell, Durability.FSYNC, callback);
             }
         }

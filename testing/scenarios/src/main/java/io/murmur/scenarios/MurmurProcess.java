@@ -19,6 +19,7 @@ import io.murmur.cluster.message.RingMessage;
 import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.engine.CleanupSteps;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineEnvironment;
 import io.murmur.engine.EngineSettings;
@@ -86,6 +87,9 @@ final class MurmurProcess implements SimulatedProcess {
     private static final int MAX_SHARDS = 3;
 
     private static final int KEYS_PER_PAGE = 3;
+
+    /** So short that cleanups run between ring changes, and are interrupted by them. */
+    private static final Duration CLEANUP_DELAY = Duration.ofSeconds(1);
 
     private final NodeEnvironment environment;
     private final Mutant mutant;
@@ -291,6 +295,11 @@ final class MurmurProcess implements SimulatedProcess {
         }
 
         @Override
+        public CleanupSteps cleanup(CleanupSteps steps) {
+            return mutant.mutateCleanup(steps);
+        }
+
+        @Override
         public Hints hints(Hints hints) {
             return mutant.mutateHints(profile.hints(hints));
         }
@@ -391,7 +400,8 @@ final class MurmurProcess implements SimulatedProcess {
                 true,
                 MAX_REQUEST_TIMEOUT,
                 // Include values in the change feed even though few keys change.
-                0);
+                0,
+                CLEANUP_DELAY);
     }
 
     private Membership.Settings membership() {
@@ -491,6 +501,8 @@ final class MurmurProcess implements SimulatedProcess {
                 engine.shards().stream()
                         .mapToLong(shard -> shard.quorum().statistics().repairsShared())
                         .sum(),
+                "processes that removed unowned data",
+                Math.min(1, engine.cleanup().freedBytes()),
                 "values evicted",
                 engine.shards().stream()
                         .flatMap(shard -> shard.cache().usageByCache().values().stream())

@@ -18,8 +18,10 @@ import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TrackingMessage.AsOf;
 import io.murmur.cluster.message.WritesStored;
+import io.murmur.engine.CleanupSteps;
 import io.murmur.membership.IdentityVerifier;
 import io.murmur.membership.PartitionSyncs;
+import io.murmur.model.CacheRange;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Cell;
@@ -70,6 +72,7 @@ import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntToLongFunction;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
@@ -647,6 +650,70 @@ enum Mutant {
             return (partition, callback) -> {
                 environment.shard().execute(() -> callback.accept(null));
                 return () -> {};
+            };
+        }
+    },
+
+    /** A node keeps the data that it no longer owns. */
+    SKIP_CLEANUP(Scenario.CHANGES) {
+        @Override
+        CleanupSteps mutateCleanup(CleanupSteps steps) {
+            return new AlteredCleanup(steps) {
+                @Override
+                public Runnable remove(List<CacheRange> ranges, LongConsumer callback) {
+                    return () -> {};
+                }
+            };
+        }
+    },
+
+    /** A former owner removes its data without sending the writes that only it has. */
+    SKIP_HANDOVER(Scenario.CHANGES) {
+        @Override
+        CleanupSteps mutateCleanup(CleanupSteps steps) {
+            return new AlteredCleanup(steps) {
+                @Override
+                public void handOver(Ring ring, CacheRange range, Duration hintWindow, Consumer<Boolean> callback) {
+                    callback.accept(true);
+                }
+            };
+        }
+    },
+
+    /** A former owner also sends cells that are older than the hint window. */
+    HAND_OVER_OLD_CELLS(Scenario.CHANGES) {
+        @Override
+        CleanupSteps mutateCleanup(CleanupSteps steps) {
+            return new AlteredCleanup(steps) {
+                @Override
+                public void handOver(Ring ring, CacheRange range, Duration hintWindow, Consumer<Boolean> callback) {
+                    steps.handOver(ring, range, Duration.ofDays(1), callback);
+                }
+            };
+        }
+    },
+
+    /** Cached digests still include the cells that a cleanup has removed. */
+    KEEP_DIGESTS_AFTER_CLEANUP(Scenario.CHANGES) {
+        @Override
+        CleanupSteps mutateCleanup(CleanupSteps steps) {
+            return new AlteredCleanup(steps) {
+                @Override
+                public void invalidateDigests(List<CacheRange> ranges) {}
+            };
+        }
+    },
+
+    /** A removal continues although its partition has returned. */
+    CONTINUE_CLEANUP_AFTER_RETURN(Scenario.CHANGES) {
+        @Override
+        CleanupSteps mutateCleanup(CleanupSteps steps) {
+            return new AlteredCleanup(steps) {
+                @Override
+                public Runnable remove(List<CacheRange> ranges, LongConsumer callback) {
+                    steps.remove(ranges, callback);
+                    return () -> {};
+                }
             };
         }
     },
@@ -1524,6 +1591,10 @@ enum Mutant {
     /** Returns the component that copies partition data to a new owner. */
     PartitionSyncs mutateSyncs(PartitionSyncs syncs, NodeEnvironment environment) {
         return syncs;
+    }
+
+    CleanupSteps mutateCleanup(CleanupSteps steps) {
+        return steps;
     }
 
     /**

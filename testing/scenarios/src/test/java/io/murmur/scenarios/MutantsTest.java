@@ -87,6 +87,11 @@ class MutantsTest {
                 Mutant.KEEP_RESULTS_IN_REGION,
                 Mutant.IGNORE_REGIONS,
                 Mutant.OMIT_REGION_FROM_LOCKS,
+                // Killed by CleanupTest.
+                Mutant.SKIP_HANDOVER,
+                Mutant.HAND_OVER_OLD_CELLS,
+                Mutant.KEEP_DIGESTS_AFTER_CLEANUP,
+                Mutant.CONTINUE_CLEANUP_AFTER_RETURN,
                 // Killed by HotKeysTest.
                 Mutant.SKIP_RENEWALS_WHEN_BEHIND,
                 // Killed by LockedKeyListingTest.

@@ -42,6 +42,7 @@ public final class ChangeScenario {
     private static final Duration RUN_TIMEOUT = Duration.ofMinutes(30);
     private static final Duration RESTART_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration RING_CONVERGENCE_TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration CLEANUP_TIMEOUT = Duration.ofMinutes(3);
     private static final Duration MAX_STALE_RING_TIME = Duration.ofMinutes(2);
 
     /** In one of this many seeds, a node leaves without receiving the new ring. */
@@ -235,8 +236,9 @@ public final class ChangeScenario {
         if (!world.runUntil(this::hasRingConverged, RING_CONVERGENCE_TIMEOUT)) {
             violate("after faults end, all nodes converge on one ring (invariant 7)", describeRings());
         }
-        new ConvergenceCheck(world, () -> hasRingConverged() ? world.newestRing() : null)
-                .await(ClusterScenario.CONVERGENCE_TIMEOUT);
+        ConvergenceCheck replicas = new ConvergenceCheck(world, () -> hasRingConverged() ? world.newestRing() : null);
+        replicas.awaitCleanup(CLEANUP_TIMEOUT);
+        replicas.await(ClusterScenario.CONVERGENCE_TIMEOUT);
         world.run(settings.finalReadDelay());
         Ring ring = world.newestRing();
         if (ring != null) {

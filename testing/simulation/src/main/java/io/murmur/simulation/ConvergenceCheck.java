@@ -52,19 +52,52 @@ final class ConvergenceCheck {
 
     /** Runs the simulation until all replicas are equal, and records a violation on timeout. */
     void await(Duration timeout) {
+        if (await(
+                timeout,
+                "after faults end, all replicas converge without client traffic (invariant 4)",
+                this::difference)) {
+            world.count("replicas converged");
+        }
+    }
+
+    /** Runs the simulation until members store only cells that they own, and records a violation on timeout. */
+    void awaitCleanup(Duration timeout) {
+        await(timeout, "after faults end, members remove the data that they do not own", this::unownedCell);
+    }
+
+    /** Describes a defect in the contents of the members, or returns null if there is none. */
+    @FunctionalInterface
+    private interface Check {
+        @Nullable
+        String defect(Ring ring, Map<NodeId, ReplicaContents> all);
+    }
+
+    private boolean await(Duration timeout, String invariant, Check check) {
         long endNanos = world.nowNanos() + timeout.toNanos();
-        while (!hasConverged()) {
+        while (!passes(check)) {
             if (world.nowNanos() > endNanos) {
-                world.violation(new Violation(
-                        "after faults end, all replicas converge without client traffic (invariant 4)", difference));
-                return;
+                world.violation(new Violation(invariant, difference));
+                return false;
             }
             world.run(POLL_INTERVAL);
         }
-        world.count("replicas converged");
+        return true;
     }
 
-    private boolean hasConverged() {
+    private @Nullable String unownedCell(Ring ring, Map<NodeId, ReplicaContents> all) {
+        for (Map.Entry<NodeId, ReplicaContents> node : all.entrySet()) {
+            for (Key key : node.getValue().cells().keySet()) {
+                CacheSettings cache = ring.caches().get(key.cache());
+                int replicas = cache == null ? ring.replicas() : cache.replicas();
+                if (!ClearMark.isKey(key) && !ring.isOwner(node.getKey(), ring.partitionOf(key.slot()), replicas)) {
+                    return world.formatter().of(node.getKey()) + " holds " + key;
+                }
+            }
+        }
+        return null;
+    }
+
+    private boolean passes(Check check) {
         Ring ring = rings.get();
         if (ring == null) {
             difference = "the ring is changing";
@@ -84,7 +117,7 @@ final class ConvergenceCheck {
             difference = "some replicas could not be scanned";
             return false;
         }
-        String found = difference(ring, all);
+        String found = check.defect(ring, all);
         difference = found == null ? "" : found;
         return found == null;
     }

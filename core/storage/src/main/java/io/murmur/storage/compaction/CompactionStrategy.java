@@ -49,6 +49,7 @@ public final class CompactionStrategy {
     private final AtomicBoolean isGarbageCheckDue = new AtomicBoolean();
     private final StoreCounters counters;
     private final AtomicBoolean running = new AtomicBoolean();
+    private volatile boolean isPaused;
 
     public CompactionStrategy(
             SsTableSet tables,
@@ -79,13 +80,31 @@ public final class CompactionStrategy {
         if (!isGarbageCheckDue.get() && selectBySize(live).isEmpty() && !purge.isDue(live)) {
             return;
         }
-        if (running.compareAndSet(false, true)) {
+        if (!isPaused && running.compareAndSet(false, true)) {
             if (jobs.tryStart()) {
                 background.execute(this::start);
             } else {
                 running.set(false);
             }
         }
+    }
+
+    /**
+     * Prevents further compactions. Call it again until it succeeds, and then call {@link #resume}. Thread-safe.
+     *
+     * @return whether no compaction is running, so that only the caller may replace SSTables
+     */
+    public boolean tryPause() {
+        isPaused = true;
+        return running.compareAndSet(false, true);
+    }
+
+    /** Ends a pause, in which SSTables may have been replaced. Thread-safe. */
+    public void resume() {
+        purge.startRound(tables.tables());
+        isPaused = false;
+        running.set(false);
+        startIfNeeded();
     }
 
     private void start() {

@@ -7,6 +7,7 @@ import io.murmur.storage.cell.PackedCells;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -172,6 +173,20 @@ public final class RowCache {
                 } else {
                     found.add(used(key, row));
                 }
+            }
+        });
+    }
+
+    /**
+     * Evicts the matching keys of one index segment.
+     *
+     * @param from 0 for the first segment, then the result of the previous call
+     * @return the cursor of the next segment, or 0 at the end
+     */
+    public long evict(long from, Predicate<Key> filter) {
+        return index.visitSegment(from, row -> {
+            if (filter.test(records.key(rows.record(row)))) {
+                index.remove(row, rows.hash(row));
             }
         });
     }

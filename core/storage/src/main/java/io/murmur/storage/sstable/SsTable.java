@@ -1,6 +1,7 @@
 package io.murmur.storage.sstable;
 
 import io.murmur.cluster.Disk;
+import io.murmur.model.CacheRange;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
@@ -202,6 +203,27 @@ public final class SsTable {
                         () -> tail.keySet().iterator(),
                         key -> new LazyEntry(SsTableKey.keyOf(key), () -> loadCell(key)))
                 : lazyEntries(() -> tail.entrySet().iterator(), this::toEntry);
+    }
+
+    /**
+     * Returns whether the range has any cell, including a hidden one. Performs blocking I/O.
+     *
+     * @throws UncheckedIOException if the file is corrupt
+     */
+    public boolean hasCellsIn(CacheRange range) {
+        int slot = range.firstSlot();
+        while (slot <= range.lastSlot()) {
+            Iterator<LazyEntry> rest = iterateFrom(SsTableKey.startOf(slot, range.cache()), true);
+            if (!rest.hasNext()) {
+                return false;
+            }
+            Key next = rest.next().key();
+            if (next.cache().equals(range.cache())) {
+                return next.slot() <= range.lastSlot();
+            }
+            slot = Math.max(slot + 1, next.slot());
+        }
+        return false;
     }
 
     private LazyEntry toEntry(Map.Entry<byte[], byte[]> entry) {

@@ -13,11 +13,14 @@ public final class SsTableKey {
     private SsTableKey() {}
 
     static byte[] of(Key key) {
-        byte[] cache = key.cache().getBytes(StandardCharsets.US_ASCII);
-        byte[] bytes = key.bytes();
+        return of(key.slot(), key.cache(), key.bytes());
+    }
+
+    private static byte[] of(int slot, String cacheName, byte[] bytes) {
+        byte[] cache = cacheName.getBytes(StandardCharsets.US_ASCII);
         byte[] encoded = new byte[2 + cache.length + 1 + bytes.length];
-        encoded[0] = (byte) (key.slot() >>> 8);
-        encoded[1] = (byte) key.slot();
+        encoded[0] = (byte) (slot >>> 8);
+        encoded[1] = (byte) slot;
         System.arraycopy(cache, 0, encoded, 2, cache.length);
         System.arraycopy(bytes, 0, encoded, 2 + cache.length + 1, bytes.length);
         return encoded;
@@ -26,6 +29,11 @@ public final class SsTableKey {
     /** Returns a bound that sorts before all keys of the slot, and after all keys of earlier slots. */
     public static byte[] startOf(int slot) {
         return new byte[] {(byte) (slot >>> 8), (byte) slot};
+    }
+
+    /** Returns the inclusive lower bound of a cache's keys in a slot. */
+    static byte[] startOf(int slot, String cache) {
+        return of(slot, cache, new byte[0]);
     }
 
     static Key keyOf(byte[] encoded) {

@@ -53,13 +53,13 @@ public final class SsTableReads {
         return inFlight + " SSTable reads are pending";
     }
 
-    /** Records that a damaged SSTable has been removed. */
+    /** Records that cells have been removed, with a damaged SSTable or by cleanup. */
     public void tableLost() {
         lostTables++;
     }
 
     /**
-     * Returns the number of damaged SSTables removed so far. A read must be repeated if this number changes while it
+     * Returns the number of calls of {@link #tableLost}. A read must be repeated if this number changes while it
      * runs.
      */
     public long lostTables() {

@@ -2,6 +2,7 @@ package io.murmur.storage.sstable;
 
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.Storage.Entry;
+import io.murmur.model.CacheRange;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
@@ -14,8 +15,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -215,6 +218,33 @@ public final class SsTableSet {
         }
     }
 
+    /**
+     * Returns the candidate ranges that have cells in any SSTable. Performs blocking I/O.
+     *
+     * @param candidates returns the ranges to check for a cache name
+     */
+    public List<CacheRange> findStored(Function<String, List<CacheRange>> candidates) {
+        List<SsTable> acquired = new ArrayList<>();
+        try {
+            while (!acquireAll(tables, acquired)) {
+                release(acquired);
+            }
+            Set<CacheRange> stored = new LinkedHashSet<>();
+            for (SsTable table : acquired) {
+                for (SsTableCaches.CacheSummary summary : table.stats().caches().summaries()) {
+                    for (CacheRange range : candidates.apply(summary.cache())) {
+                        if (!stored.contains(range) && table.hasCellsIn(range)) {
+                            stored.add(range);
+                        }
+                    }
+                }
+            }
+            return List.copyOf(stored);
+        } finally {
+            release(acquired);
+        }
+    }
+
     /** Acquires the SSTables. Returns false if one has been closed, in which case a newer list is already published. */
     private static boolean acquireAll(List<SsTable> wanted, List<SsTable> acquired) {
         for (SsTable table : wanted) {
@@ -255,8 +285,7 @@ public final class SsTableSet {
             manifest.prepare(next.stream().map(SsTable::number).toList());
         } catch (IOException e) {
             if (output != null) {
-                output.release();
-                SsTable.delete(disk, output.number());
+                discard(output);
             }
             throw e;
         }
@@ -264,9 +293,14 @@ public final class SsTableSet {
         tables = List.copyOf(next);
         updateMetrics();
         for (SsTable table : inputs) {
-            table.release();
-            SsTable.delete(disk, table.number());
+            discard(table);
         }
+    }
+
+    /** Releases an SSTable that the manifest does not list, and deletes its files. */
+    public void discard(SsTable table) throws IOException {
+        table.release();
+        SsTable.delete(disk, table.number());
     }
 
     /** Durably removes a damaged SSTable and quarantines its files. A failure leaves the set unchanged. */

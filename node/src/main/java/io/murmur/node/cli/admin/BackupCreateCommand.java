@@ -2,6 +2,7 @@ package io.murmur.node.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.murmur.engine.Cleanup;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.node.backup.Backup;
 import io.murmur.node.backup.BackupOwners;
@@ -94,6 +95,11 @@ final class BackupCreateCommand implements Callable<Integer> {
                 unavailable -> incompleteCache.apply(unavailable).isEmpty())) {
             Queue<Snapshot> unfetched = new ArrayDeque<>(snapshots.create(cluster));
             Duration snapshotDuration = Duration.between(startTime, Instant.now());
+            // A former owner may have removed a partition before it took its snapshot.
+            if (snapshotDuration.compareTo(Cleanup.MIN_DELAY) >= 0
+                    && !owners.equals(BackupOwners.ofRing(node.ring()))) {
+                throw new IOException("backup failed: partitions moved while the snapshots were taken; run it again");
+            }
             List<SavedFile> files = new ArrayList<>();
             int nodes = 0;
             while (!unfetched.isEmpty()

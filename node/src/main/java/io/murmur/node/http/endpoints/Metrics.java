@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import io.murmur.antientropy.SyncStatistics;
 import io.murmur.cache.eviction.CacheUsage;
 import io.murmur.cluster.Rebuild;
+import io.murmur.engine.Cleanup;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.EngineShard;
 import io.murmur.engine.Latencies;
@@ -107,6 +108,7 @@ final class Metrics implements HttpEndpointGroup {
         health(scrape, nodeSample.health());
         cluster(scrape, endpoints);
         store(scrape, node.store().counters());
+        cleanup(scrape, node.engine().cleanup());
         caches(scrape, samples);
         scrape.gauge(
                 "murmur_store_damaged_slots",
@@ -529,6 +531,17 @@ final class Metrics implements HttpEndpointGroup {
         void gauge(String name, String help, ToLongFunction<T> value) {
             scrape.gauge(name, help, sums.of(value));
         }
+    }
+
+    private static void cleanup(Scrape scrape, Cleanup cleanup) {
+        scrape.gauge(
+                "murmur_cleanup_pending_partitions",
+                "Partitions with data that this node no longer owns and has yet to remove.",
+                cleanup.pendingPartitions());
+        scrape.counter(
+                "murmur_cleanup_freed_bytes_total",
+                "Disk space freed by removing data that this node no longer owns.",
+                cleanup.freedBytes());
     }
 
     private static void store(Scrape scrape, StoreCounters store) {

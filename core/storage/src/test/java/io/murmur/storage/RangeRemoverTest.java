@@ -1,0 +1,127 @@
+package io.murmur.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.WriteOutcome;
+import io.murmur.model.CacheRange;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.Slots;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Verifies that removing a range frees its space, and that the range can return at any step of the removal. */
+class RangeRemoverTest {
+
+    private static final CacheRange RANGE = new CacheRange("moved", 0, Slots.COUNT / 2 - 1);
+    private static final List<Key> KEYS = IntStream.range(0, 36)
+            .mapToObj(i -> Key.of(List.of("a", "moved", "z").get(i % 3), i + "-key"))
+            .toList();
+    private static final List<Key> REMOVED = KEYS.stream()
+            .filter(key -> key.cache().equals(RANGE.cache()) && key.slot() <= RANGE.lastSlot())
+            .toList();
+    private static final Cell OLD = StorageContract.live(1, 100);
+    private static final Cell NEW = StorageContract.live(2, 1);
+
+    private final List<Long> freed = new ArrayList<>();
+
+    private static SeededStore filled() throws IOException {
+        SeededStore bench = new SeededStore(TestSettings.tinyWithLargeRowCache());
+        KEYS.forEach(key -> bench.write(key, OLD));
+        REMOVED.forEach(key -> bench.write(key, NEW));
+        return bench;
+    }
+
+    private Runnable startRemoval(SeededStore bench) {
+        freed.clear();
+        return bench.store.remover().remove(List.of(RANGE), freed::add);
+    }
+
+    private void run(SeededStore bench, int maxSteps) {
+        for (int step = 0; step < maxSteps && freed.isEmpty(); step++) {
+            if (!bench.threads.step()) {
+                bench.threads.advance(Duration.ofSeconds(1));
+            }
+        }
+    }
+
+    private static List<CacheRange> stored(SeededStore bench) {
+        List<CacheRange> found = new ArrayList<>();
+        bench.store.remover().findStored(cache -> List.of(RANGE), found::addAll);
+        bench.threads.runUntilIdle();
+        return found;
+    }
+
+    @Test
+    void removesOnlyTheRangeAndDoesNotReplayIt() throws IOException {
+        SeededStore bench = filled();
+        startRemoval(bench);
+        assertThat(bench.write(REMOVED.getFirst(), OLD)).isInstanceOf(WriteOutcome.Refused.class);
+        run(bench, 1_000);
+        bench.powerCut();
+
+        assertThat(stored(bench)).isEmpty();
+        assertThat(bench.scanAll())
+                .extracting(Entry::key)
+                .hasSize(KEYS.size() - REMOVED.size())
+                .doesNotContainAnyElementsOf(REMOVED);
+    }
+
+    @Test
+    void canBeRepeatedAfterDiskWasFull() throws IOException {
+        SeededStore bench = filled();
+        stored(bench);
+        List<String> oldLog = bench.files("log", "");
+        startRemoval(bench);
+        bench.threads.runUntil(() -> !bench.files("log", "").contains(oldLog.getLast()));
+        bench.disk.setFull(true);
+        run(bench, 1_000);
+        assertThat(freed).containsExactly(0L);
+
+        bench.disk.setFull(false);
+        startRemoval(bench);
+        run(bench, 1_000);
+        assertThat(stored(bench)).isEmpty();
+        assertThat(bench.scanAll()).hasSize(KEYS.size() - REMOVED.size());
+    }
+
+    @Test
+    void findsCellsInMemtables() throws IOException {
+        SeededStore bench = new SeededStore(TestSettings.logOnly());
+        bench.write(REMOVED.getFirst(), OLD);
+        assertThat(stored(bench)).containsExactly(RANGE);
+
+        startRemoval(bench);
+        run(bench, 1_000);
+        assertThat(freed.getFirst()).isPositive();
+        assertThat(bench.files("tables", "")).isEmpty();
+    }
+
+    @Test
+    void cellsNeitherVanishNorReturnAfterCancellationAtAnyStep() throws IOException {
+        boolean wasFinished = false;
+        for (int steps = 0; !wasFinished; steps++) {
+            SeededStore bench = filled();
+            Runnable cancel = startRemoval(bench);
+            run(bench, steps / 2);
+            REMOVED.forEach(key -> bench.store.shard(0).read(key, outcome -> {}));
+            run(bench, steps - steps / 2);
+            wasFinished = !freed.isEmpty();
+            cancel.run();
+
+            // A catch-up writes cells that this store has had before.
+            Key returned = REMOVED.getFirst();
+            assertThat(bench.write(returned, NEW)).isEqualTo(new WriteOutcome.Stored(NEW));
+            List<Entry> afterReturn = bench.scanAll();
+            assertThat(afterReturn).contains(new Entry(returned, NEW));
+            bench.purge();
+            bench.powerCut();
+            assertThat(bench.scanAll()).as("after %d steps", steps).isEqualTo(afterReturn);
+        }
+    }
+}
