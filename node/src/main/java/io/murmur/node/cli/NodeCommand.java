@@ -6,6 +6,7 @@ import io.murmur.node.config.ConfigurationException;
 import io.murmur.node.config.ConfigurationReader;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.memory.HeapTrimmer;
+import io.murmur.node.memory.MappedFileReleaser;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -109,6 +110,7 @@ final class NodeCommand implements Callable<Integer> {
             return 2;
         }
         HeapTrimmer.start(() -> node.caches().all().stream().anyMatch(node.caches()::isBounded));
+        MappedFileReleaser.start(node.store().counters()::deletedTables);
         CountDownLatch stop = new CountDownLatch(1);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> close(node), "shutdown"));
         if (stopWithParent) {

@@ -16,6 +16,7 @@ public final class StoreCounters {
     private final LongAdder bloomSkips = new LongAdder();
     private final LongAdder flushes = new LongAdder();
     private final LongAdder compactions = new LongAdder();
+    private final LongAdder deletedTables = new LongAdder();
     private final LongAdder purged = new LongAdder();
     private final LongAdder rejectedWrites = new LongAdder();
     private final LongAdder tablesScrubbed = new LongAdder();
@@ -58,6 +59,11 @@ public final class StoreCounters {
     /** Returns the number of memtables written as SSTables. */
     public long flushes() {
         return flushes.sum();
+    }
+
+    /** Returns the number of SSTables that have been deleted. */
+    public long deletedTables() {
+        return deletedTables.sum();
     }
 
     /** Returns the number of completed compactions. */
@@ -145,6 +151,10 @@ public final class StoreCounters {
 
     public void recordCompaction() {
         compactions.increment();
+    }
+
+    public void recordDeletedTable() {
+        deletedTables.increment();
     }
 
     public void recordTableScrubbed() {

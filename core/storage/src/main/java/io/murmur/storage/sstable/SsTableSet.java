@@ -301,6 +301,7 @@ public final class SsTableSet {
     public void discard(SsTable table) throws IOException {
         table.release();
         SsTable.delete(disk, table.number());
+        counters.recordDeletedTable();
     }
 
     /** Durably removes a damaged SSTable and quarantines its files. A failure leaves the set unchanged. */
