@@ -148,6 +148,28 @@ class CleanupTest {
         assertThat(cluster.values(deleted)).containsOnly(0);
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "SKIP_CLEANUP"})
+    void loweringTheFactorOfACacheRemovesOnlyThatCache(Mutant mutant) {
+        Cluster cluster = new Cluster(mutant, SimulationProfile.LONG);
+        String cache = ClusterScenario.SMALL.name();
+        List<Key> keys = KEYS.stream().map(key -> new Key(cache, key.bytes())).toList();
+        cluster.request(new RingChange.SetReplicas(cache, 3));
+        cluster.world.run(Duration.ofSeconds(30));
+        keys.forEach(key -> cluster.put(SEED, key, 2, Level.ALL));
+        cluster.request(new RingChange.SetReplicas(cache, 1));
+        cluster.await(() -> cluster.former().cleanup().pendingPartitions() > 0);
+        cluster.world.run(Duration.ofSeconds(5));
+
+        Ring ring = Objects.requireNonNull(cluster.world.newestRing());
+        List<Key> expected = new ArrayList<>(KEYS);
+        keys.stream()
+                .filter(key -> mutant != Mutant.NONE || ring.isOwner(FORMER, ring.partitionOf(key.slot()), 1))
+                .forEach(expected::add);
+        assertThat(cluster.storedValues()).containsExactlyInAnyOrderElementsOf(expected);
+        assertThat(cluster.values(keys)).containsOnly(2);
+    }
+
     @Test
     void continuesAfterCrash() {
         Cluster cluster = new Cluster(Mutant.NONE, SimulationProfile.LONG);

@@ -88,6 +88,7 @@ class MutantsTest {
                 Mutant.IGNORE_REGIONS,
                 Mutant.OMIT_REGION_FROM_LOCKS,
                 // Killed by CleanupTest.
+                Mutant.SKIP_CLEANUP,
                 Mutant.SKIP_HANDOVER,
                 Mutant.HAND_OVER_OLD_CELLS,
                 Mutant.KEEP_DIGESTS_AFTER_CLEANUP,
