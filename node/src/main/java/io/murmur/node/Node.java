@@ -6,6 +6,7 @@ import io.murmur.engine.Engine;
 import io.murmur.engine.EngineEnvironment;
 import io.murmur.engine.EngineShard;
 import io.murmur.engine.EngineTestHooks;
+import io.murmur.engine.Receiver;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Caches;
@@ -233,7 +234,9 @@ public final class Node implements NodeView, AutoCloseable {
                     shardLinks,
                     HeapShares.ofThisJvm(configuration.shards()).pubSubBytes());
             pubSub.start(shardLoops.getFirst());
-            server.listen(acceptor, loops, new RequestDispatcher(engine, cacheAdmin, this::onReply));
+            Receiver internal = new RequestDispatcher(engine, cacheAdmin, this::onReply);
+            Receiver external = new ExternalReceiver(internal, engine);
+            server.listen(acceptor, loops, remote -> configuration.isExternalClient(remote) ? external : internal);
             RespSettings respSettings = configuration.resp();
             this.resp = respSettings == null
                     ? null
@@ -306,7 +309,14 @@ public final class Node implements NodeView, AutoCloseable {
         return new Backend(
                 new DataAdapter(engine, engine.clock(), this::shardOfSlot),
                 new ChangeAdapter(engine),
-                new ClusterAdapter(self, engine, control, shardLinks, cacheAdmin, this::isStopping),
+                new ClusterAdapter(
+                        self,
+                        engine,
+                        control,
+                        shardLinks,
+                        cacheAdmin,
+                        this::isStopping,
+                        configuration::isExternalClient),
                 pubSub,
                 new FactsAdapter(
                         FactsAdapter.profile(self, configuration),

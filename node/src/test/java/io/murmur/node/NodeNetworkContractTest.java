@@ -141,7 +141,7 @@ class NodeNetworkContractTest extends NetworkContract {
                         public void onConnectionFailed(String address, Connection.FailureKind why, String reason) {}
                     },
                     server);
-            server.listen(acceptor, loops, new Arrivals(arrivals));
+            server.listen(acceptor, loops, remote -> new Arrivals(arrivals));
             loop.execute(() -> links.connectTo(configuration.otherSeeds()));
         }
 

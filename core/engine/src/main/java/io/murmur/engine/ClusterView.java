@@ -1,5 +1,6 @@
 package io.murmur.engine;
 
+import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.gossip.EndpointView;
 import io.murmur.gossip.LivenessState;
 import io.murmur.membership.BootstrapProgress;
@@ -9,7 +10,9 @@ import io.murmur.model.ring.ReplicationSteps;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -80,5 +83,17 @@ public record ClusterView(
     public boolean isDead(NodeId node) {
         LivenessState liveness = liveness(node);
         return liveness == null ? gossipUptime.compareTo(DISCOVERY_TIMEOUT) >= 0 : liveness == LivenessState.DEAD;
+    }
+
+    /** Returns the external address of each node that has published one. */
+    public Map<NodeId, ExternalAddress> externalAddresses() {
+        Map<NodeId, ExternalAddress> addresses = new LinkedHashMap<>();
+        for (EndpointView endpoint : endpoints) {
+            ExternalAddress external = endpoint.state().attributes().external();
+            if (external != null) {
+                addresses.put(endpoint.state().digest().node(), external);
+            }
+        }
+        return addresses;
     }
 }

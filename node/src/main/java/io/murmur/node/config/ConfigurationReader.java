@@ -4,6 +4,8 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import com.google.common.net.InetAddresses;
+import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Level;
 import io.murmur.model.Limits;
@@ -242,6 +244,10 @@ public final class ConfigurationReader {
                         ? null
                         : Path.of(raw(Setting.HTTP_TOKEN_FILE).strip()),
                 get(Setting.RESP_ENABLED, Setting::parseBoolean) ? resp : null,
+                external(),
+                get(
+                        Setting.INTERNAL_NETWORKS,
+                        text -> Setting.list(text).stream().map(Subnet::parse).toList()),
                 identifier(Setting.REGION),
                 identifier(Setting.ZONE),
                 number(Setting.WEIGHT, 1, Member.MAX_WEIGHT),
@@ -315,6 +321,26 @@ public final class ConfigurationReader {
                     }
                     return level;
                 }));
+    }
+
+    private @Nullable ExternalAddress external() {
+        int port = number(Setting.EXTERNAL_PORT, 0, 65535);
+        int respPort = number(Setting.EXTERNAL_RESP_PORT, 0, 65535);
+        int httpPort = number(Setting.EXTERNAL_HTTP_PORT, 0, 65535);
+        if (raw(Setting.EXTERNAL_HOST).isBlank() && port + respPort + httpPort == 0) {
+            return null;
+        }
+        return get(Setting.EXTERNAL_HOST, text -> {
+            String host = text.strip();
+            boolean isValid = InetAddresses.isInetAddress(host)
+                    ? !InetAddresses.forString(host).isAnyLocalAddress()
+                    : host.matches("[A-Za-z0-9._-]+");
+            if (!isValid) {
+                throw new IllegalArgumentException(
+                        "it must be the host name or IP address of the external ports, without a port or brackets");
+            }
+            return new ExternalAddress(host, port == 0 ? number(Setting.PORT, 1, 65535) : port, respPort, httpPort);
+        });
     }
 
     /** Reads the security settings, and reports all missing ones in a single error. */

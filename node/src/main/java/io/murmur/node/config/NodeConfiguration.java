@@ -1,9 +1,12 @@
 package io.murmur.node.config;
 
+import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Limits;
 import io.murmur.redis.RespSettings;
 import io.murmur.security.SecuritySettings;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -14,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The validated configuration of a node. {@link Setting} describes each value.
  *
  * @param resp null if the Redis port is disabled
+ * @param external null if this node has no external address
  * @param fixedSettings this node's values for {@link io.murmur.model.ring.Ring#fixedSettings}
  * @param security null if security is off
  * @param rawValues the raw value and the source of every setting
@@ -30,6 +34,8 @@ public record NodeConfiguration(
         @Nullable Secret httpToken,
         @Nullable Path httpTokenFile,
         @Nullable RespSettings resp,
+        @Nullable ExternalAddress external,
+        List<Subnet> internalNetworks,
         String region,
         String zone,
         int weight,
@@ -84,9 +90,16 @@ public record NodeConfiguration(
         return hintWindow.plus(margin.compareTo(drift) > 0 ? margin : drift);
     }
 
-    /** Returns the {@code host:port} at which peers and clients reach this node. */
+    /** Returns the {@code host:port} at which peers and internal clients reach this node. */
     public String address() {
         return advertisedHost + ":" + port;
+    }
+
+    /** Returns whether a client that connects from this address is given the nodes' external addresses. */
+    public boolean isExternalClient(@Nullable SocketAddress client) {
+        return external != null
+                && client instanceof InetSocketAddress remote
+                && internalNetworks.stream().noneMatch(network -> network.contains(remote.getAddress()));
     }
 
     /** Returns whether this node is a seed. If no seeds are configured, it is the only seed. */

@@ -1,6 +1,6 @@
 package io.murmur.node.config;
 
-/** What a node does at its start if it has left the ring or was removed. */
+/** The startup behaviour of a node that has left the ring or was removed. */
 public enum RejoinPolicy {
     /** Stays out of the ring, and keeps its data. */
     NEVER,

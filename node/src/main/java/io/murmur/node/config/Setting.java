@@ -51,6 +51,25 @@ public enum Setting {
             "true",
             "whether a small helper process holds Redis client sockets, so that connections are closed"
                     + " cleanly if the node is killed or stalls"),
+    EXTERNAL_HOST(
+            "external.host",
+            "",
+            "host at which clients outside the nodes' network reach this node; if empty, all clients are given"
+                    + " 'advertised-host'"),
+    EXTERNAL_PORT("external.port", "0", "the port on 'external.host' that leads to 'port'; 0 means the same number"),
+    EXTERNAL_RESP_PORT(
+            "external.resp-port",
+            "0",
+            "the port on 'external.host' that leads to 'resp.port'; 0 means the same number"),
+    EXTERNAL_HTTP_PORT(
+            "external.http-port",
+            "0",
+            "the port on 'external.host' that leads to 'http.port'; 0 means that there is none"),
+    INTERNAL_NETWORKS(
+            "internal-networks",
+            "",
+            "comma-separated networks, such as 10.244.0.0/16, whose clients are given 'advertised-host'"
+                    + " instead of 'external.host'"),
     REGION(
             "region",
             NodeConfiguration.DEFAULT_REGION,

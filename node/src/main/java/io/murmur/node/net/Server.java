@@ -32,6 +32,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
@@ -43,6 +44,7 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -131,8 +133,12 @@ public final class Server implements PeerLinks.InboundConnections {
         this.rejectionLog = new RejectionLog(LOG, clock::monotonicNanos);
     }
 
-    /** Binds the cluster port. Accepted connections are distributed across {@code loops}. */
-    public void listen(EventLoopGroup acceptor, EventLoopGroup loops, Receiver receiver) throws IOException {
+    /** Binds the cluster port. Accepted connections are distributed across {@code loops}.
+     *
+     * @param receivers returns the receiver for a connection's remote address
+     */
+    public void listen(EventLoopGroup acceptor, EventLoopGroup loops, Function<SocketAddress, Receiver> receivers)
+            throws IOException {
         ServerBootstrap bootstrap = ServerBootstraps.bootstrap(
                 acceptor,
                 loops,
@@ -141,7 +147,7 @@ public final class Server implements PeerLinks.InboundConnections {
                 security,
                 channel -> channel.pipeline()
                         .addLast(FRAMES, new FrameDecoder(new PeerMessageCodec(clock), MAX_HANDSHAKE_BYTES))
-                        .addLast(new ServerConnection(this, receiver)));
+                        .addLast(new ServerConnection(this, receivers.apply(channel.remoteAddress()))));
         serverChannel = bind(bootstrap.handler(acceptLimit), configuration.host(), configuration.port(), "port");
     }
 

@@ -13,12 +13,14 @@ import io.murmur.node.control.ControlLoop;
 import io.murmur.node.net.ShardLinks;
 import io.murmur.redis.backend.ClusterBackend;
 import io.murmur.redis.backend.RedisTopology;
+import java.net.SocketAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Gives the Redis server this node's view of the cluster, from the ring, gossip and the links to other nodes. */
@@ -30,6 +32,7 @@ public final class ClusterAdapter implements ClusterBackend {
     private final ShardLinks links;
     private final CacheAdmin cacheAdmin;
     private final BooleanSupplier isStopping;
+    private final Predicate<SocketAddress> isExternalClient;
 
     public ClusterAdapter(
             NodeId self,
@@ -37,13 +40,20 @@ public final class ClusterAdapter implements ClusterBackend {
             ControlLoop control,
             ShardLinks links,
             CacheAdmin cacheAdmin,
-            BooleanSupplier isStopping) {
+            BooleanSupplier isStopping,
+            Predicate<SocketAddress> isExternalClient) {
         this.self = self;
         this.engine = engine;
         this.control = control;
         this.links = links;
         this.cacheAdmin = cacheAdmin;
         this.isStopping = isStopping;
+        this.isExternalClient = isExternalClient;
+    }
+
+    @Override
+    public boolean isExternalClient(SocketAddress client) {
+        return isExternalClient.test(client);
     }
 
     @Override
@@ -114,6 +124,6 @@ public final class ClusterAdapter implements ClusterBackend {
                                 endpoint.state().digest().generation()));
             }
         }
-        return new RedisTopology(self, ring, nodes);
+        return new RedisTopology(self, ring, nodes, view.externalAddresses());
     }
 }

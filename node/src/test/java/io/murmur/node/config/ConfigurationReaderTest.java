@@ -3,10 +3,12 @@ package io.murmur.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Durability;
 import io.murmur.model.Level;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -262,6 +265,29 @@ class ConfigurationReaderTest {
         for (Setting setting : Setting.values()) {
             assertThat(ServiceLinks.removeFrom(Map.of(setting.environmentVariable(), "1")))
                     .hasSize(1);
+        }
+    }
+
+    @Test
+    void classifiesClientsByNetwork() {
+        NodeConfiguration configuration =
+                flags("external.host", "a.example", "internal-networks", "10.244.0.0/15, fd00::/8");
+        Predicate<String> isExternal = host -> configuration.isExternalClient(new InetSocketAddress(host, 1));
+
+        assertThat(configuration.external()).isEqualTo(new ExternalAddress("a.example", 7101, 0, 0));
+        assertThat(isExternal)
+                .rejects("10.244.0.0", "10.245.255.255", "fdff::1")
+                .accepts("10.243.255.255", "10.246.0.0", "fc00::1", "::af4:1");
+    }
+
+    @Test
+    void rejectsInvalidExternalSettings() {
+        assertThatThrownBy(() -> flags("external.port", "30000")).hasMessageContaining("external.host is ''");
+        for (String host : List.of("a.example:6379", "0.0.0.0", "a b", "a".repeat(256))) {
+            assertThatThrownBy(() -> flags("external.host", host)).hasMessageStartingWith("external.host is");
+        }
+        for (String network : List.of("10.0.0.0", "10.0.0.0/33", "pods/8")) {
+            assertThatThrownBy(() -> flags("internal-networks", network)).hasMessageContaining("prefix length");
         }
     }
 

@@ -8,7 +8,6 @@ import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
 import io.murmur.model.Level;
 import io.murmur.model.ReservedKey;
-import io.murmur.model.Slots;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -48,6 +47,7 @@ import io.murmur.redis.pubsub.KeyspaceNotifier;
 import io.murmur.redis.pubsub.NonRedisWrites;
 import io.murmur.redis.script.ScriptCommands;
 import io.murmur.redis.server.ProcessPauseDetector;
+import io.murmur.redis.server.Redirects;
 import io.murmur.redis.server.RespServer;
 import io.murmur.redis.server.SocketKeeper;
 import io.murmur.redis.session.ClientSession;
@@ -58,9 +58,9 @@ import io.murmur.transport.ClientBuffers;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
+import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -256,11 +256,18 @@ public final class RespPort implements RespServer.Host {
         if (!topology.equals(lastHealthyTopology) && topology.isMostlyHealthy()) {
             lastHealthyTopology = topology;
             int replicas = cache().replicas();
-            server.redirects()
-                    .addSlotMap(
-                            SlotMap.localMasterSlots(topology, replicas),
-                            SlotMap.redirectAddresses(topology, replicas));
+            server.redirects().addSlotMap(SlotMap.localMasterSlots(topology, replicas), redirectTargets(topology));
         }
+    }
+
+    private Redirects.Targets redirectTargets(RedisTopology topology) {
+        int replicas = cache().replicas();
+        List<String> internal = SlotMap.redirectAddresses(topology, replicas);
+        return new Redirects.Targets(
+                internal,
+                topology.externalAddresses().isEmpty()
+                        ? internal
+                        : SlotMap.redirectAddresses(topology.forClient(true), replicas));
     }
 
     /**
@@ -277,10 +284,7 @@ public final class RespPort implements RespServer.Host {
                 .completeOnTimeout(null, 1, TimeUnit.SECONDS)
                 .exceptionally(failure -> null)
                 .join();
-        server.drain(
-                last == null
-                        ? Collections.nCopies(Slots.COUNT, "")
-                        : SlotMap.redirectAddresses(last, cache().replicas()));
+        server.drain(last == null ? Redirects.Targets.NONE : redirectTargets(last));
     }
 
     /** Closes all remaining connections immediately. */
@@ -351,6 +355,11 @@ public final class RespPort implements RespServer.Host {
     private CacheSettings currentSettings(CacheSettings cache) {
         CacheSettings current = node.caches().getOrUnusedDatabase(cache.name());
         return current == null ? cache : current;
+    }
+
+    @Override
+    public boolean isExternalClient(SocketAddress client) {
+        return backend.cluster().isExternalClient(client);
     }
 
     @Override

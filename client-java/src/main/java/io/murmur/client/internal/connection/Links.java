@@ -216,6 +216,19 @@ public final class Links {
         all.forEach(link -> link.retire(!addresses.contains(link.address())));
     }
 
+    /** Returns the number of members whose address is not connected, or leads to another node. */
+    int missingMembers(Ring ring) {
+        int missing = 0;
+        for (Member member : ring.members()) {
+            Link link = byAddress.get(member.address());
+            Handshake.Welcome welcome = link == null || !link.isReady() ? null : link.welcome();
+            if (welcome == null || !welcome.node().equals(member.id())) {
+                missing++;
+            }
+        }
+        return missing;
+    }
+
     /** Closes the connections to nodes that have left the ring, once they have no requests in flight. */
     void removeRetired() {
         all.removeIf(this::closeIfRetired);

@@ -74,6 +74,7 @@ public final class Router implements Link.Listener {
     private final RetryBudget retryBudget = new RetryBudget();
     private final VersionGenerator versions = new VersionGenerator(new SplittableRandom());
     private final ReplyLatencies latencies = new ReplyLatencies();
+    private final RingRefresh refresh = new RingRefresh();
     private final Links links;
     private final List<String> seeds;
     private final @Nullable RequestObserver observer;
@@ -487,7 +488,10 @@ public final class Router implements Link.Listener {
         }
         links.removeRetired();
         unpark();
-        if (known.ring() == null || now - clockSyncedNanos > CLOCK_SYNC_NANOS) {
+        Ring ring = known.ring();
+        if (ring == null
+                || now - clockSyncedNanos > CLOCK_SYNC_NANOS
+                || refresh.isDue(links.missingMembers(ring), now)) {
             fetchRing(null);
         }
     }

@@ -3,6 +3,7 @@ package io.murmur.cluster.message;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.VersionRange;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The rarely changing attributes that a node gossips about itself.
@@ -14,6 +15,7 @@ import java.nio.charset.StandardCharsets;
  * @param load the node's load statistics
  * @param release the software version for display, at most {@link Member#MAX_TEXT_BYTES} bytes of UTF-8
  * @param versions the cluster versions that the node supports
+ * @param external the address for clients outside the nodes' network, or null; always null in cluster version 1
  */
 public record EndpointAttributes(
         Member member,
@@ -22,7 +24,8 @@ public record EndpointAttributes(
         EndpointStatus status,
         EndpointLoad load,
         String release,
-        VersionRange versions) {
+        VersionRange versions,
+        @Nullable ExternalAddress external) {
 
     public EndpointAttributes {
         if (httpPort < 0 || httpPort > 65535) {
@@ -36,11 +39,27 @@ public record EndpointAttributes(
         }
     }
 
+    /** Creates the attributes of a node without an external address. */
+    public EndpointAttributes(
+            Member member,
+            int httpPort,
+            int respPort,
+            EndpointStatus status,
+            EndpointLoad load,
+            String release,
+            VersionRange versions) {
+        this(member, httpPort, respPort, status, load, release, versions, null);
+    }
+
+    public EndpointAttributes withExternal(@Nullable ExternalAddress next) {
+        return new EndpointAttributes(member, httpPort, respPort, status, load, release, versions, next);
+    }
+
     public EndpointAttributes withStatus(EndpointStatus next) {
-        return new EndpointAttributes(member, httpPort, respPort, next, load, release, versions);
+        return new EndpointAttributes(member, httpPort, respPort, next, load, release, versions, external);
     }
 
     public EndpointAttributes withLoad(EndpointLoad next) {
-        return new EndpointAttributes(member, httpPort, respPort, status, next, release, versions);
+        return new EndpointAttributes(member, httpPort, respPort, status, next, release, versions, external);
     }
 }

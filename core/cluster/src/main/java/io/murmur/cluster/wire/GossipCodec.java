@@ -5,6 +5,7 @@ import io.murmur.cluster.message.EndpointDigest;
 import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.cluster.message.EndpointState;
 import io.murmur.cluster.message.EndpointStatus;
+import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.cluster.message.GossipMessage;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes gossip messages, and computes their sizes so that senders can stay within a size limit. */
 public final class GossipCodec {
@@ -38,6 +40,9 @@ public final class GossipCodec {
     private static final int MAX_PORT = 65535;
 
     private static final List<EndpointStatus> STATUSES = List.of(EndpointStatus.values());
+
+    /** The bit of the status byte that announces an external address at the end of a state. */
+    private static final int HAS_EXTERNAL = 0x40;
 
     private GossipCodec() {}
 
@@ -142,7 +147,17 @@ public final class GossipCodec {
                 + loadBytes(attributes.load())
                 + textBytes(attributes.release())
                 + varintBytes(attributes.versions().oldest())
-                + varintBytes(attributes.versions().newest());
+                + varintBytes(attributes.versions().newest())
+                + externalBytes(attributes.external());
+    }
+
+    private static int externalBytes(@Nullable ExternalAddress external) {
+        return external == null
+                ? 0
+                : textBytes(external.host())
+                        + varintBytes(external.port())
+                        + varintBytes(external.respPort())
+                        + varintBytes(external.httpPort());
     }
 
     private static void writeHeader(WireWriter out, int type, GossipMessage message) {
@@ -208,10 +223,17 @@ public final class GossipCodec {
         out.writeCount(member.weight(), Member.MAX_WEIGHT);
         out.writeCount(attributes.httpPort(), MAX_PORT);
         out.writeCount(attributes.respPort(), MAX_PORT);
-        out.writeByte(STATUSES.indexOf(attributes.status()));
+        ExternalAddress external = attributes.external();
+        out.writeByte(STATUSES.indexOf(attributes.status()) | (external == null ? 0 : HAS_EXTERNAL));
         writeLoad(out, attributes.load());
         out.writeText(attributes.release(), Member.MAX_TEXT_BYTES);
         FieldCodec.writeVersions(out, attributes.versions());
+        if (external != null) {
+            out.writeText(external.host(), Member.MAX_TEXT_BYTES);
+            out.writeCount(external.port(), MAX_PORT);
+            out.writeCount(external.respPort(), MAX_PORT);
+            out.writeCount(external.httpPort(), MAX_PORT);
+        }
     }
 
     private static EndpointState readState(WireReader in) {
@@ -224,16 +246,32 @@ public final class GossipCodec {
                 in.readText(Member.MAX_TEXT_BYTES),
                 in.readText(Member.MAX_TEXT_BYTES),
                 in.readCount(Member.MAX_WEIGHT));
+        int httpPort = in.readCount(MAX_PORT);
+        int respPort = in.readCount(MAX_PORT);
+        int statusByte = in.readCount(Byte.MAX_VALUE);
+        int status = statusByte & ~HAS_EXTERNAL;
+        if (status >= STATUSES.size()) {
+            throw new MalformedException("unknown node status: " + status);
+        }
         return new EndpointState(
                 digest,
                 new EndpointAttributes(
                         member,
-                        in.readCount(MAX_PORT),
-                        in.readCount(MAX_PORT),
-                        STATUSES.get(in.readCount(STATUSES.size() - 1)),
+                        httpPort,
+                        respPort,
+                        STATUSES.get(status),
                         readLoad(in),
                         in.readText(Member.MAX_TEXT_BYTES),
-                        FieldCodec.readVersions(in)));
+                        FieldCodec.readVersions(in),
+                        (statusByte & HAS_EXTERNAL) == 0 ? null : readExternal(in)));
+    }
+
+    private static ExternalAddress readExternal(WireReader in) {
+        return new ExternalAddress(
+                in.readText(Member.MAX_TEXT_BYTES),
+                in.readCount(MAX_PORT),
+                in.readCount(MAX_PORT),
+                in.readCount(MAX_PORT));
     }
 
     private static void writeLoad(WireWriter out, EndpointLoad load) {

@@ -10,6 +10,7 @@ import io.murmur.cluster.message.EndpointDigest;
 import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.cluster.message.EndpointState;
 import io.murmur.cluster.message.EndpointStatus;
+import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.cluster.message.GossipMessage;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
@@ -789,10 +790,14 @@ final class Messages {
                         Arbitraries.of(EndpointStatus.class),
                         endpointLoads(),
                         names(),
-                        versionRanges())
-                .as((numbers, member, both, status, load, release, protocol) -> new EndpointState(
+                        versionRanges(),
+                        Combinators.combine(names(), Arbitraries.integers().between(1, 65535), ports, ports)
+                                .as(ExternalAddress::new)
+                                .injectNull(0.8))
+                .as((numbers, member, both, status, load, release, protocol, external) -> new EndpointState(
                         new EndpointDigest(member.id(), numbers.get(0), numbers.get(1), numbers.get(2), numbers.get(3)),
-                        new EndpointAttributes(member, both.get(0), both.get(1), status, load, release, protocol)));
+                        new EndpointAttributes(
+                                member, both.get(0), both.get(1), status, load, release, protocol, external)));
     }
 
     private static Arbitrary<EndpointLoad> endpointLoads() {

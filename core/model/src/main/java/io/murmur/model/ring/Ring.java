@@ -19,6 +19,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -193,6 +194,27 @@ public final class Ring {
 
     Ring withEpoch(long newEpoch) {
         return new Ring(this, newEpoch, cluster, version, caches, closed, fixedSettings, fenced);
+    }
+
+    /** Returns a copy of the same epoch for a client that reaches the nodes at the addresses that {@code mapping} sets. */
+    public Ring withAddresses(UnaryOperator<Member> mapping) {
+        Transition mapped = transition == null
+                ? null
+                : new Transition(
+                        transition.change(),
+                        transition.members().stream().map(mapping).toList(),
+                        transition.owners(),
+                        transition.synced());
+        Ring copy = new Ring(
+                epoch,
+                partitions,
+                replicas,
+                members.stream().map(mapping).toList(),
+                owners,
+                voters,
+                ownershipEpoch,
+                mapped);
+        return new Ring(copy, epoch, cluster, version, caches, closed, fixedSettings, fenced);
     }
 
     /** Returns a copy with the given {@link #fixedSettings}. */

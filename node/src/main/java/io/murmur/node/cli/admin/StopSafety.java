@@ -68,7 +68,7 @@ final class StopSafety {
         }
     }
 
-    /** Applies a coarser rule in place of the view of a node whose release does not check quorums. */
+    /** Applies a coarser rule instead of the view of a node whose release does not check quorums. */
     private void requireAllAlive() {
         unanswered.add(status.respondingNode());
         if (status.change() != null

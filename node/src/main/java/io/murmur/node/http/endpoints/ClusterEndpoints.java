@@ -35,7 +35,11 @@ final class ClusterEndpoints implements HttpEndpointGroup {
     public void addTo(Routes routes) {
         routes.get("/ring", (request, responder) -> responder.json(json.ring(node.requireRing())));
         routes.get("/ring/{key}", this::locateKey, "cache");
-        routes.get("/cluster", (request, responder) -> render(responder, json::cluster));
+        routes.get(
+                "/cluster",
+                (request, responder) -> render(
+                        responder,
+                        view -> json.cluster(view, node.configuration().isExternalClient(request.remote()))));
         routes.get("/gossip", (request, responder) -> render(responder, view -> json.gossip(view.endpoints())));
         routes.post("/ring/changes", this::change);
         routes.post("/ring/recovery", this::recover);

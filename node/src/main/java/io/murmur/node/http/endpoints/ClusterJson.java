@@ -3,8 +3,10 @@ package io.murmur.node.http.endpoints;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.net.HostAndPort;
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointLoad;
+import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.EndedRingChange;
 import io.murmur.gossip.EndpointView;
@@ -171,6 +173,11 @@ public final class ClusterJson {
 
     /** Renders all nodes known from the ring or from gossip. */
     public ObjectNode cluster(ClusterView view) {
+        return cluster(view, false);
+    }
+
+    /** Renders all known nodes, with their external addresses if the client is outside the nodes' network. */
+    ObjectNode cluster(ClusterView view, boolean isExternalClient) {
         Ring ring = view.ring();
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("cluster", configuration.cluster());
@@ -194,15 +201,35 @@ public final class ClusterJson {
         ArrayNode nodes = json.putArray("nodes");
         for (Member member : known.values()) {
             ObjectNode line = nodes.addObject();
-            describe(line, member, gossiped.get(member.id()));
+            EndpointView endpoint = gossiped.get(member.id());
+            describe(line, member, endpoint);
+            if (isExternalClient && endpoint != null) {
+                putExternalAddresses(line, endpoint.state().attributes());
+            }
             int partitions = owned.getOrDefault(member.id(), 0);
             line.put("role", role(ring, member.id()));
             line.put("partitions", partitions);
             line.put("share", ownerships == 0 ? 0 : (double) partitions / ownerships);
             line.put("votes", ring != null && ring.voters().contains(member.id()));
-            catchUp(line, ring, member.id(), gossiped.get(member.id()), view.progress());
+            catchUp(line, ring, member.id(), endpoint, view.progress());
         }
         return json;
+    }
+
+    private static void putExternalAddresses(ObjectNode line, EndpointAttributes attributes) {
+        ExternalAddress external = attributes.external();
+        if (external == null) {
+            return;
+        }
+        line.put("address", external.applyTo(attributes.member()).address());
+        if (attributes.respPort() != 0) {
+            line.put("resp", external.host() + ":" + external.respPortFor(attributes.respPort()));
+        }
+        if (external.httpPort() != 0) {
+            line.put(
+                    "http",
+                    HostAndPort.fromParts(external.host(), external.httpPort()).toString());
+        }
     }
 
     private @Nullable ObjectNode ended(@Nullable EndedRingChange ended) {

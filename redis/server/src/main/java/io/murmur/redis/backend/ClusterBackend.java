@@ -1,5 +1,6 @@
 package io.murmur.redis.backend;
 
+import java.net.SocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -10,6 +11,9 @@ public interface ClusterBackend {
 
     /** Returns the nodes and the ring as this node sees them now. Completes on any event loop. */
     CompletableFuture<RedisTopology> topology();
+
+    /** Returns whether a client that connects from this address is given the nodes' external addresses. */
+    boolean isExternalClient(SocketAddress client);
 
     /** Returns why this node cannot serve keys yet, or null if it can. Called for every command that uses keys. */
     @Nullable

@@ -1,5 +1,6 @@
 package io.murmur.redis.backend;
 
+import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
@@ -15,8 +16,18 @@ import org.jspecify.annotations.Nullable;
  * @param self this node
  * @param ring null until this node has a ring
  * @param endpoints the status of each ring member and of each node known to be joining
+ * @param externalAddresses the addresses for clients outside the nodes' network
  */
-public record RedisTopology(NodeId self, @Nullable Ring ring, Map<NodeId, NodeEndpoint> endpoints) {
+public record RedisTopology(
+        NodeId self,
+        @Nullable Ring ring,
+        Map<NodeId, NodeEndpoint> endpoints,
+        Map<NodeId, ExternalAddress> externalAddresses) {
+
+    /** Creates a topology without external addresses. */
+    public RedisTopology(NodeId self, @Nullable Ring ring, Map<NodeId, NodeEndpoint> endpoints) {
+        this(self, ring, endpoints, Map.of());
+    }
 
     /**
      * The address and liveness of a node.
@@ -80,7 +91,30 @@ public record RedisTopology(NodeId self, @Nullable Ring ring, Map<NodeId, NodeEn
                         endpoint.isAlive() && isReachable.test(node),
                         endpoint.isStopping() && isConnected.test(node),
                         endpoint.startedSeconds())));
-        return new RedisTopology(self, ring, reached);
+        return new RedisTopology(self, ring, reached, externalAddresses);
+    }
+
+    /** Returns the topology whose {@link #endpoints} have the addresses for an internal or an external client. */
+    public RedisTopology forClient(boolean isExternal) {
+        if (!isExternal) {
+            return this;
+        }
+        Map<NodeId, NodeEndpoint> mapped = new LinkedHashMap<>();
+        endpoints.forEach((node, endpoint) -> mapped.put(node, withExternalAddress(endpoint)));
+        return new RedisTopology(self, ring, mapped);
+    }
+
+    /** Returns the endpoint with its node's external address, or unchanged if the node has none. */
+    public NodeEndpoint withExternalAddress(NodeEndpoint endpoint) {
+        ExternalAddress external = externalAddresses.get(endpoint.member().id());
+        return external == null
+                ? endpoint
+                : new NodeEndpoint(
+                        external.applyTo(endpoint.member()),
+                        external.respPortFor(endpoint.respPort()),
+                        endpoint.isAlive(),
+                        endpoint.isStopping(),
+                        endpoint.startedSeconds());
     }
 
     /**
@@ -107,7 +141,7 @@ public record RedisTopology(NodeId self, @Nullable Ring ring, Map<NodeId, NodeEn
         Map<NodeId, NodeEndpoint> near = new LinkedHashMap<>(endpoints);
         near.values()
                 .removeIf(node -> !node.member().region().equals(local.member().region()));
-        return new RedisTopology(self, ring, near);
+        return new RedisTopology(self, ring, near, externalAddresses);
     }
 
     /** Returns the ring's epoch, or 0 if there is no ring yet. */

@@ -3,6 +3,7 @@ package io.murmur.redis.server;
 import io.murmur.model.Slots;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -50,24 +51,36 @@ public final class Redirects {
      */
     private static final int MAX_MAPS = 16;
 
+    /**
+     * For each slot, the {@code host:port} of another node that serves it, or an empty string.
+     *
+     * @param external the addresses for clients outside the nodes' network
+     */
+    public record Targets(List<String> internal, List<String> external) {
+
+        /** Redirects no slot. */
+        public static final Targets NONE =
+                new Targets(Collections.nCopies(Slots.COUNT, ""), Collections.nCopies(Slots.COUNT, ""));
+    }
+
     /** The slots that each recent slot map assigns to this node. */
     private volatile List<BitSet> maps = List.of();
 
     private int replaced;
 
     /** The redirect target of each slot during shutdown; null before then. */
-    private volatile @Nullable List<String> addresses;
+    private volatile @Nullable Targets addresses;
 
-    /** For each slot, the {@code host:port} of another node that normally serves it, or an empty string. */
-    private volatile List<String> alternativeAddresses = List.of();
+    /** The redirect target of each slot after a stall. */
+    private volatile Targets alternativeAddresses = Targets.NONE;
 
     /**
      * Records the slots that the current slot map assigns to this node. Thread-safe.
      *
      * @param perSlot for each slot, the {@code host:port} of another node that serves it, or an empty string
      */
-    public synchronized void addSlotMap(BitSet slots, List<String> perSlot) {
-        alternativeAddresses = List.copyOf(perSlot);
+    public synchronized void addSlotMap(BitSet slots, Targets perSlot) {
+        alternativeAddresses = perSlot;
         if (slots.cardinality() > MAX_SLOTS || maps.contains(slots)) {
             return;
         }
@@ -86,8 +99,8 @@ public final class Redirects {
      *
      * @param perSlot for each slot, the target {@code host:port}, or an empty string if there is no other node
      */
-    void startRedirecting(List<String> perSlot) {
-        addresses = List.copyOf(perSlot);
+    void startRedirecting(Targets perSlot) {
+        addresses = perSlot;
     }
 
     /**
@@ -96,6 +109,7 @@ public final class Redirects {
      */
     final class ClientRouting {
 
+        private final boolean isExternal;
         private int keysToSkip;
         /** Bit mask of the slot maps that assign all keys sampled in {@link #seenBuckets} to this node. */
         private int matchingMaps;
@@ -107,6 +121,10 @@ public final class Redirects {
         /** The {@link System#nanoTime} of the last redirect, or 0 if there was none. */
         private volatile long lastRedirectNanos;
 
+        ClientRouting(boolean isExternal) {
+            this.isExternal = isExternal;
+        }
+
         /** Returns whether the client routes commands by slot. Thread-safe. */
         boolean isClusterAware() {
             return isClusterAware;
@@ -117,7 +135,7 @@ public final class Redirects {
          */
         @Nullable
         String redirect(byte[] key) {
-            List<String> perSlot = addresses;
+            Targets perSlot = addresses;
             if (perSlot == null) {
                 if (keysToSkip > 0) {
                     keysToSkip--;
@@ -142,10 +160,10 @@ public final class Redirects {
             return moved(key, alternativeAddresses);
         }
 
-        private @Nullable String moved(byte[] key, List<String> perSlot) {
+        private @Nullable String moved(byte[] key, Targets perSlot) {
             int slot = Slots.of(key);
-            String address = isClusterAware && !perSlot.isEmpty() ? perSlot.get(slot) : "";
-            return address.isEmpty() ? null : "MOVED " + slot + " " + address;
+            String address = (isExternal ? perSlot.external() : perSlot.internal()).get(slot);
+            return !isClusterAware || address.isEmpty() ? null : "MOVED " + slot + " " + address;
         }
 
         private void sample(int slot) {

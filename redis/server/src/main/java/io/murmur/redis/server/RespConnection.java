@@ -121,7 +121,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         session.setDefaultLevels(server.host().levels());
         this.requests = new RequestStream(
                 server.boundsOf(session), server.requestBytes(), channel.eventLoop(), new RequestListener());
-        this.routing = server.redirects().new ClientRouting();
+        this.routing = server.redirects().new ClientRouting(isExternal());
         this.auth = new ConnectionAuth(server, session, channel);
         this.resolver = new CommandResolver(server, session, routing);
         this.commandTimer = new CommandTimer(server.statistics(), session);
@@ -511,6 +511,11 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     /** Returns the client's host without the port, which differs on every connection attempt. */
+    @Override
+    public boolean isExternal() {
+        return server.host().isExternalClient(channel.remoteAddress());
+    }
+
     @Override
     public String host() {
         return Addresses.host(channel);

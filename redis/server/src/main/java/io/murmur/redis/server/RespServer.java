@@ -31,6 +31,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -117,6 +118,11 @@ public final class RespServer implements Clients {
 
         /** Returns the maximum size of a value in bytes. */
         int maxValueBytes();
+
+        /** Returns whether a client that connects from this address is given the nodes' external addresses. */
+        default boolean isExternalClient(SocketAddress client) {
+            return false;
+        }
 
         /** Returns why the node cannot serve keys, or null if it is ready. */
         @Nullable
@@ -419,11 +425,9 @@ public final class RespServer implements Clients {
     /**
      * Redirects cluster-aware clients until they have switched nodes, for at most {@value #REDIRECT_SECONDS} s. Then
      * stops accepting connections, and closes each connection after its pending replies. Blocks the calling thread.
-     *
-     * @param perSlot for each slot, the target {@code host:port}, or an empty string if there is no other node
      */
-    public void drain(List<String> perSlot) {
-        redirects.startRedirecting(perSlot);
+    public void drain(Redirects.Targets targets) {
+        redirects.startRedirecting(targets);
         long start = System.nanoTime();
         while (areRedirectsPending(System.nanoTime(), System.nanoTime() - start)) {
             LockSupport.parkNanos(DRAIN_POLL_NANOS);

@@ -88,6 +88,9 @@ public final class ClientSession {
         /** Returns the client's host, without the port. */
         String host();
 
+        /** Returns whether the client is given the nodes' external addresses. */
+        boolean isExternal();
+
         /** Returns the client's {@code host:port}. */
         String address();
 

@@ -17,7 +17,13 @@ class RedirectsTest {
     private static final int THIRD = Slots.COUNT / 3;
 
     private final Redirects redirects = new Redirects();
-    private final Redirects.ClientRouting routing = redirects.new ClientRouting();
+    private Redirects.ClientRouting routing = redirects.new ClientRouting(false);
+
+    static Redirects.Targets targets(String host) {
+        return new Redirects.Targets(
+                Collections.nCopies(Slots.COUNT, host + ":6379"),
+                Collections.nCopies(Slots.COUNT, host + ".example:30000"));
+    }
 
     private static byte[] key(int number) {
         return ("key-" + number).getBytes(StandardCharsets.UTF_8);
@@ -26,7 +32,7 @@ class RedirectsTest {
     private void assignSlots(int first, int end) {
         BitSet slots = new BitSet();
         slots.set(first, end);
-        redirects.addSlotMap(slots, Collections.nCopies(Slots.COUNT, "another:6379"));
+        redirects.addSlotMap(slots, targets("another"));
     }
 
     /** Simulates up to 1,000 commands on keys in the matching slots. */
@@ -39,7 +45,7 @@ class RedirectsTest {
     }
 
     private @Nullable String redirectOfFoo() {
-        redirects.startRedirecting(Collections.nCopies(Slots.COUNT, "other:6379"));
+        redirects.startRedirecting(targets("other"));
         return routing.redirect("foo".getBytes(StandardCharsets.UTF_8));
     }
 
@@ -123,5 +129,15 @@ class RedirectsTest {
         sendCommands(slot -> true);
 
         assertThat(redirectOfFoo()).isNull();
+    }
+
+    @Test
+    void redirectsExternalClientToExternalAddress() {
+        routing = redirects.new ClientRouting(true);
+        assignSlots(0, THIRD);
+        sendCommands(slot -> slot < THIRD);
+
+        assertThat(routing.redirectAfterStall(key(0))).endsWith(" another.example:30000");
+        assertThat(redirectOfFoo()).isEqualTo("MOVED 12182 other.example:30000");
     }
 }

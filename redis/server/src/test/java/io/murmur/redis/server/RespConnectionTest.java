@@ -89,9 +89,6 @@ class RespConnectionTest {
                 call.reply(Reply.OK);
             }));
 
-    /** The redirect targets of a cluster with no other node. */
-    private static final List<String> NO_REDIRECT_TARGETS = Collections.nCopies(Slots.COUNT, "");
-
     /** Simulates clients that have half-closed their connections while their requests are still unread. */
     private boolean hasClientDisconnected;
 
@@ -272,7 +269,7 @@ class RespConnectionTest {
 
         BitSet slots = new BitSet();
         slots.set(0, Slots.COUNT / 3);
-        server.redirects().addSlotMap(slots, Collections.nCopies(Slots.COUNT, "another:6379"));
+        server.redirects().addSlotMap(slots, RedirectsTest.targets("another"));
         IntStream.range(0, 100_000)
                 .mapToObj(number -> ("key-" + number).getBytes(StandardCharsets.UTF_8))
                 .filter(key -> slots.get(Slots.of(key)))
@@ -706,7 +703,7 @@ class RespConnectionTest {
 
     @Test
     void closesNewConnectionDuringShutdown() {
-        server.drain(NO_REDIRECT_TARGETS);
+        server.drain(Redirects.Targets.NONE);
         EmbeddedChannel late = new EmbeddedChannel();
         late.pipeline().addLast(server.connection(late));
         late.pipeline().fireChannelActive();
@@ -735,7 +732,7 @@ class RespConnectionTest {
     void drainCompletesReceivedCommands() {
         send("set a 1", "set a 2", "get a", "set b");
         channel.writeInbound(Unpooled.copiedBuffer("set c", ISO_8859_1));
-        server.drain(NO_REDIRECT_TARGETS);
+        server.drain(Redirects.Targets.NONE);
         channel.runPendingTasks();
 
         assertThat(channel.config().isAutoRead()).isFalse();
@@ -754,7 +751,7 @@ class RespConnectionTest {
     @Test
     void drainClosesConnectionAfterLastReply() {
         send("set a 1");
-        server.drain(NO_REDIRECT_TARGETS);
+        server.drain(Redirects.Targets.NONE);
         channel.runPendingTasks();
         assertThat(channel.isOpen()).isTrue();
         complete("set a 1");
@@ -767,7 +764,7 @@ class RespConnectionTest {
     void drainStartsNoCommandAfterTimeout() {
         channel.freezeTime();
         send("set a 1", "set a 2");
-        server.drain(NO_REDIRECT_TARGETS);
+        server.drain(Redirects.Targets.NONE);
         channel.runPendingTasks();
         advance(channel, 6);
 

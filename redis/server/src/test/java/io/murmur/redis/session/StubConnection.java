@@ -51,6 +51,11 @@ public class StubConnection implements ClientSession.Connection {
     }
 
     @Override
+    public boolean isExternal() {
+        return false;
+    }
+
+    @Override
     public String host() {
         return "127.0.0.1";
     }

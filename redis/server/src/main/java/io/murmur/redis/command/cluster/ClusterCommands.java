@@ -47,7 +47,7 @@ public final class ClusterCommands implements CommandGroup {
     private final LocalKeys localKeys;
     private final boolean isTls;
 
-    /** The latest reply for each combination of subcommand and replication factor. */
+    /** The latest reply for each combination of subcommand, replication factor and client network. */
     private final Map<String, CachedReply> cachedReplies = new ConcurrentHashMap<>();
 
     /**
@@ -224,10 +224,11 @@ public final class ClusterCommands implements CommandGroup {
     private Command.Handler caching(String name, TopologyFormatter formatter) {
         return call -> CommandSupport.onResult(source.fetch(), call, whole -> {
             boolean isLocal = call.levels().isLocalSerial();
-            RedisTopology topology = isLocal ? whole.withinLocalRegion() : whole;
+            boolean isExternal = call.session().connection().isExternal();
+            RedisTopology topology = (isLocal ? whole.withinLocalRegion() : whole).forClient(isExternal);
             int replicas = call.session().cache().replicas();
             CachedReply cached = cachedReplies.compute(
-                    name + replicas + isLocal,
+                    name + replicas + isLocal + isExternal,
                     (key, last) -> last != null && last.topology().equals(topology)
                             ? last
                             : new CachedReply(topology, formatter.of(topology, SlotMap.of(topology, replicas))));

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -92,8 +93,13 @@ public final class SentinelCommands implements CommandGroup {
     private Command masterQuery(String name, String summary, BiConsumer<CommandCall, RedisTopology> handler) {
         return Command.keyless("sentinel|" + name, 3, "2.8.4", summary, call -> {
             call.session().setMasterName(call.request().truncated(2));
-            CommandSupport.onResult(source.fetch(), call, topology -> handler.accept(call, topology));
+            CommandSupport.onResult(topologyFor(call), call, topology -> handler.accept(call, topology));
         });
+    }
+
+    private CompletableFuture<RedisTopology> topologyFor(CommandCall call) {
+        boolean isExternal = call.session().connection().isExternal();
+        return source.fetch().thenApply(topology -> topology.forClient(isExternal));
     }
 
     private @Nullable NodeEndpoint masterOf(ClientSession session, RedisTopology topology) {
@@ -120,7 +126,7 @@ public final class SentinelCommands implements CommandGroup {
     }
 
     private void masters(CommandCall call) {
-        CommandSupport.onResult(source.fetch(), call, topology -> {
+        CommandSupport.onResult(topologyFor(call), call, topology -> {
             NodeEndpoint master = masterOf(call.session(), topology);
             String name = SentinelNotifier.nameFor(call.session());
             call.reply(CommandSupport.items(master == null ? List.of() : List.of(describe(master, name, topology))));

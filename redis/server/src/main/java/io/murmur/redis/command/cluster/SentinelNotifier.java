@@ -88,8 +88,11 @@ public final class SentinelNotifier {
                 SentinelMasterSelector.of(topology, name, session.connection().host(), wallMillis.getAsLong());
         if (master != null) {
             // Same order as Sentinel. node-redis 6 reacts to the first event; ioredis and Jedis react to the second.
-            publish(session, DOWN, "master " + name + " " + address(lost));
-            publish(session, SWITCHED, name + " " + address(lost) + " " + address(master));
+            publish(session, DOWN, "master " + name + " " + address(lost, session, topology));
+            publish(
+                    session,
+                    SWITCHED,
+                    name + " " + address(lost, session, topology) + " " + address(master, session, topology));
         }
     }
 
@@ -97,7 +100,8 @@ public final class SentinelNotifier {
         Channels.deliver(session, new Publication(false, channel.getBytes(UTF_8), message.getBytes(UTF_8)));
     }
 
-    private static String address(NodeEndpoint node) {
+    private static String address(NodeEndpoint endpoint, ClientSession session, RedisTopology topology) {
+        NodeEndpoint node = session.connection().isExternal() ? topology.withExternalAddress(endpoint) : endpoint;
         return node.member().host() + " " + node.respPort();
     }
 }
