@@ -45,6 +45,9 @@ jobs:
           apt-get install -y -qq --no-install-recommends git ca-certificates procps binutils
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
+        with:
+          # RollingUpgradeTest builds the previous release from its commit.
+          fetch-depth: 0
       - uses: actions/setup-java@v5
         with:
           distribution: temurin

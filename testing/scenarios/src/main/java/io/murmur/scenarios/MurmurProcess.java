@@ -38,7 +38,6 @@ import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.Caches;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
@@ -52,6 +51,7 @@ import io.murmur.quorum.read.KeysCall;
 import io.murmur.quorum.read.KeysOutcome;
 import io.murmur.quorum.replica.Replica;
 import io.murmur.simulation.ChangeScenario;
+import io.murmur.simulation.InstalledBuilds;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.Operation;
 import io.murmur.simulation.ProcessFactory;
@@ -93,6 +93,7 @@ final class MurmurProcess implements SimulatedProcess {
 
     private final NodeEnvironment environment;
     private final Mutant mutant;
+    private final InstalledBuilds.Build build;
     private final SimulationProfile profile;
     private final Caches caches;
     private final Caches quorumCaches;
@@ -131,6 +132,18 @@ final class MurmurProcess implements SimulatedProcess {
             ChangeScenario.@Nullable Plan plan,
             Map<String, CacheSettings> configured)
             throws IOException {
+        this(given, mutant, profile, plan, configured, InstalledBuilds.Build.CURRENT);
+    }
+
+    private MurmurProcess(
+            NodeEnvironment given,
+            Mutant mutant,
+            SimulationProfile profile,
+            ChangeScenario.@Nullable Plan plan,
+            Map<String, CacheSettings> configured,
+            InstalledBuilds.Build build)
+            throws IOException {
+        this.build = build;
         this.profile = profile;
         this.caches = Caches.of(configured);
         this.quorumCaches = mutant.mutateCaches(caches);
@@ -154,7 +167,7 @@ final class MurmurProcess implements SimulatedProcess {
                 isRegional);
         this.clientCache = new SimulatedClientCache(engine, environment);
         engine.start(member -> new EndpointAttributes(
-                member, 0, 0, EndpointStatus.UP, EndpointLoad.NONE, "simulated", ClusterVersion.SUPPORTED));
+                member, 0, 0, EndpointStatus.UP, EndpointLoad.NONE, "simulated", build.versions()));
         if (plan == null) {
             onFirstRing();
         }
@@ -373,6 +386,11 @@ final class MurmurProcess implements SimulatedProcess {
         return environment -> new MurmurProcess(environment, mutant, profile, null);
     }
 
+    static InstalledBuilds.Factory upgrading(Mutant mutant, SimulationProfile profile) {
+        return (environment, plan, build) ->
+                new MurmurProcess(environment, mutant, profile, plan, profile.caches(mutant), build);
+    }
+
     static ChangeScenario.ClusterFactory changing(Mutant mutant, SimulationProfile profile) {
         return (environment, plan) -> new MurmurProcess(environment, mutant, profile, plan);
     }
@@ -422,7 +440,7 @@ final class MurmurProcess implements SimulatedProcess {
                     "",
                     caches,
                     GossipSettings.DEFAULT,
-                    ClusterVersion.SUPPORTED);
+                    build.versions());
         }
         return new Membership.Settings(
                 known.self(),
@@ -440,7 +458,7 @@ final class MurmurProcess implements SimulatedProcess {
                 known.replaces() == null ? "" : known.replaces().toString(),
                 caches,
                 GossipSettings.DEFAULT,
-                ClusterVersion.SUPPORTED);
+                build.versions());
     }
 
     private StoreSettings store(int partitions) {
@@ -624,7 +642,16 @@ final class MurmurProcess implements SimulatedProcess {
     }
 
     @Override
+    public void finalizeUpgrade(Consumer<@Nullable String> callback) {
+        engine.finalizeUpgrade((ring, rejection) -> callback.accept(rejection));
+    }
+
+    @Override
     public void receive(NodeId from, Message message) {
+        if (message.sinceVersion() > build.versions().newest()) {
+            build.onUnreadable().accept(message);
+            return;
+        }
         requireNoDamage(engine.store());
         switch (message) {
             case PeerRequest request -> {

@@ -17,6 +17,7 @@ import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TrackingMessage.AsOf;
+import io.murmur.cluster.message.VersionMessage;
 import io.murmur.cluster.message.WritesStored;
 import io.murmur.engine.CleanupSteps;
 import io.murmur.membership.IdentityVerifier;
@@ -1288,6 +1289,43 @@ enum Mutant {
         @Override
         Caches mutateCaches(Caches caches) {
             return Caches.of(caches.all().stream().collect(Collectors.toMap(CacheSettings::name, cache -> cache)));
+        }
+    },
+
+    /** A restart discards the node's pledge, so it can be rolled back while an upgrade is being finalized. */
+    FORGET_VERSION_PLEDGE(Scenario.CHANGES) {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) throws IOException {
+            environment.disk().delete("ring/pledge");
+            return environment;
+        }
+    },
+
+    /** Finalization counts any reply as support for the new cluster version. */
+    FINALIZE_WITH_OUTDATED_NODE(Scenario.CHANGES) {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return environment.withNetwork((to, message) -> environment
+                    .network()
+                    .send(
+                            to,
+                            message instanceof VersionMessage.Supported
+                                    ? new VersionMessage.Supported(message.id(), ClusterVersion.SUPPORTED)
+                                    : message));
+        }
+    },
+
+    /** The first ring is announced with the newest cluster version, even if a founder does not support it. */
+    FOUND_WITH_NEWEST_VERSION(Scenario.CHANGES) {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return environment.withNetwork((to, message) -> environment
+                    .network()
+                    .send(
+                            to,
+                            message instanceof RingMessage.Decided(long id, Ring ring) && ring.epoch() == 1
+                                    ? new RingMessage.Decided(id, ring.withVersion(ClusterVersion.SUPPORTED.newest()))
+                                    : message));
         }
     },
 

@@ -32,6 +32,7 @@ import picocli.CommandLine.Parameters;
             "With --tags no read may find an entry whose tag was invalidated.",
             "With --regions operations at LOCAL_SERIAL must be linearizable, even if the regions are cut apart.",
             "With --identity nodes must reject another cluster with the same name, and a copied data directory.",
+            "With --upgrade nodes are upgraded and rolled back, and the upgrade is finalized, while the ring changes.",
             "With --bounded caches hold only a few entries and evict the rest. Combines with --atomic.",
             "With --kept clients cache values until they receive an invalidation.",
             "With --followed consumers must see every change. Combines with --atomic, --bounded, --cuts and --healing.",
@@ -84,6 +85,9 @@ final class SimulationCommand implements Callable<Integer> {
     @Option(names = "--identity", description = "Run two clusters and a copied data directory (membership only).")
     private boolean identity;
 
+    @Option(names = "--upgrade", description = "Run two cluster versions during a rolling upgrade.")
+    private boolean upgrade;
+
     @Option(names = "--bounded", description = "Use size-limited caches; the ring changes in every fifth seed.")
     private boolean bounded;
 
@@ -111,7 +115,7 @@ final class SimulationCommand implements Callable<Integer> {
                 + (cuts ? " --cuts" : "") + (replicas ? " --replicas" : "")
                 + (tags ? " --tags" : "")
                 + (regions ? " --regions" : "") + (identity ? " --identity" : "")
-                + (bounded ? " --bounded" : "")
+                + (upgrade ? " --upgrade" : "") + (bounded ? " --bounded" : "")
                 + (clientCaching ? " --kept" : "")
                 + (changeFeed ? " --followed" : "")
                 + (healing == null ? "" : " --healing " + healing)
@@ -121,6 +125,9 @@ final class SimulationCommand implements Callable<Integer> {
         }
         if (replicas) {
             return new SeedRunner(command, SimulationProfile.replicas(mutant), System.out);
+        }
+        if (upgrade) {
+            return new SeedRunner(command, SimulationProfile.upgrade(mutant), System.out);
         }
         if (locks) {
             return new SeedRunner(command, SimulationProfile.locks(mutant), System.out);

@@ -13,6 +13,7 @@ import io.murmur.simulation.RegionScenario;
 import io.murmur.simulation.ScenarioSettings;
 import io.murmur.simulation.SeedRunner;
 import io.murmur.simulation.TagScenario;
+import io.murmur.simulation.UpgradeScenario;
 import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -284,6 +285,12 @@ enum SimulationProfile {
                 default -> ChangeScenario.run(seed, settings, factory, transcript);
             };
         };
+    }
+
+    /** Returns the rolling upgrade. Two seeds in five also request a newer feature: changing replication factors. */
+    static SeedRunner.Scenario upgrade(Mutant mutant) {
+        return (seed, transcript) -> UpgradeScenario.run(
+                seed, of(seed).scenario(false, seed % 5 < 2), MurmurProcess.upgrading(mutant, of(seed)), transcript);
     }
 
     static SeedRunner.Scenario atomicChanges(Mutant mutant) {

@@ -52,6 +52,10 @@ class MutantsTest {
                 // Killed by ConflictingSettingsTest.
                 Mutant.USE_CONFIGURED_CACHES,
                 Mutant.OMIT_FIXED_SETTINGS,
+                // Killed by FinalizationTest.
+                Mutant.FORGET_VERSION_PLEDGE,
+                Mutant.FINALIZE_WITH_OUTDATED_NODE,
+                Mutant.FOUND_WITH_NEWEST_VERSION,
                 // Killed by LockRulesTest.
                 Mutant.SKIP_LOCK_QUEUE,
                 Mutant.FORGET_CANCELLED_CLAIM,

@@ -49,6 +49,7 @@ class SimulationTest {
                 new Run("--locks", SimulationProfile.locks(NONE), 3, 150),
                 new Run("--bounded", SimulationProfile.bounded(NONE), 10, 35),
                 new Run("--atomic --bounded", SimulationProfile.atomicBounded(NONE), 10, 35),
+                new Run("--upgrade", SimulationProfile.upgrade(NONE), 3, 40),
                 new Run("--kept", SimulationProfile.clientCaching(NONE), 7, 20),
                 new Run("--followed", SimulationProfile.changeFeed(NONE, false, false), 7, 20),
                 new Run("--followed --atomic", SimulationProfile.changeFeed(NONE, true, false), 6, 10),

@@ -78,6 +78,15 @@ public interface SimulatedProcess {
         callback.run();
     }
 
+    /**
+     * Raises the cluster version.
+     *
+     * @param callback called at most once, with the reason for a failure or with null
+     */
+    default void finalizeUpgrade(Consumer<@Nullable String> callback) {
+        throw new UnsupportedOperationException("upgrades");
+    }
+
     /** Notifies the process that its connection to a peer was re-established, for example after a network cut. */
     default void connected(NodeId node) {}
 

@@ -45,7 +45,7 @@ class ReleasedFormatsTest {
     private static final MessageCodec CODEC = new PeerMessageCodec(new SettableClock(Messages.NOW_NANOS, 0));
 
     static IntStream versions() {
-        return IntStream.range(ClusterVersion.SUPPORTED.oldest(), ClusterVersion.SUPPORTED.newest());
+        return IntStream.rangeClosed(ClusterVersion.SUPPORTED.oldest(), ClusterVersion.SUPPORTED.newest());
     }
 
     @ParameterizedTest
