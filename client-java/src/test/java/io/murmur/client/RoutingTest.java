@@ -73,6 +73,22 @@ class RoutingTest {
     }
 
     @Test
+    void learnsFromAnotherRegionThatItsOwnIsFenced() throws Exception {
+        n3.setRegion("east");
+        cluster.assignOwners(1, n1, n2, n3);
+        SimulatedClock clock = new SimulatedClock(cluster);
+        DefaultMurmurClient client = clock.client();
+        Ring recovered = RecoverySteps.start(cluster.ring(1, n1, n2, n3), Set.of(n1.id(), n2.id()));
+        n3.setRing(recovered);
+
+        clock.advance(client, Duration.ofMillis(10_020));
+
+        FakeCluster.await(() -> recovered.equals(client.router().ring()));
+        get(FakeCluster.texts(client), 10);
+        assertThat(gets(n3)).isEqualTo(10);
+    }
+
+    @Test
     void routesEachKeyToItsReplica() {
         List<NodeId> owners = List.of(n1.id(), n2.id(), n3.id(), n1.id());
         Ring ring = new Ring(

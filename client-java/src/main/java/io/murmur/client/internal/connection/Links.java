@@ -43,6 +43,7 @@ public final class Links {
     private final Map<String, Link> byAddress = new LinkedHashMap<>();
     private final List<Link> all = new CopyOnWriteArrayList<>();
     private int roundRobin;
+    private int remoteRoundRobin;
 
     /** The client's region; null until the first ring arrives, unless it is configured. */
     private @Nullable String region;
@@ -149,6 +150,19 @@ public final class Links {
             }
         }
         return best;
+    }
+
+    /** Returns a connection to a member in another region, round-robin, or null if none is usable. */
+    @Nullable
+    Link nextInOtherRegion(Ring ring) {
+        for (int i = 0; i < all.size(); i++) {
+            Link link = all.get(Math.floorMod(remoteRoundRobin++, all.size()));
+            Member member = memberOf(link, ring);
+            if (member != null && !member.region().equals(region) && link.isUsable(ring)) {
+                return link;
+            }
+        }
+        return null;
     }
 
     private boolean mayServe(@Nullable Member node, PendingCall call) {

@@ -51,6 +51,9 @@ public final class Router implements Link.Listener {
     private static final long SUSPECT_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long RING_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /** How often a node of another region is asked for its ring. */
+    private static final long REMOTE_RING_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     /** How often the cluster time is fetched again, to correct clock drift. */
     private static final long CLOCK_SYNC_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -96,6 +99,8 @@ public final class Router implements Link.Listener {
     private boolean fetchingRing;
     private long clockSyncedNanos;
     private long sweptNanos;
+    private long remoteRingNanos;
+    private @Nullable PendingCall remoteRingRequest;
     private volatile boolean closed;
     private final AtomicLong retries = new AtomicLong();
 
@@ -120,6 +125,7 @@ public final class Router implements Link.Listener {
         this.minAttemptTimeoutNanos = minAttemptTimeout.toNanos();
         this.seeds = List.copyOf(seeds);
         this.observer = observer;
+        this.remoteRingNanos = clock.monotonicNanos();
         this.known = new KnownRing();
         this.links = new Links(settings.withWelcomeValidator(known::rejectionReason), loop, region, zone, this);
     }
@@ -333,9 +339,12 @@ public final class Router implements Link.Listener {
     @Override
     public void replied(Link link, PendingCall call, ClientReply reply) {
         if (reply instanceof ClientReply.RingReply ringReply) {
-            clockSyncedNanos = clock.monotonicNanos();
-            versions.syncClock(ringReply.wallMillis(), clockSyncedNanos);
-            leadMillis = ringReply.leadMillis();
+            // The time in a reply from another region is less precise.
+            if (!call.equals(remoteRingRequest)) {
+                clockSyncedNanos = clock.monotonicNanos();
+                versions.syncClock(ringReply.wallMillis(), clockSyncedNanos);
+                leadMillis = ringReply.leadMillis();
+            }
             if (!closed && known.adopt(ringReply.ring(), link, links)) {
                 links.connectToRing(ringReply.ring(), seeds);
                 firstRing.complete(ringReply.ring());
@@ -486,6 +495,7 @@ public final class Router implements Link.Listener {
                 probe(link, now);
             }
         }
+        fetchRemoteRingIfDue(now);
         links.removeRetired();
         unpark();
         Ring ring = known.ring();
@@ -516,6 +526,19 @@ public final class Router implements Link.Listener {
             }
         });
         link.send(ringRequest, known.epoch(), now, SUSPECT_NANOS);
+    }
+
+    /** Requests the ring of another region, because a region that is cut off does not know that it has been fenced. */
+    private void fetchRemoteRingIfDue(long now) {
+        Ring ring = known.ring();
+        if (ring != null && now - remoteRingNanos >= REMOTE_RING_NANOS) {
+            remoteRingNanos = now;
+            Link link = links.nextInOtherRegion(ring);
+            if (link != null) {
+                remoteRingRequest = ringRequest(now + RING_TIMEOUT_NANOS);
+                link.send(remoteRingRequest, ring.epoch(), now, RING_TIMEOUT_NANOS);
+            }
+        }
     }
 
     private static PendingCall ringRequest(long deadlineNanos) {

@@ -75,6 +75,14 @@ class RecoveryStepsTest {
     }
 
     @Test
+    void abortsChangeOfReplicationFactor() throws Exception {
+        Ring lowering = RingSteps.start(RING, new RingChange.SetReplicas(null, 2));
+
+        assertThat(finish(RecoverySteps.start(lowering, ids(1, 2, 3))).owners(0))
+                .hasSameElementsAs(ids(4, 5, 6));
+    }
+
+    @Test
     void recoveryCanBeExtendedButNotAborted() throws Exception {
         Ring joint = RecoverySteps.start(RING, ids(1, 2, 3));
 
