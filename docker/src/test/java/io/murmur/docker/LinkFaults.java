@@ -73,6 +73,20 @@ final class LinkFaults implements AutoCloseable {
         }
     }
 
+    /** Drops all packets between the node and the peers, until {@link #heal} is called. */
+    void cut() {
+        changeCut("--append");
+    }
+
+    void heal() {
+        changeCut("--delete");
+    }
+
+    private void changeCut(String action) {
+        iptables(action, "INPUT", "--source", String.join(",", others), "--jump", "DROP");
+        iptables(action, "OUTPUT", "--destination", String.join(",", others), "--jump", "DROP");
+    }
+
     private String iptables(String... arguments) {
         List<String> command = new ArrayList<>(List.of("iptables", "--wait"));
         command.addAll(List.of(arguments));

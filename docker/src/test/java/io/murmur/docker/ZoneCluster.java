@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.testcontainers.containers.Network;
 import org.testcontainers.lifecycle.Startables;
 
@@ -37,12 +38,12 @@ final class ZoneCluster implements AutoCloseable {
     private final Map<String, NodeContainer> nodes = new TreeMap<>();
     private final HostsFile hosts = new HostsFile();
 
-    private ZoneCluster() {
-        ZONES.forEach(zone -> zones.put(zone, Network.newNetwork()));
+    private ZoneCluster(List<String> networks) {
+        networks.forEach(zone -> zones.put(zone, Network.newNetwork()));
     }
 
     static ZoneCluster start() {
-        ZoneCluster cluster = new ZoneCluster();
+        ZoneCluster cluster = new ZoneCluster(ZONES);
         ZONES.forEach(zone -> {
             cluster.createNode(zone, 1, Map.of());
             cluster.createNode(zone, 2, Map.of());
@@ -50,6 +51,34 @@ final class ZoneCluster implements AutoCloseable {
         Startables.deepStart(cluster.nodes.values()).join();
         cluster.awaitStable();
         return cluster;
+    }
+
+    /** Starts the regions east (e1 to e3, on the network zone-e) and west (w1 to w3, on zone-w) instead. */
+    static ZoneCluster startRegions() {
+        ZoneCluster cluster = new ZoneCluster(List.of("zone-e", "zone-w"));
+        cluster.createRegion("east");
+        cluster.createRegion("west");
+        Startables.deepStart(cluster.nodes.values()).join();
+        cluster.awaitStable();
+        return cluster;
+    }
+
+    /** Creates the three nodes of east or west, without starting them. */
+    List<NodeContainer> createRegion(String region) {
+        return IntStream.rangeClosed(1, 3)
+                .mapToObj(number -> createNode(
+                        "zone-" + region.charAt(0),
+                        number,
+                        Map.of(
+                                "MURMUR_REGION",
+                                region,
+                                "MURMUR_ZONE",
+                                region + "-" + number,
+                                "MURMUR_SEEDS",
+                                "e1:7101,w1:7101",
+                                "MURMUR_PARTITIONS",
+                                "64")))
+                .toList();
     }
 
     /** Creates a node without starting it. It is named after its zone: a1, a2, ... */
@@ -187,10 +216,12 @@ final class ZoneCluster implements AutoCloseable {
                     .forEach(entry -> digests.computeIfAbsent(entry.getKey(), partition -> new ArrayList<>())
                             .add(entry.getValue().asText()));
         }
-        return digests.size() == 1024
+        JsonNode owners = nodes.values().iterator().next().getJson("/ring").path("owners");
+        return !owners.isEmpty()
+                && digests.size() == owners.size()
                 && digests.values().stream()
-                        .allMatch(held ->
-                                held.size() == 3 && held.stream().distinct().count() == 1);
+                        .allMatch(held -> held.size() == owners.path(0).size()
+                                && held.stream().distinct().count() == 1);
     }
 
     @Override
