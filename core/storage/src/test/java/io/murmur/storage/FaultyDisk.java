@@ -22,6 +22,7 @@ final class FaultyDisk extends ForwardingDisk {
     private @Nullable String unreadableFile;
     private int openUnreadableSources;
     private long tableBytesWritten;
+    private long maxFreeBytes = Long.MAX_VALUE;
 
     FaultyDisk(Disk disk) {
         super(disk);
@@ -45,6 +46,16 @@ final class FaultyDisk extends ForwardingDisk {
     /** Makes reads fail whenever this file is opened from now on. */
     void failReadsOf(String file) {
         unreadableFile = file;
+    }
+
+    /** Limits the reported free space. Appends still succeed. */
+    void limitFreeBytes(long bytes) {
+        maxFreeBytes = bytes;
+    }
+
+    @Override
+    public long freeBytes() throws IOException {
+        return Math.min(maxFreeBytes, super.freeBytes());
     }
 
     long tableBytesWritten() {

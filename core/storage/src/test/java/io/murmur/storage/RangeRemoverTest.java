@@ -90,6 +90,46 @@ class RangeRemoverTest {
         assertThat(bench.scanAll()).hasSize(KEYS.size() - REMOVED.size());
     }
 
+    /** Returns a store with one SSTable of 2 MiB, of which about a sixth is in the range. */
+    private static SeededStore withOneTable() throws IOException {
+        SeededStore bench = new SeededStore(TestSettings.logOnly());
+        KEYS.forEach(key -> bench.write(key, StorageContract.live(1, 10_000)));
+        stored(bench);
+        return bench;
+    }
+
+    @Test
+    void rewritesOnlyIfTheRemainingCellsFit() throws IOException {
+        SeededStore bench = withOneTable();
+        long tableBytes = bench.store.counters().tableBytes();
+        long written = bench.faults.tableBytesWritten();
+        bench.faults.limitFreeBytes(tableBytes / 2);
+        startRemoval(bench);
+        run(bench, 1_000);
+        assertThat(freed).containsExactly(0L);
+        assertThat(bench.faults.tableBytesWritten()).isEqualTo(written);
+
+        bench.faults.limitFreeBytes(tableBytes - 1);
+        startRemoval(bench);
+        run(bench, 1_000);
+        assertThat(stored(bench)).isEmpty();
+    }
+
+    @Test
+    void scrubStopsReadingReplacedTable() throws IOException {
+        SeededStore bench = withOneTable();
+        bench.threads.advance(Duration.ofDays(1));
+        bench.threads.runUntilIdle();
+        startRemoval(bench);
+        bench.threads.runUntil(() -> !freed.isEmpty());
+        for (int step = 0; step < 5; step++) {
+            bench.threads.advance(Duration.ofSeconds(1));
+            bench.threads.runUntilIdle();
+        }
+
+        assertThat(bench.store.counters().tablesScrubbed()).isZero();
+    }
+
     @Test
     void findsCellsInMemtables() throws IOException {
         SeededStore bench = new SeededStore(TestSettings.logOnly());

@@ -4,6 +4,7 @@ import io.murmur.cluster.Storage.Entry;
 import io.murmur.model.CacheRange;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.storage.sstable.CellSample;
 import io.murmur.storage.sstable.SsTable;
 import io.murmur.storage.sstable.SsTableKey;
 import io.murmur.storage.sstable.SsTableSet;
@@ -111,6 +112,7 @@ public final class RangeRemoval {
         }
         try {
             if (ranges.stream().anyMatch(input::hasCellsIn)) {
+                checkFreeSpace(input);
                 var size = new SsTableWriter.SizeEstimate(
                         input.stats().entries(), input.stats().largestCellBytes());
                 rewrite = new Rewrite(
@@ -122,6 +124,17 @@ public final class RangeRemoval {
             if (rewrite == null) {
                 input.release();
             }
+        }
+    }
+
+    /** Fails if the output will probably not fit. Otherwise each attempt would fill the disk, and block all writes. */
+    private void checkFreeSpace(SsTable input) throws IOException {
+        List<CellSample.Point> points = input.stats().sample().points();
+        long keptPoints = points.stream().filter(point -> !covers(point.key())).count();
+        long outputBytes = input.stats().fileBytes() * keptPoints / Math.max(1, points.size());
+        if (outputBytes > tables.disk().freeBytes()) {
+            throw new IOException("rewriting " + SsTable.fileOf(input.number()) + " needs about "
+                    + Math.ceilDiv(outputBytes, 1 << 20) + " MiB");
         }
     }
 

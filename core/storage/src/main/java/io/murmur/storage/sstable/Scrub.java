@@ -85,6 +85,11 @@ public final class Scrub {
             return;
         }
         SsTable table = current.table();
+        if (!tables.tables().contains(table)) {
+            // A deleted file keeps its disk space while it is open.
+            close(current);
+            return;
+        }
         try {
             ByteBuffer chunk = ByteBuffer.allocate(STEP_BYTES);
             int read = current.source().read(current.read()[0], chunk);
@@ -102,6 +107,10 @@ public final class Scrub {
         } catch (IOException e) {
             damageHandler.report(table.number(), "SSTable " + table.number() + " is damaged: " + e.getMessage());
         }
+        close(current);
+    }
+
+    private void close(Progress current) {
         progress = null;
         try {
             current.source().close();
