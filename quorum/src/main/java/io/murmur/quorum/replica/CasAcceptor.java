@@ -10,6 +10,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.ClearMark;
 import io.murmur.model.HybridClock;
 import io.murmur.model.Key;
+import io.murmur.model.KeyHash;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
@@ -82,7 +83,12 @@ public final class CasAcceptor implements PaxosPromises {
 
     private final LargeResults largeResults = new LargeResults();
 
-    private record OperationKey(Key key, Version operation) {}
+    /** Holds only a hash of the key, because each request has its own copy of up to 64 KiB. */
+    private record OperationKey(long keyHash, Version operation) {
+        OperationKey(Key key, Version operation) {
+            this(KeyHash.of(key), operation);
+        }
+    }
 
     /** The promised ballot of one key. */
     private static final class Promise {
