@@ -1,6 +1,8 @@
 package io.murmur.node.memory;
 
+import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
+import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -13,32 +15,44 @@ import java.util.function.LongSupplier;
 public final class MappedFileReleaser {
 
     private final LongSupplier deletedFiles;
+    private final Runnable collect;
     private long releasedFiles;
 
-    private MappedFileReleaser(LongSupplier deletedFiles) {
+    MappedFileReleaser(LongSupplier deletedFiles, Runnable collect) {
+        this.collect = collect;
         this.deletedFiles = deletedFiles;
     }
 
     /**
-     * Starts on a daemon thread. Does nothing without {@link HeapTrimmer#JVM_OPTION}.
+     * Starts on a daemon thread. Does nothing if a requested collection would pause the node.
      *
      * @param deletedFiles returns the number of SSTables deleted so far
      */
     public static void start(LongSupplier deletedFiles) {
-        if (ManagementFactory.getRuntimeMXBean().getInputArguments().contains(HeapTrimmer.JVM_OPTION)) {
+        List<String> collectors = ManagementFactory.getGarbageCollectorMXBeans().stream()
+                .map(GarbageCollectorMXBean::getName)
+                .toList();
+        if (collectsConcurrently(ManagementFactory.getRuntimeMXBean().getInputArguments(), collectors)) {
             var unused = Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform()
                             .name("mapped-file-releaser")
                             .daemon()
                             .factory())
-                    .scheduleWithFixedDelay(new MappedFileReleaser(deletedFiles)::release, 1, 1, TimeUnit.MINUTES);
+                    .scheduleWithFixedDelay(
+                            new MappedFileReleaser(deletedFiles, System::gc)::release, 1, 1, TimeUnit.MINUTES);
         }
     }
 
-    private void release() {
+    static boolean collectsConcurrently(List<String> jvmOptions, List<String> collectors) {
+        // The serial and parallel collectors ignore the option.
+        return jvmOptions.contains(HeapTrimmer.JVM_OPTION)
+                && collectors.stream().noneMatch(name -> name.contains("MarkSweep"));
+    }
+
+    void release() {
         long deleted = deletedFiles.getAsLong();
         if (deleted != releasedFiles) {
             releasedFiles = deleted;
-            System.gc();
+            collect.run();
         }
     }
 }

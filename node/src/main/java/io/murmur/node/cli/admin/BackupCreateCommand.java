@@ -66,8 +66,18 @@ final class BackupCreateCommand implements Callable<Integer> {
                     + " ${DEFAULT-VALUE})")
     private long graceMillis;
 
+    private final Duration cleanupDelay;
     private long lastKeepAliveNanos = System.nanoTime();
     private long fetchedBytes;
+
+    BackupCreateCommand() {
+        this(Cleanup.MIN_DELAY);
+    }
+
+    /** Creates a command for nodes that keep their data for {@code cleanupDelay} after a ring change. */
+    BackupCreateCommand(Duration cleanupDelay) {
+        this.cleanupDelay = cleanupDelay;
+    }
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -79,9 +89,9 @@ final class BackupCreateCommand implements Callable<Integer> {
         Instant startTime = Instant.now();
         String name = Backup.nameAt(startTime);
         ClusterStatus cluster = node.cluster();
-        ArrayNode caches = (ArrayNode) node.caches().path("caches");
         // Read the ring first: a node that becomes an owner later may not have the data in its snapshot.
         JsonNode ring = node.ring();
+        ArrayNode caches = (ArrayNode) node.caches().path("caches");
         int version = ring.path("clusterVersion").asInt();
         if (!ClusterVersion.SUPPORTED.contains(version)) {
             throw new IOException(ClusterVersion.unsupported("the cluster", version, ClusterVersion.SUPPORTED));
@@ -95,10 +105,11 @@ final class BackupCreateCommand implements Callable<Integer> {
                 unavailable -> incompleteCache.apply(unavailable).isEmpty())) {
             Queue<Snapshot> unfetched = new ArrayDeque<>(snapshots.create(cluster));
             Duration snapshotDuration = Duration.between(startTime, Instant.now());
-            // A former owner may have removed a partition before it took its snapshot.
-            if (snapshotDuration.compareTo(Cleanup.MIN_DELAY) >= 0
-                    && !owners.equals(BackupOwners.ofRing(node.ring()))) {
-                throw new IOException("backup failed: partitions moved while the snapshots were taken; run it again");
+            // A former replica may have removed data before its snapshot. The owners alone do not show that, because
+            // they stay the same when the replication factor of a cache is lowered.
+            if (snapshotDuration.compareTo(cleanupDelay) >= 0
+                    && !ring.path("epoch").equals(node.ring().path("epoch"))) {
+                throw new IOException("backup failed: the ring changed while the snapshots were taken; run it again");
             }
             List<SavedFile> files = new ArrayList<>();
             int nodes = 0;

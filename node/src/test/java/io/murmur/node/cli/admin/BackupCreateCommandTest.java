@@ -14,6 +14,7 @@ import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -58,6 +59,9 @@ class BackupCreateCommandTest {
     /** Adds a partition of a, c and a failing node d. The backup then waits for a and c, however slow they are. */
     private volatile boolean needsAAndC;
 
+    private volatile String laterRing = "{'epoch': 2, 'owners': [['d', 'e', 'f']]}";
+    private Duration cleanupDelay = Duration.ofDays(1);
+
     @AfterEach
     void stop() {
         servers.values().forEach(server -> server.stop(0));
@@ -76,7 +80,7 @@ class BackupCreateCommandTest {
         servers.values().forEach(HttpServer::start);
         // Use a long grace period unless a node hangs, so that no node is skipped for being slow.
         String grace = hanging.isEmpty() ? "600000" : "500";
-        return new CommandLine(new BackupCreateCommand())
+        return new CommandLine(new BackupCreateCommand(cleanupDelay))
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(out))
                 .execute(location, "--token", "any", "--http", address("a"), "--grace", grace);
@@ -100,10 +104,10 @@ class BackupCreateCommandTest {
             // The ring changes while the snapshots are made.
             case "ring" ->
                 requests.contains("a snapshots")
-                        ? "{'owners': [['d', 'e', 'f']]}"
+                        ? laterRing
                         : needsAAndC
-                                ? "{'owners': [['a', 'b', 'c'], ['a', 'c', 'd']]}"
-                                : "{'owners': [['a', 'b', 'c']]}";
+                                ? "{'clusterVersion': 2, 'owners': [['a', 'b', 'c'], ['a', 'c', 'd']]}"
+                                : "{'clusterVersion': 2, 'epoch': 1, 'owners': [['a', 'b', 'c']]}";
             case "snapshots", "renew" -> "{'id': '1', 'files': [" + file("1.mapdb") + ", " + file("1.facts") + "]}";
             case "1.mapdb", "1.facts" ->
                 !exchange.getRequestURI().getQuery().equals("from=0")
@@ -197,6 +201,25 @@ class BackupCreateCommandTest {
 
         assertThat(line.execute(folder.toString(), "--grace", "0")).isEqualTo(2);
         assertThat(out.toString()).contains("--grace must be at least 1 ms");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"['a', 'b', 'd']", "['a', 'b', 'c']"})
+    void slowSnapshotsFailIfRingHasChanged(String laterOwners) throws IOException {
+        cleanupDelay = Duration.ZERO;
+        laterRing = "{'epoch': 2, 'owners': [" + laterOwners + "]}";
+
+        assertThat(create()).isEqualTo(1);
+        assertThat(out.toString()).contains("the ring changed");
+        assertThat(new BackupRepository(folder).names()).isEmpty();
+    }
+
+    @Test
+    void slowSnapshotsSucceedIfRingIsUnchanged() throws IOException {
+        cleanupDelay = Duration.ZERO;
+        laterRing = "{'clusterVersion': 2, 'epoch': 1, 'owners': [['a', 'b', 'c']]}";
+
+        assertThat(create()).as(out.toString()).isZero();
     }
 
     @Test
