@@ -8,6 +8,7 @@ import io.murmur.cluster.Fatal;
 import io.murmur.membership.DiskRingStore;
 import io.murmur.membership.JoinProtocol;
 import io.murmur.membership.RingConsensus;
+import io.murmur.membership.RingRecovery;
 import io.murmur.membership.RingStore;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
@@ -77,6 +78,7 @@ final class Rejoin {
 
     /** Archives the data if the node may rejoin. Call it before anything else reads the locked data directory. Blocks. */
     void prepareDirectory() throws IOException {
+        RingRecovery.requireNotFenced(store);
         byte[] instance = configuration.instanceId().getBytes(StandardCharsets.UTF_8);
         boolean isNewInstance = instance.length == 0 || !Arrays.equals(instance, store.load(INSTANCE));
         boolean mayRejoin = isNewInstance && configuration.rejoin() != RejoinPolicy.NEVER;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchIOException;
 import com.google.common.reflect.Reflection;
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.Fatal;
+import io.murmur.membership.DiskRingStore;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.config.NodeConfiguration;
@@ -74,6 +75,7 @@ class RejoinTest {
             Path data = folder.resolve("a");
             Files.createDirectory(data.resolve("lost+found"));
             Files.createDirectories(data.resolve(Rejoin.ARCHIVE).resolve("older"));
+            assertKeepsDataWhileFenced(cluster, data, oldId);
             assertSurvivesCrashAtEachStep(cluster, data, oldId);
 
             Node a = cluster.start("a", "instance-id", "pod-2");
@@ -83,6 +85,21 @@ class RejoinTest {
             assertThat(a.self()).isNotEqualTo(oldId);
             assertThat(Objects.requireNonNull(b.ringIfFormed()).member(a.self()))
                     .isNotNull();
+        }
+    }
+
+    private static void assertKeepsDataWhileFenced(TestCluster cluster, Path data, NodeId oldId) throws IOException {
+        try (FileDisk disk = FileDisk.open(data)) {
+            DiskRingStore store = new DiskRingStore(disk, Runnable::run, Runnable::run, FAIL);
+            byte format = Objects.requireNonNull(store.load("left"))[0];
+            byte epoch = 9;
+            store.save("fenced", new byte[] {format, epoch}, () -> {});
+            NodeConfiguration configuration = cluster.configuration("a", "instance-id", "pod-2", "rejoin", "delete");
+            Rejoin rejoin = new Rejoin(configuration, disk, new SystemClock(), FAIL);
+
+            assertThat(catchIOException(rejoin::prepareDirectory)).hasMessageContaining("this node is fenced");
+            assertThat(NodeIdFile.loadOrCreate(disk)).isEqualTo(oldId);
+            disk.delete("ring/fenced");
         }
     }
 

@@ -4,6 +4,7 @@ import com.google.common.collect.Sets;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Level;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingSteps;
@@ -156,11 +157,11 @@ public final class Availability {
         return loss == null ? null : "without it, " + loss + (missing.isEmpty() ? "" : "; first restore " + missing);
     }
 
-    /**
-     * Describes a quorum of the partition that needs {@code node}, or returns null. Atomic operations that fail already,
-     * as during the outage of another region, do not count.
-     */
+    /** Describes a quorum of the partition that needs {@code node}, or returns null. */
     private @Nullable String lostQuorum(int partition, NodeId node, Set<NodeId> others) {
+        if (!ring.owners(partition).contains(node)) {
+            return null;
+        }
         for (CacheSettings cache : caches) {
             if (!ring.isOwner(node, partition, ring.replication(cache))) {
                 continue;
@@ -171,9 +172,22 @@ public final class Availability {
                     return describe(cache, level, plan, others);
                 }
             }
-            Level atomic = Level.Named.SERIAL;
-            if (isMet(atomic, plan, reachable) && !isMet(atomic, plan, others)) {
-                return describe(cache, atomic, plan, others);
+            String loss = lostAtomicQuorum(cache, plan, others);
+            if (loss != null) {
+                return loss;
+            }
+        }
+        CacheSettings locks = Caches.locks(ring);
+        return lostAtomicQuorum(locks, plan(partition, locks, node), others);
+    }
+
+    /** Ignores atomic operations that fail already, as during the outage of another region. */
+    private @Nullable String lostAtomicQuorum(CacheSettings cache, ReplicaPlan plan, Set<NodeId> others) {
+        // LOCAL_SERIAL is optional, so it must not permanently block a region with fewer than three replicas.
+        boolean hasLocalSpare = plan.rule(Level.LOCAL_SERIAL).isMetBy(plan.all() & ~plan.localMask(), plan);
+        for (Level level : hasLocalSpare ? List.of(Level.SERIAL, Level.LOCAL_SERIAL) : List.of(Level.SERIAL)) {
+            if (isMet(level, plan, reachable) && !isMet(level, plan, others)) {
+                return describe(cache, level, plan, others);
             }
         }
         return null;

@@ -96,6 +96,26 @@ class AvailabilityTest {
     }
 
     @Test
+    void stopMustLeaveLocalSerialQuorum() {
+        Availability view = view(ring(6, 2), "default:read=LOCAL_ONE:write=LOCAL_ONE", 2);
+
+        assertThat(view.stopBlocker(id(4))).contains("LOCAL_SERIAL");
+        assertThat(view.stopBlocker(id(1))).as("in the other region").isNull();
+        assertThat(view(ring(3, 3), "default:read=QUORUM:write=QUORUM").stopBlocker(id(1)))
+                .as("the only node of its region")
+                .isNull();
+    }
+
+    @Test
+    void stopConsidersLocksWhichHaveMoreReplicasThanAnyCache() {
+        List<NodeId> owners =
+                IntStream.range(0, 5).mapToObj(AvailabilityTest::id).toList();
+        Ring ring = new Ring(1, 1, 5, ring(7, 1).members(), List.of(owners));
+
+        assertThat(view(ring, "default:replicas=3", 3, 4).stopBlocker(id(1))).contains("murmur.locks");
+    }
+
+    @Test
     void stopMustLeaveMajorityOfVoters() {
         Ring planned = ring(3, 1);
         Ring ring = new Ring(1, 1, 3, planned.members(), List.of(planned.owners(0)), List.of(id(1)), List.of(1L), null);

@@ -510,12 +510,12 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         requests.setBounds(server.boundsOf(session));
     }
 
-    /** Returns the client's host without the port, which differs on every connection attempt. */
     @Override
     public boolean isExternal() {
         return server.host().isExternalClient(channel.remoteAddress());
     }
 
+    /** Returns the client's host without the port, which differs on every connection attempt. */
     @Override
     public String host() {
         return Addresses.host(channel);
