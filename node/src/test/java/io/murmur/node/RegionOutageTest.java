@@ -85,6 +85,7 @@ class RegionOutageTest {
             assertThat(redis.run("INCR n"))
                     .endsWith("MURMUR LEVEL SERIAL local_serial")
                     .doesNotContain("lower level");
+            assertThat(redis.run("MURMUR WITH WRITE quorum DEL n")).endsWith("MURMUR LEVEL WRITE local_quorum");
             assertThat(redis.run("MURMUR LEVEL SERIAL one")).contains("must be SERIAL or LOCAL_SERIAL");
             assertThat(redis.run("MURMUR LEVEL SERIAL local_serial")).isEqualTo("OK");
             for (String command : List.of("INCR n", "EXPIRE n 100", "SETNX nx 1", "HSET h f v", "FCALL bump 1 f")) {
@@ -133,7 +134,8 @@ class RegionOutageTest {
                     () -> cache.deleteAll(List.of("key")),
                     () -> cache.deleteByPrefix("ke"),
                     () -> cache.invalidateTag("tag"),
-                    cache::clear);
+                    cache::clear,
+                    () -> cluster.node("a").cacheAdmin().clear("default").join());
             for (Runnable invalidation : invalidations) {
                 cache.put("key", "value", RequestOptions.defaults().tags("tag"));
                 assertThat(cache.get("key")).contains("value");

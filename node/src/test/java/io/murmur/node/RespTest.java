@@ -343,6 +343,27 @@ class RespTest {
     }
 
     @Test
+    void deletesWithoutMajorityOnlyIfConnectionSelectsSuchALevel() throws Exception {
+        assertThat(client.run("MURMUR WITH WRITE all MSET a 1 b 2 c 3")).isEqualTo("OK");
+        cluster.stop("b");
+        cluster.stop("c");
+        while (!client.run("GET a").contains("CLUSTERDOWN")) {
+            // Reads time out until the node has detected the outage.
+        }
+
+        assertThat(client.run("DEL a")).endsWith("MURMUR LEVEL WRITE one");
+        assertThat(client.run("MURMUR LEVEL LEVEL one")).isEqualTo("OK");
+        for (String command : List.of("MURMUR WITH SERIAL serial DEL a", "GETDEL a", "FLUSHDB")) {
+            assertThat(client.run(command))
+                    .as(command)
+                    .contains("restore the nodes")
+                    .doesNotContain(", or ");
+        }
+        assertThat(client.run("DEL a absent a b")).isEqualTo("2");
+        assertThat(client.run("MGET a b c")).isEqualTo("[nil, nil, \"3\"]");
+    }
+
+    @Test
     void acceptsLevelAndCacheOptionsInUserName() throws Exception {
         assertThat(client.run("AUTH anyone?read=one&write=2&cache=orders secret"))
                 .isEqualTo("OK");

@@ -5,6 +5,7 @@ import io.murmur.engine.Engine;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Clock;
 import io.murmur.model.Database;
+import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.CacheChange;
 import io.murmur.model.ring.Caches;
@@ -140,14 +141,18 @@ public final class CacheAdmin {
         });
     }
 
-    /** Removes all entries that were written to a cache before this call. */
+    /** Removes all entries that were written to a cache before this call. Waits for the regions of its write level. */
     public CompletableFuture<Void> clear(String name) {
+        return clear(name, null);
+    }
+
+    private CompletableFuture<Void> clear(String name, @Nullable Level level) {
         if (caches.getIncludingClosed(name) == null) {
             return unknown(name);
         }
         CompletableFuture<Void> cleared = new CompletableFuture<>();
         long now = clock.monotonicNanos();
-        ClientRequest.Clear clear = new ClientRequest.Clear(0, 0, now + CLEAR_TIMEOUT.toNanos(), name, null);
+        ClientRequest.Clear clear = new ClientRequest.Clear(0, 0, now + CLEAR_TIMEOUT.toNanos(), name, null, level);
         engine.call(clear, now, loop, reply -> {
             if (((ClientReply.One) reply).result() instanceof ClientReply.Failed failed) {
                 cleared.completeExceptionally(new Refused(
@@ -173,7 +178,7 @@ public final class CacheAdmin {
                     ? unknown(name)
                     : propose(new CacheChange.Close(name))
                             .thenCompose(ignored -> dropDatabases(name))
-                            .thenCompose(ignored -> clear(name))
+                            .thenCompose(ignored -> clear(name, Level.QUORUM))
                             .thenCompose(ignored -> propose(new CacheChange.Drop(name)))
                             .thenApply(ignored -> null);
         });

@@ -26,7 +26,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -117,12 +119,36 @@ public final class ClusterKeyspace implements Keyspace {
     }
 
     private void failAtomic(CommandCall call, Failure failure) {
-        boolean mayRunLocally = !call.levels().isLocalSerial()
-                && !call.levels().requiresSerial()
-                && failure instanceof Failure.Unavailable unavailable
+        boolean mayRunLocally = !call.levels().isLocalSerial() && needsOtherRegion(call, failure);
+        failWithAdvice(
+                call,
+                failure,
+                mayRunLocally ? "run atomic commands within this region: MURMUR LEVEL SERIAL local_serial" : null);
+    }
+
+    /**
+     * Fails a command whose replicas the write level selects.
+     *
+     * @param advice the remedy if the command has failed within one region, or null if there is none
+     */
+    private void failDeletion(CommandCall call, Failure failure, @Nullable String advice) {
+        failWithAdvice(
+                call,
+                failure,
+                needsOtherRegion(call, failure)
+                        ? "delete within this region: MURMUR LEVEL WRITE local_quorum"
+                        : advice);
+    }
+
+    private static void failWithAdvice(CommandCall call, Failure failure, @Nullable String advice) {
+        call.reply(ClusterErrors.majorityReply(
+                failure, call.hasChanged(), call.levels().requiresSerial() ? null : advice));
+    }
+
+    private boolean needsOtherRegion(CommandCall call, Failure failure) {
+        return failure instanceof Failure.Unavailable unavailable
                 && unavailable.required()
                         > Math.min(call.cache().replicas(), data.ring().replicas()) / 2 + 1;
-        call.reply(ClusterErrors.atomicReply(failure, call.hasChanged(), mayRunLocally));
     }
 
     /**
@@ -248,6 +274,10 @@ public final class ClusterKeyspace implements Keyspace {
         String cache = call.cache().name();
         long deadline = call.nanosForWrite() + Math.max(writeTimeoutNanos, MIN_BULK_TIMEOUT_NANOS);
         dispatch(call, new ClientRequest.Clear(0, 0, deadline, cache, null, unconditionalLevel(call)), reply -> {
+            if (((ClientReply.One) reply).result() instanceof ClientReply.Failed failed) {
+                failDeletion(call, failed.failure(), null);
+                return;
+            }
             int partitionEnd = data.ring().slotsPerPartition() - 1;
             // WAIT checks the clear mark of the first partition as a proxy for all partitions.
             written(call, ClearMark.key(cache, 0, partitionEnd), reply, callback);
@@ -512,7 +542,7 @@ public final class ClusterKeyspace implements Keyspace {
             CommandCall call, List<byte[]> keys, ChangeFunction<R> change, Consumer<List<R>> callback) {
         List<Key> all = new ArrayList<>(keys.size());
         keys.forEach(bytes -> all.add(key(call, bytes)));
-        changeFrom(call, all, 0, change, new ArrayList<>(), callback);
+        changeFrom(call, all, 0, change, new ArrayList<>(Collections.nCopies(all.size(), null)), callback);
     }
 
     private <R> void changeFrom(
@@ -540,23 +570,74 @@ public final class ClusterKeyspace implements Keyspace {
                     return;
                 }
                 Failure failure = null;
+                List<Integer> failedIndexes = new ArrayList<>();
                 for (int each = 0; each < part.size(); each++) {
                     switch (outcomes.get(each)) {
                         case CasOutcome.Done<AppliedChange<R>> done -> {
                             byte[] key = part.get(each).bytes();
                             notifier.changed(call, key, done.result().change());
-                            results.add(done.result().result());
+                            results.set(from + each, done.result().result());
                         }
-                        case CasOutcome.Failed<AppliedChange<R>> failed ->
+                        case CasOutcome.Failed<AppliedChange<R>> failed -> {
                             failure = moreSevere(failure, failed.failure());
+                            failedIndexes.add(from + each);
+                        }
                     }
                 }
-                if (failure != null) {
+                Runnable next = () -> changeFrom(call, keys, to, change, results, callback);
+                if (failure == null) {
+                    next.run();
+                } else if (!change.isDeletion()) {
                     failAtomic(call, failure);
-                    return;
+                } else if (failure instanceof Failure.Unavailable
+                        && call.levels().mayDeleteWithoutMajority()) {
+                    deleteWithoutMajority(call, keys, failedIndexes, change, results, next);
+                } else {
+                    failDeletion(call, failure, "delete without a majority: MURMUR LEVEL WRITE one");
                 }
-                changeFrom(call, keys, to, change, results, callback);
             });
         }
+    }
+
+    /**
+     * Deletes the keys at the given indexes with plain writes. Their results are based on a read of one replica, which
+     * is not atomic with the write.
+     */
+    private <R> void deleteWithoutMajority(
+            CommandCall call,
+            List<Key> keys,
+            List<Integer> indexes,
+            ChangeFunction<R> deletion,
+            List<R> results,
+            Runnable callback) {
+        List<Key> selected = indexes.stream().map(keys::get).toList();
+        Map<Key, KeyChange> changes = new HashMap<>();
+        Runnable delete = () -> sendInBatches(
+                call,
+                selected,
+                batch -> new ClientRequest.DeleteAll(
+                        0, 0, writeDeadline(call), batch, call.levels().write(), false, null),
+                (result, index) -> {
+                    Key key = selected.get(index);
+                    recordWrite(call, key, (ClientReply.Written) result);
+                    notifier.changed(call, key.bytes(), changes.remove(key));
+                },
+                callback);
+        sendInBatches(
+                call,
+                selected,
+                batch -> new ClientRequest.GetAll(0, 0, readDeadline(call), batch, Level.ONE, false),
+                (result, index) -> {
+                    Key key = selected.get(index);
+                    // A repeated key counts only once.
+                    Cell.Live found = changes.containsKey(key) ? null : ((ClientReply.Value) result).cell();
+                    if (found != null) {
+                        changes.put(key, KeyChange.removed(found));
+                    }
+                    results.set(
+                            indexes.get(index),
+                            deletion.apply(found, wallMillis()).result());
+                },
+                delete);
     }
 }

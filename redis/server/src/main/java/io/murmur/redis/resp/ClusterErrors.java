@@ -1,6 +1,7 @@
 package io.murmur.redis.resp;
 
 import io.murmur.protocol.Failure;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts cluster failures to Redis error replies.
@@ -46,17 +47,16 @@ public final class ClusterErrors {
     }
 
     /**
-     * Returns the error reply for a failed atomic operation, for which a lower read or write level is no remedy.
+     * Returns the error reply for a failed operation that needs a majority.
      *
-     * @param mayRunLocally whether the operation would need fewer replicas at LOCAL_SERIAL
+     * @param advice what else the client can do if too few replicas are alive, or null if nothing helps
      */
-    public static Reply.Failed atomicReply(Failure failure, boolean hasChanged, boolean mayRunLocally) {
+    public static Reply.Failed majorityReply(Failure failure, boolean hasChanged, @Nullable String advice) {
         if (!(failure instanceof Failure.Unavailable unavailable)) {
             return reply(failure, hasChanged);
         }
-        String advice =
-                mayRunLocally ? ", or run atomic commands within this region: MURMUR LEVEL SERIAL local_serial" : "";
-        return new Reply.Failed(of(failure, unavailable.messageForMajority() + advice, hasChanged), !hasChanged);
+        String message = unavailable.messageForMajority() + (advice == null ? "" : ", or " + advice);
+        return new Reply.Failed(of(failure, message, hasChanged), !hasChanged);
     }
 
     public static boolean isOutcomeUnknown(Failure failure) {

@@ -41,6 +41,18 @@ public record Levels(
         if (write != null) {
             return write;
         }
-        return serial == null ? cacheWriteLevel : serial;
+        // These levels include a local majority, so LOCAL_SERIAL has no reason to replace them.
+        boolean needsEachRegion = cacheWriteLevel.equals(Level.EACH_QUORUM) || cacheWriteLevel.equals(Level.ALL);
+        return serial == null || needsEachRegion ? cacheWriteLevel : serial;
+    }
+
+    /** Returns whether the client has selected a write level that is a number of replicas rather than a majority. */
+    public boolean mayDeleteWithoutMajority() {
+        return write != null
+                && !requiresSerial()
+                && (write.equals(Level.ANY)
+                        || write.equals(Level.ONE)
+                        || write.equals(Level.LOCAL_ONE)
+                        || Level.fixedReplicas(write) > 0);
     }
 }
