@@ -171,13 +171,14 @@ final class MerkleDiff {
                         new SyncRequest.Cells(id, scope.since(), deadlineNanos, scope.partition(), marks),
                 SyncReply.Entries.class,
                 page -> syncClearMarks(
+                        marks,
                         page.entries().stream()
                                 .filter(entry -> marks.contains(entry.key()))
                                 .toList(),
                         onDone));
     }
 
-    private void syncClearMarks(List<Entry> theirs, Runnable onDone) {
+    private void syncClearMarks(List<Key> requested, List<Entry> theirs, Runnable onDone) {
         TreeMap<Key, Digest> ours = new TreeMap<>();
         replica.scan(
                 scope.firstSlot(),
@@ -198,18 +199,22 @@ final class MerkleDiff {
                     List<Entry> newerMarks = theirs.stream()
                             .filter(entry -> difference.toPull().contains(entry.key()))
                             .toList();
+                    // The marks of dropped caches were not requested, so the source may well have them.
+                    List<Key> localOnly = difference.localOnly().stream()
+                            .filter(requested::contains)
+                            .toList();
                     Runnable done = () -> {
                         areClearsEqual = true;
                         onDone.run();
                     };
                     replica.store(newerMarks, () -> {
                         switch (mode) {
-                            case CATCH_UP -> deleteStaleCells(difference.localOnly(), ours, done);
+                            case CATCH_UP -> deleteStaleCells(localOnly, ours, done);
                             case REPAIR -> transfer.push(difference.toPush(), done);
                         }
                     });
                 },
-                () -> syncClearMarks(theirs, onDone));
+                () -> syncClearMarks(requested, theirs, onDone));
     }
 
     private void compare(List<SlotDigest> local, SyncReply.SlotDigestsReply theirs) {

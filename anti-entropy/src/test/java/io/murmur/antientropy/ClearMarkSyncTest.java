@@ -135,6 +135,23 @@ class ClearMarkSyncTest {
         assertThat(sync.storedCells(D, partition)).containsEntry(mark, ClearMark.evicting(5));
     }
 
+    /** Without the mark, a new cache of the same name would show the entries of the dropped one. */
+    @Test
+    void catchUpKeepsOldMarkOfDroppedCache() {
+        int lastSlot = ClearMark.lastSlot(mark);
+        Key dropped = ClearMark.key("dropped", firstSlot, lastSlot);
+        Cell cell = markAt(nowMillis() - 5_000);
+        owners.forEach(owner -> sync.write(owner, dropped, cell));
+        sync.awaitWrites();
+        owners.forEach(owner -> sync.storage(owner).raise(firstSlot, lastSlot, nowMillis(), () -> {}));
+        sync.awaitWrites();
+        sync.adoptAll(D_JOINS);
+
+        sync.catchUp(D, partition);
+
+        assertThat(sync.storedCells(D, partition)).containsEntry(dropped, cell);
+    }
+
     /** A failed clear that reached only a previous owner must not hide the current replicas' data. */
     @Test
     void deletesLocalOnlyClearMarkOlderThanPurgeBoundary() {
