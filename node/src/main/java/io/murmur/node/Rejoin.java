@@ -116,6 +116,7 @@ final class Rejoin {
         for (String folder : List.of(PARTIAL_ARCHIVE + "/ring", PARTIAL_ARCHIVE, "ring", ".")) {
             disk.syncFolder(folder);
         }
+        RingRecovery.markRingInherited(store);
         disk.rename(PARTIAL_ARCHIVE, ARCHIVE);
         disk.syncFolder(".");
         LOG.warn(

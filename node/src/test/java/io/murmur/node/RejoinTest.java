@@ -1,7 +1,7 @@
 package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchIOException;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.common.reflect.Reflection;
 import io.murmur.cluster.Disk;
@@ -17,8 +17,10 @@ import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -97,9 +99,36 @@ class RejoinTest {
             NodeConfiguration configuration = cluster.configuration("a", "instance-id", "pod-2", "rejoin", "delete");
             Rejoin rejoin = new Rejoin(configuration, disk, new SystemClock(), FAIL);
 
-            assertThat(catchIOException(rejoin::prepareDirectory)).hasMessageContaining("this node is fenced");
+            assertThat(catchThrowable(rejoin::prepareDirectory)).hasMessageContaining("this node is fenced");
             assertThat(NodeIdFile.loadOrCreate(disk)).isEqualTo(oldId);
             disk.delete("ring/fenced");
+        }
+    }
+
+    @Test
+    void nodeThatLeftBeforeRecoveryRejoinsAfterIt() throws Exception {
+        try (TestCluster cluster =
+                TestCluster.started(folder, Map.of("rejoin", "archive", "replicas", "4"), "a", "b", "c", "d")) {
+            Node a = cluster.node("a");
+            Set<NodeId> lost =
+                    Set.of(cluster.node("b").self(), cluster.node("c").self());
+            change(a, "leave", "d");
+            awaitMembers(a, 3);
+            awaitMembers(cluster.node("d"), 3);
+            for (String name : List.of("d", "c", "b")) {
+                cluster.stop(name);
+            }
+            Await.until(
+                    "b and c are dead",
+                    () -> a.engine()
+                            .queryCluster(view -> lost.stream().allMatch(view::isDead))
+                            .join());
+            a.engine().recover(lost, true, (ring, error) -> {});
+            awaitMembers(a, 1);
+
+            cluster.start("d");
+
+            awaitMembers(a, 2);
         }
     }
 
@@ -115,7 +144,7 @@ class RejoinTest {
             }
             try (FileDisk disk = FileDisk.open(copy)) {
                 NodeConfiguration first = cluster.configuration("a", "data", copy.toString(), "instance-id", "");
-                hasCrashed = catchIOException(
+                hasCrashed = catchThrowable(
                                 new Rejoin(first, failingAfter(renames, disk), new SystemClock(), FAIL)
                                         ::prepareDirectory)
                         != null;
@@ -125,7 +154,7 @@ class RejoinTest {
                 assertThat(NodeIdFile.loadOrCreate(disk)).isNotEqualTo(oldId);
                 assertThat(copy.toFile().list())
                         .containsOnly("lock", HttpToken.FILE, "lost+found", "identity", "ring", Rejoin.ARCHIVE);
-                assertThat(disk.list("ring")).containsOnly("ring/decided", "ring/instance");
+                assertThat(disk.list("ring")).containsOnly("ring/decided", "ring/inherited", "ring/instance");
                 assertThat(copy.resolve(Rejoin.ARCHIVE + "/identity/node-id")).hasContent(oldId.toString());
                 assertThat(copy.resolve(Rejoin.ARCHIVE + "/older")).doesNotExist();
             }

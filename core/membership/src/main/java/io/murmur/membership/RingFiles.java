@@ -36,6 +36,9 @@ final class RingFiles {
     /** The file that exists only on a fenced node. It holds the epoch of the ring that revealed the fence. */
     static final String FENCED = "fenced";
 
+    /** The file that holds the epoch of the ring that this node took over from a former member's data directory. */
+    static final String INHERITED = "inherited";
+
     private static final byte FORMAT = 5;
 
     private RingFiles() {}
@@ -144,14 +147,14 @@ final class RingFiles {
                         in -> new RingRecovery.Proposal(in.readVarint(), readRing(in, ClusterVersion.SUPPORTED)));
     }
 
-    static byte[] fenced(long epoch) {
+    static byte[] epoch(long epoch) {
         WireWriter out = newWriter();
         out.writeVarint(epoch);
         return out.toByteArray();
     }
 
-    static @Nullable Long loadFenced(RingStore store) throws IOException {
-        return load(store, FENCED, WireReader::readVarint);
+    static @Nullable Long loadEpoch(RingStore store, String name) throws IOException {
+        return load(store, name, WireReader::readVarint);
     }
 
     static byte[] wasMember(boolean wasMember) {

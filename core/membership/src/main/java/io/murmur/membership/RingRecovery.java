@@ -72,6 +72,7 @@ public final class RingRecovery {
     private final RingConsensus consensus;
     private final Map<Long, Poll> polls = new LinkedHashMap<>();
     private final List<Request> requests = new ArrayList<>();
+    private final @Nullable Long inheritedEpoch;
 
     private @Nullable Proposal vote;
     private boolean isVoteDurable;
@@ -86,7 +87,17 @@ public final class RingRecovery {
         this.environment = environment;
         this.consensus = consensus;
         this.vote = RingFiles.loadRecovery(environment.store(), consensus.newestEpoch());
+        this.inheritedEpoch = RingFiles.loadEpoch(environment.store(), RingFiles.INHERITED);
         consensus.adoptOnlyIf(this::admit);
+    }
+
+    /**
+     * Records that the stored ring was taken over from a former member. Like a node with an empty data directory,
+     * the new node may then join after a recovery in which it had no part. Performs blocking I/O.
+     */
+    public static void markRingInherited(RingStore store) throws IOException {
+        Ring ring = Objects.requireNonNull(RingFiles.loadRing(store));
+        store.save(RingFiles.INHERITED, RingFiles.epoch(ring.epoch()), () -> {});
     }
 
     /**
@@ -95,7 +106,7 @@ public final class RingRecovery {
      * @throws IOException if it has; the message includes the remedy
      */
     public static void requireNotFenced(RingStore store) throws IOException {
-        Long epoch = RingFiles.loadFenced(store);
+        Long epoch = RingFiles.loadEpoch(store, RingFiles.FENCED);
         if (epoch != null) {
             throw new IOException(fencedMessage(epoch));
         }
@@ -182,15 +193,16 @@ public final class RingRecovery {
                 && (from.equals(self) || !survivors(vote).contains(from))) {
             return false;
         }
+        boolean isNewNode = inheritedEpoch != null && inheritedEpoch == newest.epoch();
         // The survivors cannot list a node that has joined the lost nodes since the loss.
-        boolean isLeftOut = vote == null && decided.member(self) == null && addsFences(decided, newest);
+        boolean isLeftOut = !isNewNode && vote == null && decided.member(self) == null && addsFences(decided, newest);
         if (decided.isFenced(self) || isLeftOut) {
             isFenced = true;
             environment
                     .store()
                     .save(
                             RingFiles.FENCED,
-                            RingFiles.fenced(decided.epoch()),
+                            RingFiles.epoch(decided.epoch()),
                             () -> environment.fatal().stop(fencedMessage(decided.epoch()), new FencedException()));
         }
         return !isFenced;

@@ -37,7 +37,7 @@ public final class RecoverCommand implements Callable<Integer> {
               majority: Also QUORUM writes and SERIAL atomic operations: counters can go back, and
                         transactions can be incomplete. In murmur.locks, a held lock can be granted again,
                         and fencing tokens keep increasing only if the clocks were correct.
-              all:      Every entry of the partition.
+              all:      Every entry of the partition. If it has moved recently, old values can reappear.
             If the lost nodes are only cut off, everything that they accept from now on is lost too, and
             their locks and fencing tokens can conflict with the survivors'. Stop them and their clients.
             """;
