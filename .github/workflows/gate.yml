@@ -37,7 +37,7 @@ jobs:
         stage: >-
           ${{ fromJSON(github.event_name == 'schedule'
           && '["soak", "soak-simulator", "soak-redis", "soak-kafka", "soak-docker", "lint-all", "peers"]'
-          || '["lint", "tests", "tck", "demo", "simulator", "slow", "browser", "redis-clients", "redis-suite", "kafka", "docker"]') }}
+          || '["lint", "tests", "tck", "demo", "simulator", "slow", "browser", "redis-clients", "redis-suite", "kafka", "chart", "docker"]') }}
     steps:
       - name: Install Git
         run: |
@@ -53,8 +53,8 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      - name: Install micromamba, which fetches Redis and Valkey for the differential test
-        if: matrix.stage == 'redis-clients' || matrix.stage == 'soak-redis'
+      - name: Install micromamba, which fetches Redis, Valkey and Helm
+        if: matrix.stage == 'redis-clients' || matrix.stage == 'soak-redis' || matrix.stage == 'chart'
         uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
@@ -67,3 +67,19 @@ jobs:
           path: |
             **/target/surefire-reports
             **/target/**/*.log
+
+  # The runner has cgroup v2, so this stage uses the runner's kind and Docker engine, outside a container.
+  kubernetes:
+    if: github.event_name == 'schedule'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/run kubernetes

@@ -62,10 +62,14 @@ final class VerifyingLoad implements AutoCloseable {
      * @param name a key prefix, so that different loads use different keys
      */
     VerifyingLoad(String name, MurmurClient client) {
+        this(name, client, PAIRS_PER_SECOND);
+    }
+
+    VerifyingLoad(String name, MurmurClient client, int pairsPerSecond) {
         this.name = name;
         this.client = client;
         this.cache = client.cache("default", Codec.string(), Codec.string());
-        ticks.scheduleAtFixedRate(this::writeAndRead, 0, 1_000_000_000L / PAIRS_PER_SECOND, TimeUnit.NANOSECONDS);
+        ticks.scheduleAtFixedRate(this::writeAndRead, 0, 1_000_000_000L / pairsPerSecond, TimeUnit.NANOSECONDS);
     }
 
     private void writeAndRead() {

@@ -12,6 +12,7 @@ import io.murmur.node.cli.admin.RepairCommand;
 import io.murmur.node.cli.admin.ReplaceCommand;
 import io.murmur.node.cli.admin.ReplicasCommand;
 import io.murmur.node.cli.admin.RingCommand;
+import io.murmur.node.cli.admin.RolloutCommand;
 import io.murmur.node.cli.admin.StatusCommand;
 import io.murmur.node.cli.admin.UpgradeCommand;
 import io.murmur.node.cli.admin.WatchCommand;
@@ -61,6 +62,7 @@ import picocli.CommandLine.Spec;
             UpgradeCommand.class,
             ConfigCommand.class,
             UserCommand.class,
+            RolloutCommand.class,
             DemoCommand.class,
             CommandLine.HelpCommand.class
         },

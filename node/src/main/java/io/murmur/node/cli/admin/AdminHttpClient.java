@@ -57,7 +57,22 @@ final class AdminHttpClient {
     private LoginOptions login = new LoginOptions();
 
     ClusterStatus cluster() throws IOException, InterruptedException {
-        return ClusterStatus.of(get(address, "/cluster", REQUEST_TIMEOUT));
+        return cluster(address);
+    }
+
+    ClusterStatus cluster(String nodeAddress) throws IOException, InterruptedException {
+        return ClusterStatus.of(get(nodeAddress, "/cluster", REQUEST_TIMEOUT));
+    }
+
+    /** Returns why a node considers it unsafe to be stopped, or null if it is safe. Needs no credentials. */
+    @Nullable
+    String stopProblem(String nodeAddress) throws IOException, InterruptedException {
+        HttpRequest.Builder request =
+                HttpRequest.newBuilder(uri(nodeAddress, "/health/safe-to-stop")).timeout(REQUEST_TIMEOUT);
+        HttpResponse<String> response = send(nodeAddress, request, HttpResponse.BodyHandlers.ofString());
+        return response.statusCode() == 200
+                ? null
+                : JSON.readTree(response.body()).path("reason").asText(response.body());
     }
 
     /**
@@ -215,7 +230,11 @@ final class AdminHttpClient {
      * @throws IOException with the node's error message if it rejects the change
      */
     JsonNode change(JsonNode change) throws IOException, InterruptedException {
-        return post(address, "/ring/changes", change);
+        return change(address, change);
+    }
+
+    JsonNode change(String nodeAddress, JsonNode change) throws IOException, InterruptedException {
+        return post(nodeAddress, "/ring/changes", change);
     }
 
     /** Submits a recovery or its dry run, and returns the node's response. */

@@ -1,0 +1,33 @@
+# The address that clients connect to first. It leads to any ready node.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ include "murmur.name" . }}
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "murmur.labels" . | nindent 4 }}
+spec:
+  selector:
+    {{- include "murmur.nodeLabels" . | nindent 4 }}
+  ports:
+    - {name: cluster, port: 7101}
+    - {name: redis, port: 6379}
+    - {name: http, port: 8101}
+---
+# Gives each pod a DNS name, even before it is ready: nodes must reach each other to become ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ include "murmur.name" . }}-nodes
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "murmur.nodeLabels" . | nindent 4 }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector:
+    {{- include "murmur.nodeLabels" . | nindent 4 }}
+  ports:
+    - {name: cluster, port: 7101}
+    - {name: redis, port: 6379}
+    - {name: http, port: 8101}

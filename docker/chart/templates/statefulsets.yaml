@@ -1,0 +1,139 @@
+{{- $name := include "murmur.name" . }}
+{{- $security := .Values.security }}
+{{- $scheme := empty $security.tlsSecret | ternary "HTTP" "HTTPS" }}
+{{- range $zone, $values := .Values.zones }}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ $name }}-{{ $zone }}
+  namespace: {{ $.Release.Namespace | quote }}
+  labels:
+    {{- include "murmur.nodeLabels" $ | nindent 4 }}
+    murmur.io/zone: {{ quote $zone }}
+spec:
+  # The rollout Job sets "replicas" and restarts pods. Kubernetes would stop surplus nodes without decommissioning
+  # them, and would restart a pod in every zone at the same time.
+  updateStrategy: {type: OnDelete}
+  # No node of a new cluster is ready until all seeds run.
+  podManagementPolicy: Parallel
+  serviceName: {{ $name }}-nodes
+  selector:
+    matchLabels:
+      {{- include "murmur.nodeLabels" $ | nindent 6 }}
+      murmur.io/zone: {{ quote $zone }}
+  template:
+    metadata:
+      labels:
+        {{- include "murmur.nodeLabels" $ | nindent 8 }}
+        murmur.io/zone: {{ quote $zone }}
+        {{- with $.Values.podLabels }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+      {{- with $.Values.podAnnotations }}
+      annotations: {{ toJson . }}
+      {{- end }}
+    spec:
+      {{- include "murmur.pod" $ | nindent 6 }}
+      automountServiceAccountToken: false
+      terminationGracePeriodSeconds: {{ $.Values.terminationGracePeriodSeconds }}
+      affinity:
+        {{- with $values.topologyZone }}
+        nodeAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            nodeSelectorTerms:
+              - matchExpressions:
+                  - {key: topology.kubernetes.io/zone, operator: In, values: [{{ quote . }}]}
+        {{- end }}
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            # Avoids the pods of other zones, which hold the other replicas of this pod's keys.
+            {{- range list "topology.kubernetes.io/zone" "kubernetes.io/hostname" }}
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: {{ . }}
+                labelSelector:
+                  matchLabels:
+                    {{- include "murmur.nodeLabels" $ | nindent 20 }}
+                  matchExpressions:
+                    - {key: murmur.io/zone, operator: NotIn, values: [{{ quote $zone }}]}
+            {{- end }}
+      containers:
+        - name: murmur
+          {{- include "murmur.container" $ | nindent 10 }}
+          resources: {{ toJson $.Values.resources }}
+          ports:
+            - {name: cluster, containerPort: 7101}
+            - {name: redis, containerPort: 6379}
+            - {name: http, containerPort: 8101}
+          env:
+            - name: POD_NAME
+              valueFrom:
+                fieldRef: {fieldPath: metadata.name}
+            - {name: MURMUR_ADVERTISED_HOST, value: "$(POD_NAME).{{ include "murmur.domain" $ }}"}
+            - {name: MURMUR_ZONE, value: {{ quote $zone }}}
+            - {name: MURMUR_SEEDS, value: {{ include "murmur.seeds" $ | quote }}}
+            # A node that has left joins again in a new pod, but not when only its container restarts.
+            - name: MURMUR_INSTANCE_ID
+              valueFrom:
+                fieldRef: {fieldPath: metadata.uid}
+            {{- include "murmur.credentials" $ | nindent 12 }}
+            {{- if $security.tlsSecret }}
+            - {name: MURMUR_SECURITY, value: "on"}
+            - {name: MURMUR_TLS_CERTIFICATE, value: /etc/murmur/tls/tls.crt}
+            - {name: MURMUR_TLS_KEY, value: /etc/murmur/tls/tls.key}
+            - {name: MURMUR_USERS, value: /etc/murmur/users/users.yaml}
+            {{- end }}
+            {{- with $.Values.javaOptions }}
+            - {name: MURMUR_JAVA_OPTIONS, value: {{ quote . }}}
+            {{- end }}
+            {{- range $key, $value := $.Values.config }}
+            - name: MURMUR_{{ regexReplaceAll "[.-]" $key "_" | upper }}
+              {{- /* Without toJson, a large number would be written as 1e+06. */}}
+              value: {{ kindIs "string" $value | ternary $value (toJson $value) | quote }}
+            {{- end }}
+          # Allows half an hour to replay the commit log.
+          startupProbe:
+            httpGet: {path: /health/live, port: http, scheme: {{ $scheme }}}
+            periodSeconds: 2
+            timeoutSeconds: 5
+            failureThreshold: 900
+          livenessProbe:
+            httpGet: {path: /health/live, port: http, scheme: {{ $scheme }}}
+            timeoutSeconds: 5
+            failureThreshold: 6
+          readinessProbe:
+            httpGet: {path: /health/ready, port: http, scheme: {{ $scheme }}}
+            initialDelaySeconds: {{ $.Values.readinessDelaySeconds }}
+            periodSeconds: 2
+            timeoutSeconds: 5
+          # Keeps accepting connections until the Service no longer sends any.
+          lifecycle:
+            preStop:
+              exec: {command: [sleep, "5"]}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/murmur}
+            - {name: tmp, mountPath: /tmp}
+            {{- if $security.tlsSecret }}
+            - {name: tls, mountPath: /etc/murmur/tls, readOnly: true}
+            - {name: users, mountPath: /etc/murmur/users, readOnly: true}
+            {{- end }}
+      volumes:
+        - {name: tmp, emptyDir: {}}
+        {{- if $security.tlsSecret }}
+        - name: tls
+          secret: {secretName: {{ quote $security.tlsSecret }}, defaultMode: 0440}
+        - name: users
+          secret: {secretName: {{ quote $security.usersSecret }}, defaultMode: 0440}
+        {{- end }}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with $.Values.persistence.storageClass }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+        resources:
+          requests: {storage: {{ $.Values.persistence.size }}}
+{{- end }}
