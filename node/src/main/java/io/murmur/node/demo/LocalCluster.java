@@ -35,6 +35,11 @@ public final class LocalCluster implements AutoCloseable {
     private static final int HTTP_OFFSET = 1000;
     private static final int RESP_OFFSET = 2000;
     private static final int READY_SECONDS = 120;
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
+
+    /** A health check waits for every event loop, and a node that is catching up under load has a backlog. */
+    private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(15);
+
     private static final int STOP_SECONDS = 20;
 
     /** Each poll is an HTTP request, which takes CPU time from the JVMs that are starting. */
@@ -275,23 +280,23 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Returns whether the node is ready and reaches enough replicas to serve every key. */
     public boolean isReady(int node) throws IOException, InterruptedException {
-        HttpResponse<String> response = httpGet(node, "/health/cluster");
+        HttpResponse<String> response = httpGet(node, "/health/cluster", HEALTH_TIMEOUT);
         if (response != null && response.statusCode() == 404) {
             // In 0.1.0-rc.1, the readiness check includes the cluster.
-            response = httpGet(node, "/health/ready");
+            response = httpGet(node, "/health/ready", HEALTH_TIMEOUT);
         }
         return response != null && response.statusCode() == 200;
     }
 
     /** Fetches an endpoint as JSON. Returns null if the node does not respond with status 200. */
     public @Nullable JsonNode getJson(int node, String path) throws IOException, InterruptedException {
-        HttpResponse<String> response = httpGet(node, path);
+        HttpResponse<String> response = httpGet(node, path, QUERY_TIMEOUT);
         return response == null || response.statusCode() != 200 ? null : JSON.readTree(response.body());
     }
 
     /** Fetches an endpoint as text. Returns null if the node does not respond. */
     public @Nullable String getText(int node, String path) throws IOException, InterruptedException {
-        HttpResponse<String> response = httpGet(node, path);
+        HttpResponse<String> response = httpGet(node, path, QUERY_TIMEOUT);
         return response == null ? null : response.body();
     }
 
@@ -307,13 +312,14 @@ public final class LocalCluster implements AutoCloseable {
         return process != null && process.isAlive();
     }
 
-    private @Nullable HttpResponse<String> httpGet(int node, String path) throws IOException, InterruptedException {
+    private @Nullable HttpResponse<String> httpGet(int node, String path, Duration timeout)
+            throws IOException, InterruptedException {
         if (!processes[node].isAlive()) {
             throw new IOException("node " + name(node) + " has stopped: " + lastLogLine(node));
         }
         HttpRequest request = HttpRequest.newBuilder(
                         URI.create("http://" + hosts.address(node) + ":" + httpPort(node) + path))
-                .timeout(Duration.ofSeconds(1))
+                .timeout(timeout)
                 .build();
         try {
             return http.send(request, HttpResponse.BodyHandlers.ofString());
