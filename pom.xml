@@ -7,7 +7,8 @@
 
   <groupId>io.murmur</groupId>
   <artifactId>murmur</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <!-- Set in .mvn/maven.config. -->
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <!-- The name is not inherited, so each published module declares its own. -->
   <name>${project.artifactId}</name>
@@ -729,6 +730,26 @@
     </pluginManagement>
     <plugins>
       <plugin>
+        <!-- Writes the version from .mvn/maven.config into the POM that is installed or deployed. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.10.1</version>
+        <executions>
+          <execution>
+            <id>resolve-version</id>
+            <phase>post-integration-test</phase>
+            <goals>
+              <goal>flatten</goal>
+            </goals>
+            <configuration>
+              <flattenMode>resolveCiFriendliesOnly</flattenMode>
+              <updatePomFile>true</updatePomFile>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
         <version>3.7.0</version>
@@ -808,7 +829,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Adds the artifacts that public repositories require: mvn -Prelease deploy -DaltDeploymentRepository=... -->
+      <!-- Adds the artifacts that public repositories require, and a CycloneDX SBOM. Used by .ci/release. -->
       <id>release</id>
       <build>
         <plugins>
@@ -834,6 +855,23 @@
                 <goals>
                   <goal>jar</goal>
                 </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <executions>
+              <execution>
+                <id>sbom</id>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <outputFormat>json</outputFormat>
+                  <includeProvidedScope>false</includeProvidedScope>
+                </configuration>
               </execution>
             </executions>
           </plugin>

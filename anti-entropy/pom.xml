@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.murmur</groupId>
     <artifactId>murmur</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>murmur-anti-entropy</artifactId>

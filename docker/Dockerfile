@@ -7,7 +7,7 @@ RUN groupadd --gid 7101 murmur \
  && install --directory --owner murmur --group murmur /var/lib/murmur
 
 COPY node/target/lib /opt/murmur/node/target/lib
-COPY node/target/murmur-node-*.jar /opt/murmur/node/target/
+COPY node/target/murmur-node.jar /opt/murmur/node/target/
 COPY murmur /opt/murmur/
 COPY docker/in-container/* /usr/local/bin/
 

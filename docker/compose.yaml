@@ -121,7 +121,10 @@ services:
     image: prom/prometheus:v3.5.0
     profiles: [monitoring]
     networks: [interzone, outside]
-    volumes: ["./prometheus.yml:/etc/prometheus/prometheus.yml:ro", "prometheus:/prometheus"]
+    volumes:
+      - ./prometheus.yml:/etc/prometheus/prometheus.yml:ro
+      - ./alerts.yml:/etc/prometheus/alerts.yml:ro
+      - prometheus:/prometheus
     ports: ["127.0.0.1:9090:9090"]
   grafana:
     image: grafana/grafana:12.1.1

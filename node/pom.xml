@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.murmur</groupId>
     <artifactId>murmur</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>murmur-node</artifactId>
@@ -193,6 +193,23 @@
   </dependencies>
 
   <build>
+    <!-- Has no version, so that the launcher finds the JAR. -->
+    <finalName>${project.artifactId}</finalName>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+        <excludes>
+          <exclude>**/release.txt</exclude>
+        </excludes>
+      </resource>
+      <resource>
+        <directory>src/main/resources</directory>
+        <filtering>true</filtering>
+        <includes>
+          <include>**/release.txt</include>
+        </includes>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.murmur</groupId>
     <artifactId>murmur</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -47,6 +47,8 @@
   </dependencies>
 
   <build>
+    <!-- Has no version, so that the launcher finds the JAR. -->
+    <finalName>${project.artifactId}</finalName>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -10,6 +10,7 @@ import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.RequestOptions;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -298,7 +299,7 @@ class ZonesTest {
     /** Runs last, so that the earlier tests have populated the metrics. */
     @Test
     @Order(9)
-    void grafanaDashboardQueriesOnlyExistingMetrics() throws IOException {
+    void dashboardAndAlertRulesQueryOnlyExistingMetrics() throws IOException {
         Set<String> exposed = new TreeSet<>();
         for (NodeContainer node : cluster.nodes()) {
             Matcher sample = SAMPLE.matcher(node.get("/metrics").body());
@@ -314,6 +315,10 @@ class ZonesTest {
                 queried.add(metric.group());
             }
         }
+
+        METRIC.matcher(Files.readString(Path.of("alerts.yml")))
+                .results()
+                .forEach(metric -> queried.add(metric.group()));
 
         assertThat(queried).hasSizeGreaterThan(20);
         assertThat(exposed).containsAll(queried);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class LauncherTest {
 
-    private static final String JAR = "murmur-node-0.1.0-SNAPSHOT.jar";
+    private static final String JAR = "murmur-node.jar";
     private static final String LIBRARY = "lib/library-1.jar";
     private static final FileTime BUILT = FileTime.from(Instant.parse("2026-01-01T00:00:00Z"));
 

@@ -17,6 +17,7 @@ import io.murmur.node.cli.admin.StatusCommand;
 import io.murmur.node.cli.admin.UpgradeCommand;
 import io.murmur.node.cli.admin.WatchCommand;
 import io.murmur.node.cli.shell.ShellCommand;
+import io.murmur.node.config.Release;
 import io.murmur.node.demo.DemoCommand;
 import java.io.PrintWriter;
 import java.security.Security;
@@ -36,7 +37,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "murmur",
         mixinStandardHelpOptions = true,
-        version = "murmur 0.1.0",
+        versionProvider = Main.VersionProvider.class,
         description = "A leaderless, quorum-replicated, durable cache.",
         subcommands = {
             NodeCommand.class,
@@ -134,5 +135,13 @@ public final class Main implements Callable<Integer> {
     public Integer call() {
         spec.commandLine().usage(spec.commandLine().getOut());
         return 2;
+    }
+
+    /** Supplies the output of {@code --version}. */
+    static final class VersionProvider implements CommandLine.IVersionProvider {
+        @Override
+        public String[] getVersion() {
+            return new String[] {"murmur " + Release.VERSION};
+        }
     }
 }

@@ -17,6 +17,7 @@ import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.config.NodeConfiguration;
+import io.murmur.node.config.Release;
 import io.murmur.node.config.Setting;
 import io.murmur.node.net.ConnectionSnapshot;
 import io.murmur.node.net.PeerLinks;
@@ -57,7 +58,6 @@ public final class ControlLoop implements MembershipListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(ControlLoop.class);
     private static final int LOAD_REPORT_INTERVAL_SECONDS = 5;
-    public static final String RELEASE = "0.1.0";
 
     private final NodeConfiguration configuration;
     private final NodeId self;
@@ -171,7 +171,7 @@ public final class ControlLoop implements MembershipListener {
                                 respPort,
                                 EndpointStatus.JOINING,
                                 EndpointLoad.NONE,
-                                RELEASE,
+                                Release.VERSION,
                                 ClusterVersion.SUPPORTED));
             } catch (IOException e) {
                 onJoinRejected(String.valueOf(e.getMessage()));

@@ -6,7 +6,7 @@ import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Caches;
 import io.murmur.node.config.NodeConfiguration;
-import io.murmur.node.control.ControlLoop;
+import io.murmur.node.config.Release;
 import io.murmur.redis.backend.CacheCounts;
 import io.murmur.redis.backend.NodeFacts;
 import io.murmur.storage.runtime.StoreCounters;
@@ -28,7 +28,7 @@ public record FactsAdapter(
                 self,
                 configuration.name(),
                 configuration.cluster(),
-                ControlLoop.RELEASE,
+                Release.VERSION,
                 configuration.host(),
                 configuration.data(),
                 configuration.shards(),

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.node.config.NodeConfiguration;
+import io.murmur.node.config.Release;
 import io.murmur.node.config.SettingValue;
-import io.murmur.node.control.ControlLoop;
 import io.murmur.node.http.HttpEndpointGroup;
 import io.murmur.node.http.Routes;
 
@@ -60,7 +60,7 @@ final class ConfigEndpoints implements HttpEndpointGroup {
         Runtime.Version java = Runtime.version();
         return JsonNodeFactory.instance
                 .objectNode()
-                .put("release", ControlLoop.RELEASE)
+                .put("release", Release.VERSION)
                 .put("protocol", ClusterVersion.SUPPORTED.newest())
                 .put("java", java.toString())
                 .put("vm", System.getProperty("java.vm.name") + " by " + System.getProperty("java.vm.vendor"))

@@ -16,8 +16,8 @@ import io.murmur.model.CacheSettings;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
+import io.murmur.node.config.Release;
 import io.murmur.node.control.Availability;
-import io.murmur.node.control.ControlLoop;
 import io.murmur.node.control.Health;
 import io.murmur.node.http.HttpEndpointGroup;
 import io.murmur.node.http.Response;
@@ -29,6 +29,7 @@ import io.murmur.storage.runtime.DurationHistogram;
 import io.murmur.storage.runtime.StoreCounters;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
+import java.io.File;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -109,6 +110,10 @@ final class Metrics implements HttpEndpointGroup {
         cluster(scrape, endpoints);
         store(scrape, node.store().counters());
         cleanup(scrape, node.engine().cleanup());
+        File data = node.configuration().data().toFile();
+        scrape.gauge("murmur_disk_size_bytes", "Size of the data directory's file system.", data.getTotalSpace());
+        scrape.gauge(
+                "murmur_disk_free_bytes", "Usable space on the data directory's file system.", data.getUsableSpace());
         caches(scrape, samples);
         scrape.gauge(
                 "murmur_store_damaged_slots",
@@ -211,11 +216,7 @@ final class Metrics implements HttpEndpointGroup {
         scrape.info(
                 "murmur_build_info",
                 "Release and protocol version; the value is always 1.",
-                Labels.of(
-                        "release",
-                        ControlLoop.RELEASE,
-                        "protocol",
-                        Integer.toString(ClusterVersion.SUPPORTED.newest())));
+                Labels.of("release", Release.VERSION, "protocol", Integer.toString(ClusterVersion.SUPPORTED.newest())));
         scrape.gauge(
                 "murmur_nodes",
                 "Known nodes, including this one, by liveness state.",

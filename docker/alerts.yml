@@ -1,0 +1,97 @@
+# Prometheus alert rules for Murmur. docs/guides/alerts.md says what to do about each alert.
+groups:
+  - name: murmur
+    rules:
+      - alert: MurmurNodeDown
+        expr: up{job="murmur"} == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Prometheus cannot reach {{ $labels.instance }}"
+          runbook: docs/guides/alerts.md#murmurnodedown
+      - alert: MurmurMetricsAbsent
+        expr: absent(up{job="murmur"} == 1)
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Prometheus reaches no Murmur node"
+          runbook: docs/guides/alerts.md#murmurmetricsabsent
+      - alert: MurmurMemberUnreachable
+        expr: murmur_members_unreachable > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot reach all members"
+          runbook: docs/guides/alerts.md#murmurmemberunreachable
+      - alert: MurmurNodeNotReady
+        expr: murmur_ready == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is not ready"
+          runbook: docs/guides/alerts.md#murmurnodenotready
+      - alert: MurmurPartitionsUnavailable
+        expr: murmur_partitions_unavailable > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} reaches too few replicas of some keys"
+          runbook: docs/guides/alerts.md#murmurpartitionsunavailable
+      - alert: MurmurRingQuorumLost
+        expr: murmur_ring_quorum == 0
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} reaches no majority of the voters"
+          runbook: docs/guides/alerts.md#murmurringquorumlost
+      - alert: MurmurRequestsFailing
+        expr: >-
+          sum without (reason) (rate(murmur_request_failures_total{reason!~"bad-request|forbidden|stale-ring"}[5m]))
+          > 0.01 * sum without (operation) (rate(murmur_request_duration_seconds_count[5m]))
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "More than 1% of the requests to {{ $labels.instance }} fail"
+          runbook: docs/guides/alerts.md#murmurrequestsfailing
+      - alert: MurmurSlowFsync
+        expr: histogram_quantile(0.99, rate(murmur_log_sync_duration_seconds_bucket[5m])) > 0.1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "More than 1% of the fsyncs on {{ $labels.instance }} take over 100 ms"
+          runbook: docs/guides/alerts.md#murmurslowfsync
+      - alert: MurmurDiskFilling
+        expr: murmur_disk_free_bytes / murmur_disk_size_bytes < 0.2
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is more than 80% full"
+          runbook: docs/guides/alerts.md#murmurdiskfilling
+      - alert: MurmurDataDamaged
+        expr: increase(murmur_sstable_faults_total[1h]) > 0 or murmur_store_damaged_slots > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} found a damaged file"
+          runbook: docs/guides/alerts.md#murmurdatadamaged
+      - alert: MurmurRepairOverdue
+        expr: murmur_sync_oldest_unsynced_seconds > 6 * 3600
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has partitions that were not repaired for six hours"
+          runbook: docs/guides/alerts.md#murmurrepairoverdue
+      - alert: MurmurRingChangeSlow
+        expr: murmur_ring_moving_partitions > 0
+        for: 2h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has seen partitions moving for two hours"
+          runbook: docs/guides/alerts.md#murmurringchangeslow
+      - alert: MurmurFileDescriptorsLow
+        expr: process_open_fds{job="murmur"} / process_max_fds > 0.5
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} uses more than half of its file descriptors"
+          runbook: docs/guides/alerts.md#murmurfiledescriptorslow

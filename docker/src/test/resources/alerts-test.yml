@@ -1,0 +1,113 @@
+# Run with: promtool test rules FILE. In each case the node is healthy for ten minutes, and then has a fault.
+rule_files: [../../../alerts.yml]
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="murmur"}', values: 1x9 0x200}
+    promql_expr_test:
+      - {eval_time: 9m, expr: 'ALERTS{alertname="MurmurNodeDown"}', exp_samples: []}
+      - eval_time: 45m
+        expr: count(ALERTS{alertname="MurmurNodeDown", alertstate="firing"})
+        exp_samples: [{labels: '{}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="murmur"}', values: 1x9 0x200}
+    promql_expr_test:
+      - {eval_time: 9m, expr: 'ALERTS{alertname="MurmurMetricsAbsent"}', exp_samples: []}
+      - eval_time: 45m
+        expr: count(ALERTS{alertname="MurmurMetricsAbsent", alertstate="firing"})
+        exp_samples: [{labels: '{}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'murmur_members_unreachable', values: 0x9 1x200}
+    promql_expr_test:
+      - {eval_time: 9m, expr: 'ALERTS{alertname="MurmurMemberUnreachable"}', exp_samples: []}
+      - eval_time: 45m
+        expr: count(ALERTS{alertname="MurmurMemberUnreachable", alertstate="firing"})
+        exp_samples: [{labels: '{}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'murmur_ready', values: 1x9 0x200}
+    promql_expr_test:
+      - {eval_time: 9m, expr: 'ALERTS{alertname="MurmurNodeNotReady"}', exp_samples: []}
+      - eval_time: 45m
+        expr: count(ALERTS{alertname="MurmurNodeNotReady", alertstate="firing"})
+        exp_samples: [{labels: '{}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'murmur_partitions_unavailable', values: 0x9 3x200}
+    promql_expr_test:
+      - {eval_time: 9m, expr: 'ALERTS{alertname="MurmurPartitionsUnavailable"}', exp_samples: []}
+      - eval_time: 45m
+        expr: count(ALERTS{alertname="MurmurPartitionsUnavailable", alertstate="firing"})
+        exp_samples: [{labels: '{}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'murmur_ring_quorum', values: 1x9 0x200}
+    promql_expr_test:
+      - {eval_time: 9m, expr: 'ALERTS{alertname="MurmurRingQuorumLost"}', exp_samples: []}
+      - eval_time: 45m
+        expr: count(ALERTS{alertname="MurmurRingQuorumLost", alertstate="firing"})
+        exp_samples: [{labels: '{}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'murmur_request_failures_total{reason="timeout"}', values: 0+5x9 95+50x200}
+      - {series: 'murmur_request_failures_total{reason="forbidden"}', values: 0+500x200}
+      - {series: 'murmur_request_duration_seconds_count{operation="get"}', values: 0+1000x200}
+    promql_expr_test:
+      - {eval_time: 9m, expr: 'ALERTS{alertname="MurmurRequestsFailing"}', exp_samples: []}
+      - eval_time: 45m
+        expr: count(ALERTS{alertname="MurmurRequestsFailing", alertstate="firing"})
+        exp_samples: [{labels: '{}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'murmur_log_sync_duration_seconds_bucket{le="0.05"}', values: 0+100x9 990+90x200}
+      - {series: 'murmur_log_sync_duration_seconds_bucket{le="1"}', values: 0+100x200}
+      - {series: 'murmur_log_sync_duration_seconds_bucket{le="+Inf"}', values: 0+100x200}
+    promql_expr_test:
+      - {eval_time: 9m, expr: 'ALERTS{alertname="MurmurSlowFsync"}', exp_samples: []}
+      - eval_time: 45m
+        expr: count(ALERTS{alertname="MurmurSlowFsync", alertstate="firing"})
+        exp_samples: [{labels: '{}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'murmur_disk_free_bytes', values: 21x9 19x200}
+      - {series: 'murmur_disk_size_bytes', values: 100x200}
+    promql_expr_test:
+      - {eval_time: 9m, expr: 'ALERTS{alertname="MurmurDiskFilling"}', exp_samples: []}
+      - eval_time: 45m
+        expr: count(ALERTS{alertname="MurmurDiskFilling", alertstate="firing"})
+        exp_samples: [{labels: '{}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'murmur_sstable_faults_total', values: 0x9 1x200}
+    promql_expr_test:
+      - {eval_time: 9m, expr: 'ALERTS{alertname="MurmurDataDamaged"}', exp_samples: []}
+      - eval_time: 45m
+        expr: count(ALERTS{alertname="MurmurDataDamaged", alertstate="firing"})
+        exp_samples: [{labels: '{}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'murmur_sync_oldest_unsynced_seconds', values: 3600x9 22000x200}
+    promql_expr_test:
+      - {eval_time: 9m, expr: 'ALERTS{alertname="MurmurRepairOverdue"}', exp_samples: []}
+      - eval_time: 45m
+        expr: count(ALERTS{alertname="MurmurRepairOverdue", alertstate="firing"})
+        exp_samples: [{labels: '{}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'murmur_ring_moving_partitions', values: 0x9 5x200}
+    promql_expr_test:
+      - {eval_time: 9m, expr: 'ALERTS{alertname="MurmurRingChangeSlow"}', exp_samples: []}
+      - eval_time: 140m
+        expr: count(ALERTS{alertname="MurmurRingChangeSlow", alertstate="firing"})
+        exp_samples: [{labels: '{}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'process_open_fds{job="murmur"}', values: 10x9 60x200}
+      - {series: 'process_max_fds{job="murmur"}', values: 100x200}
+    promql_expr_test:
+      - {eval_time: 9m, expr: 'ALERTS{alertname="MurmurFileDescriptorsLow"}', exp_samples: []}
+      - eval_time: 45m
+        expr: count(ALERTS{alertname="MurmurFileDescriptorsLow", alertstate="firing"})
+        exp_samples: [{labels: '{}', value: 1}]
