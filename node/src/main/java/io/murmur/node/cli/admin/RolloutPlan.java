@@ -143,7 +143,12 @@ final class RolloutPlan {
         }
         Pod last = zone.pods().getLast();
         if (isInRing(last)) {
-            return Optional.of(new Decommission(last.name()));
+            int replicas = cluster.json().path("replicas").asInt();
+            return Optional.of(
+                    nodesInRing().count() > replicas
+                            ? new Decommission(last.name())
+                            : new Wait("the remaining nodes cannot hold " + replicas
+                                    + " replicas; lower the factor with 'murmur replicas'"));
         }
         for (Pod pod : pods) {
             if (Objects.requireNonNull(pod.view()).epoch() < cluster.epoch()) {
@@ -165,8 +170,11 @@ final class RolloutPlan {
     }
 
     private Optional<Step> awaitSafeToStop(Pod next) {
-        boolean isOnlyUnreadyPod =
-                pods.stream().filter(pod -> !pod.isReady()).toList().equals(List.of(next));
+        boolean isOnlyUnreadyPod = zones.stream()
+                .flatMap(zone -> zone.pods().stream())
+                .filter(pod -> !pod.isReady() && (pods.contains(pod) || isInRing(pod)))
+                .toList()
+                .equals(List.of(next));
         if (allowsDowntime || isOnlyUnreadyPod) {
             return Optional.empty();
         }

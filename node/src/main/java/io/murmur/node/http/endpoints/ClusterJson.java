@@ -184,6 +184,7 @@ public final class ClusterJson {
         json.put("node", configuration.name());
         json.put("epoch", ring == null ? 0 : ring.epoch());
         json.put("clusterVersion", ring == null ? 0 : ring.version());
+        json.put("replicas", ring == null ? 0 : ring.replicas());
         json.set("change", change(ring));
         json.set("lastChange", ended(view.ended()));
         Map<NodeId, Member> known = new LinkedHashMap<>();

@@ -36,6 +36,7 @@ class RolloutPlanTest {
     private Set<String> behind = Set.of();
     private Set<String> young = Set.of();
     private int desiredInA = 1;
+    private int replicas = 3;
     private boolean allowsDowntime;
 
     @Test
@@ -129,6 +130,23 @@ class RolloutPlanTest {
         assertThat(next()).isEqualTo(new Restart("a-1", "uid"));
     }
 
+    @Test
+    void doesNotScaleBelowTheReplicationFactorOfTheRing() throws IOException {
+        phases.put("a-1", READY);
+        roles.put("a-1", "member");
+        replicas = 4;
+        assertThat(next()).isInstanceOf(Wait.class).asString().contains("cannot hold 4 replicas");
+    }
+
+    @Test
+    void keepsAnUnreadyPodWhileASurplusMemberIsDown() throws IOException {
+        outdated = unsafe = phases.keySet();
+        phases.put("c-0", UNREADY);
+        phases.put("a-1", DOWN);
+        roles.put("a-1", "member");
+        assertThat(next()).isInstanceOf(Wait.class);
+    }
+
     private RolloutPlan.Step next() throws IOException {
         List<Zone> zones = new ArrayList<>();
         for (String zone : List.of("a", "b", "c")) {
@@ -145,7 +163,7 @@ class RolloutPlanTest {
 
     private Pod pod(String name, Phase phase) throws IOException {
         ObjectNode json = AdminHttpClient.JSON.createObjectNode().put("epoch", behind.contains(name) ? 1 : 2);
-        ArrayNode nodes = json.putArray("nodes");
+        ArrayNode nodes = json.put("replicas", replicas).putArray("nodes");
         roles.forEach((node, role) -> nodes.addObject().put("name", node).put("role", role));
         if (roles.containsValue("leaving")) {
             json.putObject("change").put("what", "a node leaves");
