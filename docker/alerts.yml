@@ -95,3 +95,17 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} uses more than half of its file descriptors"
           runbook: docs/guides/alerts.md#murmurfiledescriptorslow
+      - alert: MurmurUpgradeNotFinalized
+        expr: murmur_upgrade_pending > 0
+        for: 1d
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has waited for a day for an upgrade to be finalized"
+          runbook: docs/guides/alerts.md#murmurupgradenotfinalized
+      - alert: MurmurCleanupStalled
+        expr: murmur_cleanup_pending_partitions > 0
+        for: 2h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has kept data that it no longer owns for two hours"
+          runbook: docs/guides/alerts.md#murmurcleanupstalled

@@ -36,8 +36,8 @@ jobs:
       matrix:
         stage: >-
           ${{ fromJSON(github.event_name == 'schedule'
-          && '["soak", "soak-simulator", "soak-redis", "soak-kafka", "soak-docker", "lint-all", "peers"]'
-          || '["lint", "tests", "tck", "demo", "simulator", "slow", "browser", "redis-clients", "redis-suite", "kafka", "chart", "docker"]') }}
+          && '["soak", "soak-simulator", "soak-redis", "soak-kafka", "soak-docker", "release", "lint-all", "peers"]'
+          || '["lint", "tests", "tck", "demo", "simulator", "slow", "upgrade", "browser", "redis-clients", "redis-suite", "kafka", "chart", "alerts", "docker"]') }}
     steps:
       - name: Install Git
         run: |
@@ -45,6 +45,9 @@ jobs:
           apt-get install -y -qq --no-install-recommends git ca-certificates procps binutils
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
+        with:
+          # The upgrade test builds the previous release from its commit.
+          fetch-depth: 0
         with:
           # RollingUpgradeTest builds the previous release from its commit.
           fetch-depth: 0
@@ -54,7 +57,7 @@ jobs:
           java-version: 25
           cache: maven
       - name: Install micromamba, which fetches Redis, Valkey and Helm
-        if: matrix.stage == 'redis-clients' || matrix.stage == 'soak-redis' || matrix.stage == 'chart'
+        if: matrix.stage == 'redis-clients' || matrix.stage == 'soak-redis' || matrix.stage == 'chart' || matrix.stage == 'release'
         uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

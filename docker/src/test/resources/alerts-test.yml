@@ -111,3 +111,19 @@ tests:
       - eval_time: 45m
         expr: count(ALERTS{alertname="MurmurFileDescriptorsLow", alertstate="firing"})
         exp_samples: [{labels: '{}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'murmur_upgrade_pending', values: 0x9 1x1500}
+    promql_expr_test:
+      - {eval_time: 9m, expr: 'ALERTS{alertname="MurmurUpgradeNotFinalized"}', exp_samples: []}
+      - eval_time: 25h
+        expr: count(ALERTS{alertname="MurmurUpgradeNotFinalized", alertstate="firing"})
+        exp_samples: [{labels: '{}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'murmur_cleanup_pending_partitions', values: 0x9 1x1500}
+    promql_expr_test:
+      - {eval_time: 9m, expr: 'ALERTS{alertname="MurmurCleanupStalled"}', exp_samples: []}
+      - eval_time: 140m
+        expr: count(ALERTS{alertname="MurmurCleanupStalled", alertstate="firing"})
+        exp_samples: [{labels: '{}', value: 1}]

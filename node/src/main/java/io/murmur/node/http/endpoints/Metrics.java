@@ -234,6 +234,10 @@ final class Metrics implements HttpEndpointGroup {
                 "murmur_ring_epoch",
                 "Current ring epoch, or 0 if the node has no ring.",
                 ring == null ? 0 : ring.epoch());
+        scrape.gauge(
+                "murmur_upgrade_pending",
+                "1 if this node supports a newer cluster version than the ring has, else 0.",
+                ring != null && ring.version() < ClusterVersion.SUPPORTED.newest() ? 1 : 0);
         scrape.gauge("murmur_ring_partitions", "Partitions in the ring.", ring == null ? 0 : ring.partitions());
         scrape.gauge(
                 "murmur_ring_moving_partitions", "Partitions being moved to new owners.", count(ring, Ring::isMoving));
