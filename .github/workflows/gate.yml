@@ -46,9 +46,6 @@ jobs:
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:
-          # The upgrade test builds the previous release from its commit.
-          fetch-depth: 0
-        with:
           # RollingUpgradeTest builds the previous release from its commit.
           fetch-depth: 0
       - uses: actions/setup-java@v5
