@@ -89,7 +89,8 @@
         <!-- Writes the version from .mvn/maven.config into the POM that is installed or deployed. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
-        <version>1.10.1</version>
+        <!-- The newest versions need Maven 3.9. -->
+        <version>1.7.3</version>
         <executions>
           <execution>
             <id>resolve-version</id>
