@@ -151,6 +151,8 @@ class StartTest {
                 .hasMessageContaining("ring/decided")
                 .hasMessageContaining("damaged");
 
+        bytes[bytes.length - 1] ^= 1;
+        Files.write(ring, bytes);
         Files.writeString(folder.resolve("a/identity/node-id"), "no id");
         assertThatThrownBy(() -> cluster.start("a"))
                 .isInstanceOf(IOException.class)

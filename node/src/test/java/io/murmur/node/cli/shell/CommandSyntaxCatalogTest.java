@@ -56,7 +56,7 @@ class CommandSyntaxCatalogTest {
     @Test
     void completesConsistencyLevels() {
         assertThat(complete("MURMUR LEVEL READ QU")).containsExactly("QUORUM");
-        assertThat(complete("murmur level read local")).containsExactly("local_one", "local_quorum");
+        assertThat(complete("murmur level read local")).containsExactly("local_one", "local_quorum", "local_serial");
         assertThat(complete("\\level ")).contains("quorum", "read", "write");
         assertThat(complete("\\level read o")).containsExactly("one");
     }
