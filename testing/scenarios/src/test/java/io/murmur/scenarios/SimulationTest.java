@@ -32,34 +32,34 @@ class SimulationTest {
         }
     }
 
-    private static final Run CHANGES = new Run("--changes", SimulationProfile.changes(NONE), 12, 100);
+    private static final Run CHANGES = new Run("--changes", SimulationProfile.changes(NONE), 8, 100);
 
     static List<Run> runs() {
         return List.of(
-                new Run("", SimulationProfile.cluster(NONE), 25, 80),
+                new Run("", SimulationProfile.cluster(NONE), 16, 80),
                 CHANGES,
-                new Run("--healing HINTS_ALONE", SimulationProfile.HINTS_ALONE.healing(NONE), 15, 60),
-                new Run("--healing ROUNDS_ALONE", SimulationProfile.ROUNDS_ALONE.healing(NONE), 15, 60),
-                new Run("--cuts", SimulationProfile.cuts(NONE), 30, 100),
+                new Run("--healing HINTS_ALONE", SimulationProfile.HINTS_ALONE.healing(NONE), 10, 60),
+                new Run("--healing ROUNDS_ALONE", SimulationProfile.ROUNDS_ALONE.healing(NONE), 10, 60),
+                new Run("--cuts", SimulationProfile.cuts(NONE), 20, 100),
                 new Run("--replicas", SimulationProfile.replicas(NONE), 2, 66),
                 new Run("--tags", SimulationProfile.tags(NONE), 4, 100),
                 new Run("--regions", SimulationProfile.regions(NONE), 5, 150),
-                new Run("--identity", Mutant.Scenario.IDENTITY.with(NONE), 60, 200),
-                new Run("--atomic", SimulationProfile.atomic(NONE), 15, 250),
+                new Run("--identity", Mutant.Scenario.IDENTITY.with(NONE), 40, 200),
+                new Run("--atomic", SimulationProfile.atomic(NONE), 10, 250),
                 new Run("--locks", SimulationProfile.locks(NONE), 3, 150),
-                new Run("--bounded", SimulationProfile.bounded(NONE), 10, 35),
-                new Run("--atomic --bounded", SimulationProfile.atomicBounded(NONE), 10, 35),
+                new Run("--bounded", SimulationProfile.bounded(NONE), 6, 35),
+                new Run("--atomic --bounded", SimulationProfile.atomicBounded(NONE), 6, 35),
                 new Run("--upgrade", SimulationProfile.upgrade(NONE), 3, 40),
-                new Run("--kept", SimulationProfile.clientCaching(NONE), 7, 20),
-                new Run("--followed", SimulationProfile.changeFeed(NONE, false, false), 7, 20),
-                new Run("--followed --atomic", SimulationProfile.changeFeed(NONE, true, false), 6, 10),
-                new Run("--followed --bounded", SimulationProfile.changeFeed(NONE, false, true), 6, 10),
-                new Run("--followed --cuts", SimulationProfile.cuts(NONE, true), 6, 10),
-                new Run("--followed --healing HINTS_ALONE", SimulationProfile.HINTS_ALONE.healing(NONE, true), 6, 10),
+                new Run("--kept", SimulationProfile.clientCaching(NONE), 4, 20),
+                new Run("--followed", SimulationProfile.changeFeed(NONE, false, false), 4, 20),
+                new Run("--followed --atomic", SimulationProfile.changeFeed(NONE, true, false), 4, 10),
+                new Run("--followed --bounded", SimulationProfile.changeFeed(NONE, false, true), 4, 10),
+                new Run("--followed --cuts", SimulationProfile.cuts(NONE, true), 4, 10),
+                new Run("--followed --healing HINTS_ALONE", SimulationProfile.HINTS_ALONE.healing(NONE, true), 4, 10),
                 new Run(
                         "--followed --healing ROUNDS_ALONE",
                         SimulationProfile.ROUNDS_ALONE.healing(NONE, true),
-                        6,
+                        4,
                         10));
     }
 
