@@ -1,6 +1,7 @@
 package io.murmur.cluster;
 
 import io.murmur.model.Cell;
+import io.murmur.model.Durability;
 import io.murmur.model.ExpiredStub;
 import io.murmur.model.Version;
 

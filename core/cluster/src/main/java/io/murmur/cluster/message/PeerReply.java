@@ -5,6 +5,7 @@ import io.murmur.model.Digest;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Message;
+import io.murmur.protocol.Origin;
 import io.murmur.protocol.wire.MessageCodec;
 import java.util.ArrayList;
 import java.util.Iterator;
