@@ -13,14 +13,17 @@ public final class ClusterVersion {
     /** The version of release 0.1.0. */
     public static final int V2 = 2;
 
+    /** The version of release 0.2.0. */
+    public static final int V3 = 3;
+
     /** The versions of the clusters in which this build can run. */
-    public static final VersionRange SUPPORTED = new VersionRange(V1, V2);
+    public static final VersionRange SUPPORTED = new VersionRange(V1, V3);
 
     /**
      * The client protocol versions of this build. Each connection negotiates one, regardless of the cluster's version.
      * Protocol version n includes the requests and the ring format of cluster version n.
      */
-    public static final VersionRange CLIENT_PROTOCOLS = new VersionRange(V1, V2);
+    public static final VersionRange CLIENT_PROTOCOLS = new VersionRange(V1, V3);
 
     private ClusterVersion() {}
 
