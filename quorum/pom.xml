@@ -20,6 +20,10 @@
       <artifactId>murmur-model</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.murmur</groupId>
       <artifactId>murmur-protocol</artifactId>
     </dependency>

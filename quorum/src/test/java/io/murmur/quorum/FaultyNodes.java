@@ -6,6 +6,7 @@ import io.murmur.cluster.Hints;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Timers;
+import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
@@ -50,9 +51,10 @@ public abstract class FaultyNodes {
     }
 
     /** Storage that queues writes and promises in a log. Entries that have not been synced are lost in a crash. */
-    public final class LoggedStorage implements Storage {
+    public static final class LoggedStorage implements Storage {
         private final Disk disk;
         private final Deque<Runnable> log = new ArrayDeque<>();
+        private final List<Key> pendingKeys = new ArrayList<>();
 
         public LoggedStorage(Disk disk) {
             this.disk = disk;
@@ -60,12 +62,24 @@ public abstract class FaultyNodes {
 
         @Override
         public void read(Key key, Consumer<ReadOutcome> callback) {
-            callback.accept(new ReadOutcome.Found(disk.held.get(key)));
+            Runnable read = () -> callback.accept(new ReadOutcome.Found(disk.held.get(key)));
+            if (pendingKeys.contains(key)) {
+                log.add(read);
+            } else {
+                read.run();
+            }
+        }
+
+        @Override
+        public ReadOutcome.@Nullable Found readFromMemory(Key key) {
+            return pendingKeys.contains(key) ? null : new ReadOutcome.Found(disk.held.get(key));
         }
 
         @Override
         public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
+            pendingKeys.add(key);
             log.add(() -> {
+                pendingKeys.remove(key);
                 disk.timestamp = Math.max(disk.timestamp, cell.version().timestamp());
                 callback.accept(new WriteOutcome.Stored(disk.held.merge(key, cell, Cell::mergePresent)));
             });
@@ -73,10 +87,7 @@ public abstract class FaultyNodes {
 
         @Override
         public void promise(long timestamp, Consumer<PromiseOutcome> callback) {
-            if (forgetsPromises) {
-                callback.accept(new PromiseOutcome.Recorded());
-                return;
-            }
+
             log.add(() -> {
                 disk.promise = Math.max(disk.promise, timestamp);
                 disk.timestamp = Math.max(disk.timestamp, timestamp);
@@ -159,6 +170,7 @@ public abstract class FaultyNodes {
             switch (message) {
                 case PeerRequest request -> shard.receive(from, request);
                 case StoreWrites request -> shard.receive(from, request);
+                case CompareDigests request -> shard.receive(from, request);
                 case Message.Reply reply -> calls.receive(from, reply);
                 default -> throw new AssertionError("unexpected message: " + message);
             }
@@ -169,10 +181,8 @@ public abstract class FaultyNodes {
 
     public final Random random;
 
-    /** Enables a mutant: promises are acknowledged without being durable, and are lost in a crash. */
-    public boolean forgetsPromises;
-
     public final Map<NodeId, Node> nodes = new LinkedHashMap<>();
+
     public final ManualShardTime time = new ManualShardTime();
     private final Ring ring;
     private final double faultRate;

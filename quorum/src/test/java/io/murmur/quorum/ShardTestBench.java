@@ -354,7 +354,8 @@ public class ShardTestBench {
     public void submit(ClientRequest request) {
         if (request instanceof ClientRequest.Put
                 || request instanceof ClientRequest.PutAll
-                || request instanceof ClientRequest.Delete) {
+                || request instanceof ClientRequest.Delete
+                || request instanceof ClientRequest.Change) {
             time.runIteration(() -> shard.coordinate(request, replies::add));
         } else {
             shard.coordinate(request, replies::add);

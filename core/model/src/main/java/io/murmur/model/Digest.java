@@ -11,6 +11,9 @@ import java.util.zip.CRC32C;
  */
 public record Digest(Version version, int checksum) {
 
+    /** Stands for an absent cell. Its version is lower than that of any cell. */
+    public static final Digest ABSENT = new Digest(Version.ZERO, 0);
+
     public static Digest of(Cell cell) {
         if (cell instanceof Cell.Tombstone tombstone) {
             return new Digest(tombstone.version(), 0);

@@ -132,20 +132,28 @@ final class CellLookup {
             callback.accept(new ReadOutcome.Found(cell));
             return;
         }
-        Cell inMemory = memtables.get(key);
-        if (tables.candidates(key, minTimestamp(inMemory)).isEmpty()) {
-            if (inMemory == null) {
-                callback.accept(ReadOutcome.Found.NOTHING);
-            } else {
-                counters.recordMemtableHit();
-                cacheAsPromoted(key, inMemory);
-                callback.accept(new ReadOutcome.Found(inMemory));
-            }
+        ReadOutcome.Found inMemory = findInMemtables(key);
+        if (inMemory != null) {
+            callback.accept(inMemory);
         } else if (reads.isFull(0)) {
             callback.accept(new ReadOutcome.Refused(StorageFault.OVERLOADED, reads.backlog()));
         } else {
-            readSsTables(key, inMemory, callback);
+            readSsTables(key, memtables.get(key), callback);
         }
+    }
+
+    /** Finds the newest cell of a key that is not in the row cache. Returns null if it may be in an SSTable. */
+    ReadOutcome.@Nullable Found findInMemtables(Key key) {
+        Cell cell = memtables.get(key);
+        if (!tables.candidates(key, minTimestamp(cell)).isEmpty()) {
+            return null;
+        }
+        if (cell == null) {
+            return ReadOutcome.Found.NOTHING;
+        }
+        counters.recordMemtableHit();
+        cacheAsPromoted(key, cell);
+        return new ReadOutcome.Found(cell);
     }
 
     static long minTimestamp(@Nullable Cell known) {

@@ -199,9 +199,13 @@ final class ShardStore implements Storage {
 
     @Override
     public ReadOutcome.@Nullable Found readFromMemory(Key key) {
-        Cell cell = log.isInFlight(key) || lateWrites.isInFlight(key) ? null : cells.cached(key);
-        if (cell == null) {
+        if (log.isInFlight(key) || lateWrites.isInFlight(key)) {
             return null;
+        }
+        Cell cell = cells.cached(key);
+        if (cell == null) {
+            ReadOutcome.Found stored = cells.findInMemtables(key);
+            return stored != null && visibleOutcome(key, stored) instanceof ReadOutcome.Found found ? found : null;
         }
         counters.recordRowCacheHit();
         return visibility.found(key, cell);

@@ -27,6 +27,7 @@ public final class CallContext {
     private final QuorumEnvironment environment;
     private final QuorumSettings settings;
     private final HybridClock hybridClock;
+    private final Replica replica;
     private final QuorumCounters counters;
     private final PeerCalls calls;
     private final ReplicaPlans plans;
@@ -56,6 +57,7 @@ public final class CallContext {
         this.environment = environment;
         this.settings = settings;
         this.hybridClock = hybridClock;
+        this.replica = replica;
         this.counters = counters;
         this.calls = environment.calls();
         this.plans = new ReplicaPlans(environment);
@@ -78,6 +80,10 @@ public final class CallContext {
 
     public HybridClock hybridClock() {
         return hybridClock;
+    }
+
+    public Replica replica() {
+        return replica;
     }
 
     public QuorumCounters counters() {

@@ -183,13 +183,18 @@ public final class LateAcknowledgements {
                         requests.storeHint(trace, plan, bit, cell);
                     }
                 }
+                case PeerReply.BallotRejected rejected -> {
+                    if (rejected.isBelow(cell)) {
+                        requests.storeHint(trace, plan, bit, cell);
+                    }
+                }
                 // The replica holds this cell or a newer one, so it needs no hint.
                 case PeerReply.WriteReply ignored -> {}
                 case PeerReply.ReadReply ignored -> {}
                 case PeerReply.DigestReply ignored -> {}
                 case PeerReply.HintStored ignored -> {}
                 case PeerReply.Accepted ignored -> {}
-                case PeerReply.BallotRejected ignored -> {}
+
                 case PeerReply.DuplicateWrite ignored -> {}
                 case PeerReply.Promised ignored -> {}
             }

@@ -1,5 +1,6 @@
 package io.murmur.quorum.paxos;
 
+import com.google.common.collect.Iterables;
 import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerReply.Link;
@@ -15,8 +16,8 @@ import io.murmur.quorum.replica.CasAcceptor;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +47,7 @@ final class CasBatch {
     private final List<Applied<?>> applied = new ArrayList<>();
     private Cell state;
     private List<TagGeneration> validTags = List.of();
+    private boolean isSpeculative;
     private boolean isChanged;
 
     private @Nullable TransactionLock lock;
@@ -94,7 +96,7 @@ final class CasBatch {
     }
 
     private boolean isAlreadyApplied(CasCall<?> call) {
-        return alreadyApplied.stream().anyMatch(done -> done.call() == call);
+        return Iterables.any(alreadyApplied, done -> done.call() == call);
     }
 
     /**
@@ -116,6 +118,15 @@ final class CasBatch {
         return !tags.isEmpty() && !(tags.equals(validTags) && queue.arrivedBeforePrepare(call));
     }
 
+    /**
+     * Applies the queued operations to a cell that may be stale. Stops at an operation that would fail, because it may
+     * succeed on the current cell.
+     */
+    void applySpeculatively() {
+        isSpeculative = true;
+        applyAll();
+    }
+
     /** Applies the queued operations, up to the batch limit. */
     void applyAll() {
         long nowNanos = context.now();
@@ -123,7 +134,8 @@ final class CasBatch {
         alreadyApplied.forEach(done -> isFirst(done.call(), operationIds));
         for (CasCall<?> call : queue.all()) {
             // Even a first attempt may be a duplicate. Defer it until a prepare request has asked the replicas.
-            boolean needsDuplicateCheck = call.origin() != null && !queue.isCheckedForDuplicates(call);
+            boolean needsDuplicateCheck =
+                    !isSpeculative && call.origin() != null && !queue.isCheckedForDuplicates(call);
             if (call.isCompleted() || isAlreadyApplied(call) || needsDuplicateCheck) {
                 continue;
             }
@@ -136,10 +148,10 @@ final class CasBatch {
                 break;
             }
             TransactionLock heldLock = TransactionLock.of(state);
-            if (heldLock == null || call.canBypass(heldLock)) {
-                apply(call, nowNanos);
-            } else {
+            if (heldLock != null && !call.canBypass(heldLock)) {
                 lock = heldLock;
+            } else if (!apply(call, nowNanos)) {
+                break;
             }
         }
     }
@@ -150,15 +162,18 @@ final class CasBatch {
         return origin == null || operationIds.add(origin.version());
     }
 
-    private void apply(CasCall<?> call, long nowNanos) {
+    /** Applies or fails an operation. Returns false if it must wait for a later batch instead. */
+    private boolean apply(CasCall<?> call, long nowNanos) {
         Cell.Live held = Cell.visible(state, wallMillis);
         Applied<?> operation = call.apply(Cell.valueOrTombstone(state, wallMillis), wallMillis, nowNanos);
         Failure rejection = !call.isTransactionStep() && operation.step() instanceof ChangeFunction.Step.Put<?> put
                 ? context.limits().replacementRejection(call.trace().key(), put.value(), held)
                 : null;
         if (rejection != null) {
-            queue.fail(call, rejection);
-            return;
+            if (!isSpeculative) {
+                queue.fail(call, rejection);
+            }
+            return !isSpeculative;
         }
         applied.add(operation);
         Version lastChange = call.isRewrite() ? state.lastChange() : ballot;
@@ -175,6 +190,7 @@ final class CasBatch {
                 state = new Cell.Tombstone(ballot, removes ? lastChange : state.lastChange());
             }
         }
+        return true;
     }
 
     boolean isEmpty() {
@@ -193,8 +209,21 @@ final class CasBatch {
                 && applied.stream().noneMatch(operation -> operation.call().isPossibleRetry());
     }
 
+    /** Returns whether any operation has an id, which replicas must check for duplicates. */
+    boolean hasIds() {
+        return Iterables.any(applied, operation -> operation.call().origin() != null);
+    }
+
+    /** Returns whether an operation has an id but changed nothing, so that the proposal does not carry its id. */
+    boolean hasUnrecordedIds() {
+        return Iterables.any(
+                applied,
+                operation ->
+                        operation.call().origin() != null && operation.step() instanceof ChangeFunction.Step.Keep<?>);
+    }
+
     boolean expectsFollowUp() {
-        return applied.stream().anyMatch(operation -> operation.call().expectsFollowUp());
+        return Iterables.any(applied, operation -> operation.call().expectsFollowUp());
     }
 
     boolean isChanged() {
@@ -203,6 +232,9 @@ final class CasBatch {
 
     /** Returns all operations, starting with those that an earlier attempt applied. */
     List<Applied<?>> operations() {
+        if (alreadyApplied.isEmpty()) {
+            return applied;
+        }
         List<Applied<?>> all = new ArrayList<>(alreadyApplied);
         all.addAll(applied);
         return all;
@@ -232,20 +264,22 @@ final class CasBatch {
      * Returns the link from the result to its parent cell. If the parent is not settled, also includes its ancestors,
      * which the acceptors may not know but may need to resolve an in-doubt proposal.
      *
-     * @param isSettled whether every later operation is certain to see the current cell
+     * @param ancestors returns the link of an ancestor, or null if it is unknown or not needed
      */
-    List<Link> lineage(Cell result, boolean isSettled, PrepareResponses promised) {
-        List<PeerReply.AppliedOperation> done = PeerReply.AppliedOperation.fitInMessage(
-                operations().stream()
-                        .map(Applied::deduplicationRecord)
-                        .filter(Objects::nonNull)
-                        .iterator(),
-                result);
+    List<Link> lineage(Cell result, Function<Version, @Nullable Link> ancestors) {
+        List<PeerReply.AppliedOperation> records = new ArrayList<>();
+        for (Applied<?> operation : operations()) {
+            PeerReply.AppliedOperation done = operation.deduplicationRecord();
+            if (done != null) {
+                records.add(done);
+            }
+        }
+        List<PeerReply.AppliedOperation> done = PeerReply.AppliedOperation.fitInMessage(records.iterator(), result);
         List<Link> lineage = new ArrayList<>();
         Link link = new Link(result.version(), current == null ? null : current.version(), done);
         while (link != null && lineage.size() <= CasAcceptor.MAX_ANCESTOR_LINKS) {
             lineage.add(link);
-            link = isSettled || link.basis() == null ? null : promised.linkOf(link.basis());
+            link = link.basis() == null ? null : ancestors.apply(link.basis());
         }
         return List.copyOf(lineage);
     }

@@ -60,6 +60,11 @@ final class CasFairness {
         }
     }
 
+    /** Returns whether another coordinator has recently preempted this one on the key. */
+    boolean isContended(Key key) {
+        return periods.containsKey(key);
+    }
+
     /** Returns the remaining yield time of a key, or 0. */
     long remainingNanos(Key key, long now) {
         YieldPeriod period = periods.isEmpty() ? null : periods.get(key);

@@ -1,13 +1,16 @@
 package io.murmur.quorum.paxos;
 
+import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerReply.Link;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
+import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.Level;
 import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.protocol.Origin;
@@ -21,6 +24,7 @@ import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.paxos.CasCall.Applied;
 import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.replica.CasAcceptor;
+import io.murmur.quorum.replica.Replica;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -46,6 +50,11 @@ import org.jspecify.annotations.Nullable;
  * <p>When a shard changes a key repeatedly, replicas promise its next ballot as they accept a cell
  * ({@link PreparedBallot}). The next proposal skips the prepare phase, because a majority held exactly that cell when
  * it promised.
+ * <h2>Fast path</h2>
+ *
+ * <p>With up to three replicas, the local replica and any peer form a majority. The operations are then applied to the
+ * local cell immediately, and one round trip checks that this cell was current (decision 0058). If it was not, both
+ * phases follow.
  * <h2>Plain writes</h2>
  *
  * <p>Plain writes do not run Paxos, but a write that arrives below a promised ballot is not acknowledged, and is
@@ -82,6 +91,8 @@ final class CasProposer implements PendingOperation {
     private enum Phase {
         PREPARING,
         ACCEPTING,
+        /** Checking that the local cell is current, for operations that change nothing. */
+        CONFIRMING,
         PAUSED,
         ENDED
     }
@@ -103,7 +114,7 @@ final class CasProposer implements PendingOperation {
      * A cell that the replicas are asked to accept.
      *
      * @param operations the operations that produced the cell
-     * @param isInOneTrip whether its ballot was promised together with the previous cell
+     * @param isInOneTrip whether it needed no separate prepare phase
      * @param next the ballot to promise together with this cell, or null
      */
     private record Proposal(
@@ -131,6 +142,10 @@ final class CasProposer implements PendingOperation {
     private boolean isFollowUp;
 
     private boolean isTimeoutShortened;
+    /** Whether the fast path has been tried since the last batch completed. */
+    private boolean hasTriedFastPath;
+    /** The read-only batch that is being confirmed. */
+    private @Nullable CasBatch unconfirmed;
 
     /** Creates a proposer for {@code key}, and queues its first operation. */
     CasProposer(CallContext context, Shared shared, Key key, Level level, ReplicaPlan plan, CasCall<?> first) {
@@ -140,10 +155,10 @@ final class CasProposer implements PendingOperation {
         this.level = level;
         this.queue = new CasQueue(context);
         this.timer = new CasTimer(context, shared.fairness(), key);
-        this.lockWaiter = new TransactionLockWaiter(context.environment().storage(), shared.resolveLock(), key);
-        this.round = new CasRound(context, plan, level, false, 0);
+        this.lockWaiter = new TransactionLockWaiter(shared.resolveLock(), key);
+        this.round = new CasRound(context, plan, level, 0);
         this.trace = first.trace();
-        this.ballot = context.hybridClock().stamp();
+        this.ballot = Version.ZERO;
         add(first);
     }
 
@@ -210,14 +225,19 @@ final class CasProposer implements PendingOperation {
         queue.onRoundStart();
         PreparedBallot prepared = shared.preparedBallots().take(key, plan.epoch(), level);
         isFollowUp = prepared != null;
-        if (prepared == null && doubts.isEmpty() && lockWaiter.isLockedLocally(plan, queue)) {
-            pause(isWaitingForOtherRegion() ? REMOTE_LOCK_POLL_NANOS : CasTimer.LOCK_POLL_NANOS, this::start);
-            return;
-        }
         if (prepared != null
                 && doubts.isEmpty()
                 && queue.canUsePreparedBallot(prepared)
                 && tryPreparedBallot(prepared, plan)) {
+            return;
+        }
+        ReadOutcome.Found local =
+                plan.self() >= 0 && doubts.isEmpty() ? context.replica().readFromMemory(key, true) : null;
+        if (prepared == null && local != null && lockWaiter.isLockedLocally(local.cell(), queue)) {
+            pause(isWaitingForOtherRegion() ? REMOTE_LOCK_POLL_NANOS : CasTimer.LOCK_POLL_NANOS, this::start);
+            return;
+        }
+        if (local != null && canUseFastPath(plan) && tryFastPath(local.cell(), plan)) {
             return;
         }
         ballot = context.hybridClock().stamp();
@@ -253,16 +273,63 @@ final class CasProposer implements PendingOperation {
             return false;
         }
         ballot = next;
-        queue.skipDuplicateCheck();
         CasBatch batch = new CasBatch(context, queue, prepared.cell(), ballot);
-        batch.applyAll();
-        if (phase == Phase.ENDED) {
-            return true;
-        }
+        batch.applySpeculatively();
         if (!batch.isChanged()) {
             return false;
         }
-        accept(batch.cell(), batch, batch.lineage(batch.cell(), true, round.promised()), plan, true);
+        accept(batch.cell(), batch, batch.lineage(batch.cell(), version -> null), plan, true, null);
+        return true;
+    }
+
+    private boolean canUseFastPath(ReplicaPlan plan) {
+        return !hasTriedFastPath
+                && context.environment().ring().current().version() >= ClusterVersion.V3
+                && CasRound.isMajorityWithAnyPeer(plan, level)
+                && !queue.hasPossibleRetry()
+                && !shared.fairness().isContended(key);
+    }
+
+    /**
+     * Applies the queued operations to the local replica's cell, and starts the round trip that validates the result.
+     *
+     * @return false if a prepare phase is needed
+     */
+    private boolean tryFastPath(@Nullable Cell local, ReplicaPlan plan) {
+        hasTriedFastPath = true;
+        ballot = context.hybridClock().stamp();
+        if (local != null && !ballot.isAfter(local.version())) {
+            return false;
+        }
+        CasBatch batch = new CasBatch(context, queue, local, ballot);
+        batch.applySpeculatively();
+        if (batch.isEmpty() || batch.hasUnrecordedIds()) {
+            return false;
+        }
+        return batch.isChanged() ? tryConditionalAccept(batch, local, plan) : tryConfirm(batch, local, plan);
+    }
+
+    private boolean tryConditionalAccept(CasBatch batch, @Nullable Cell local, ReplicaPlan plan) {
+        Replica replica = context.replica();
+        List<Link> lineage = batch.lineage(batch.cell(), version -> replica.linkOf(key, version));
+        if (!replica.tryPromise(key, lineage.getFirst(), context.calls().nextId())) {
+            return false;
+        }
+        accept(batch.cell(), batch, lineage, plan, true, local == null ? Digest.ABSENT : Digest.of(local));
+        return true;
+    }
+
+    /** Confirms a batch that changes nothing in the same way as a SERIAL read, without a promise. */
+    private boolean tryConfirm(CasBatch batch, @Nullable Cell local, ReplicaPlan plan) {
+        if (batch.hasIds()
+                || !context.replica().isSettled(key, local)
+                || (local != null && context.limits().expiredWithinClockSkew(local, context.wallMillis()))) {
+            return false;
+        }
+        unconfirmed = batch;
+        if (nextRound(Phase.CONFIRMING, plan)) {
+            round.confirm(trace, new PeerRequest.ReadDigest(id, plan.epoch(), deadlineNanos, key), local);
+        }
         return true;
     }
 
@@ -272,12 +339,7 @@ final class CasProposer implements PendingOperation {
         phase = phaseOfRound;
         id = context.calls().open(this);
         isTimeoutShortened = false;
-        round = new CasRound(
-                context,
-                plan,
-                level,
-                phaseOfRound == Phase.ACCEPTING,
-                context.plans().alive(plan));
+        round = new CasRound(context, plan, level, context.plans().alive(plan));
         if (round.responses().cannotSucceed() && waitForReplicas()) {
             return false;
         }
@@ -311,18 +373,19 @@ final class CasProposer implements PendingOperation {
     }
 
     private void send(PeerRequest request) {
-        CasRound current = round;
-        current.sendToPeers(trace, request);
+        round.sendToPeers(trace, request);
         // The local replica comes last: it may reply synchronously, which may end this round or start the next.
-        if (round == current) {
-            current.sendToSelf(trace, request);
-        }
+        round.sendToSelf(trace);
     }
 
     @Override
     public void receive(long replyId, int index, PeerReply reply) {
         if (replyId == id && phase != Phase.ENDED && round.recordReply(index, reply)) {
-            advance();
+            if (round.canAcceptLocally()) {
+                round.sendToSelf(trace);
+            } else {
+                advance();
+            }
         }
     }
 
@@ -330,16 +393,32 @@ final class CasProposer implements PendingOperation {
         switch (phase) {
             case PREPARING, ACCEPTING -> {
                 if (round.responses().isMet()) {
-                    if (phase == Phase.PREPARING) {
-                        validateTags();
-                    } else {
+                    if (phase == Phase.ACCEPTING) {
                         accepted();
+                    } else if (round.responses().acknowledged() == round.plan().localMask()) {
+                        // A sole replica promises synchronously, so a chain of operations could overflow the stack.
+                        timer.after(0, this::validateTags);
+                    } else {
+                        validateTags();
                     }
                 } else if (round.responses().cannotSucceed() && !round.mayAllReject()) {
                     abandonRound();
                 } else if (round.preemptingVersion() != null && !isTimeoutShortened) {
                     isTimeoutShortened = true;
                     timer.after(timer.preemptedTimeoutNanos(deadlineNanos), this::onRoundTimeout);
+                }
+            }
+            case CONFIRMING -> {
+                if (round.responses().isMet()) {
+                    CasBatch batch = Objects.requireNonNull(unconfirmed);
+                    Cell current = batch.current();
+                    complete(
+                            batch.operations(),
+                            current == null ? null : current.version(),
+                            round.responses().counted());
+                } else {
+                    // Do not wait for the other peer, which may be stalled.
+                    start();
                 }
             }
             case PAUSED, ENDED -> {}
@@ -390,7 +469,7 @@ final class CasProposer implements PendingOperation {
     /** Abandons a phase whose replies take too long, and retries. */
     private void onRoundTimeout() {
         if (round.preemptingVersion() == null) {
-            trace.timedOut(Action.PREPARE, Action.ACCEPT);
+            trace.timedOut(Action.PREPARE, Action.ACCEPT, Action.DIGEST);
             restart(Reason.REPLACEMENT);
         } else {
             onPreempted(round.preemptingVersion());
@@ -479,12 +558,10 @@ final class CasProposer implements PendingOperation {
             completeReadOnly(batch, current);
         } else {
             Cell cell = batch.isChanged() ? batch.cell() : batch.unchangedCell();
-            accept(
-                    cell,
-                    batch,
-                    batch.lineage(cell, current == null || round.isSettled(current), round.promised()),
-                    round.plan(),
-                    false);
+            boolean isSettled = current == null || round.isSettled(current);
+            List<Link> lineage = batch.lineage(
+                    cell, version -> isSettled ? null : round.promised().linkOf(version));
+            accept(cell, batch, lineage, round.plan(), false, null);
         }
     }
 
@@ -502,13 +579,30 @@ final class CasProposer implements PendingOperation {
 
     // ---- accept phase
 
-    private void accept(Cell cell, CasBatch batch, List<Link> lineage, ReplicaPlan plan, boolean isInOneTrip) {
+    /**
+     * Starts the accept phase.
+     *
+     * @param basis the condition, if only the local replica has promised the ballot; otherwise null
+     */
+    private void accept(
+            Cell cell,
+            CasBatch batch,
+            List<Link> lineage,
+            ReplicaPlan plan,
+            boolean isInOneTrip,
+            @Nullable Digest basis) {
         Version next = (isFollowUp || batch.expectsFollowUp()) && cell.weightBytes() <= PreparedBallot.MAX_BYTES
                 ? context.hybridClock().stamp()
                 : null;
         proposal = new Proposal(cell, batch.operations(), isInOneTrip, next);
         if (nextRound(Phase.ACCEPTING, plan)) {
-            send(new PeerRequest.Accept(id, plan.epoch(), deadlineNanos, key, cell, lineage, next));
+            PeerRequest request =
+                    new PeerRequest.Accept(id, plan.epoch(), deadlineNanos, key, cell, lineage, next, basis);
+            if (basis == null) {
+                send(request);
+            } else {
+                round.sendToPeers(trace, request);
+            }
         }
     }
 
@@ -545,6 +639,7 @@ final class CasProposer implements PendingOperation {
         timer.stop();
         phase = Phase.PAUSED;
         proposal = null;
+        hasTriedFastPath = false;
         timer.resetConflicts();
         int required = round.responses().required();
         all.forEach(applied -> applied.complete(version, holders, required));
@@ -564,7 +659,7 @@ final class CasProposer implements PendingOperation {
             InDoubtProposals.addModifying(proposal.operations(), inDoubt);
         }
         if (call.trace() == trace) {
-            trace.timedOut(Action.PREPARE, Action.ACCEPT);
+            trace.timedOut(Action.PREPARE, Action.ACCEPT, Action.DIGEST);
         }
         queue.fail(call, round.timeout(inDoubt.contains(call) ? Effect.UNKNOWN : Effect.NONE));
         if (phase != Phase.ENDED && queue.areAllCompleted()) {
@@ -608,7 +703,7 @@ final class CasProposer implements PendingOperation {
     @Override
     public void ringChanged() {
         switch (phase) {
-            case PREPARING, ACCEPTING -> {
+            case PREPARING, ACCEPTING, CONFIRMING -> {
                 if (context.plans().isOutdated(round.plan())) {
                     restart(Reason.RING_CHANGE);
                 } else {

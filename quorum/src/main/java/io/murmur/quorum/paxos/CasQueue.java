@@ -1,5 +1,6 @@
 package io.murmur.quorum.paxos;
 
+import com.google.common.collect.Iterables;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Version;
@@ -27,7 +28,7 @@ final class CasQueue {
     private final Deque<CasCall<?>> waiting = new ArrayDeque<>();
     /** Operations that arrived after the current prepare request was sent. */
     private final Set<CasCall<?>> lateArrivals = new HashSet<>();
-    /** Operations that the current prepare request checks for duplicates, or that need no check. */
+    /** Operations that the current prepare request checks for duplicates. */
     private final Set<CasCall<?>> checkedForDuplicates = new HashSet<>();
 
     CasQueue(CallContext context) {
@@ -159,10 +160,9 @@ final class CasQueue {
         return isAny;
     }
 
-    /** Exempts all queued operations from the duplicate check; see {@link #canUsePreparedBallot}. */
-    void skipDuplicateCheck() {
-        checkedForDuplicates.clear();
-        checkedForDuplicates.addAll(waiting);
+    /** Returns whether any operation may have been applied by an earlier attempt. */
+    boolean hasPossibleRetry() {
+        return Iterables.any(waiting, CasCall::isPossibleRetry);
     }
 
     /**

@@ -4,6 +4,7 @@ import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
+import io.murmur.model.Digest;
 import io.murmur.model.Level;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
@@ -14,10 +15,11 @@ import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.plan.QuorumRule;
 import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.plan.ResponseTracker;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One Paxos phase, prepare or accept: sends a request to all live replicas and collects their replies. Sets of replicas
+ * One round trip of an atomic operation: sends a request to all live replicas and collects their replies. Sets of replicas
  * are bit masks of indexes in the plan.
  */
 final class CasRound {
@@ -30,16 +32,20 @@ final class CasRound {
 
     private final CallContext context;
     private final QuorumRule rule;
-    private final boolean isAccepting;
 
     /** Replicas that take no part in this phase, and only receive its result: other regions' at LOCAL_SERIAL. */
     private final int learners;
 
     private final int alive;
+    private @Nullable PeerRequest request;
+    /** The digest that confirms the local cell; used only with a digest request. */
+    private @Nullable Digest expected;
+
+    private int contacted;
     private int replied;
     /** Replicas that rejected the ballot and will also reject any duplicate of the request. */
     private int preempted;
-    /** Replicas that rejected the request with a transient failure and need a hint. */
+    /** Replicas that rejected the request with a transient failure or an unmet condition, and need a hint. */
     private int rejecting;
 
     private @Nullable Version preemptingVersion;
@@ -49,10 +55,9 @@ final class CasRound {
     /**
      * Creates a Paxos phase, without sending its request.
      *
-     * @param isAccepting true for the accept phase, false for the prepare phase
      * @param alive the replicas that are alive
      */
-    CasRound(CallContext context, ReplicaPlan plan, Level level, boolean isAccepting, int alive) {
+    CasRound(CallContext context, ReplicaPlan plan, Level level, int alive) {
         this.context = context;
         this.plan = plan;
         this.rule = plan.rule(level);
@@ -60,7 +65,7 @@ final class CasRound {
         this.responses = new ResponseTracker(plan, rule, alive);
         this.startedNanos = context.now();
         this.promised = new PrepareResponses(plan.size());
-        this.isAccepting = isAccepting;
+
         this.alive = alive & ~learners;
     }
 
@@ -80,18 +85,49 @@ final class CasRound {
         return promised;
     }
 
-    void sendToPeers(TraceRecorder trace, PeerRequest request) {
-        for (int index = 0; index < plan.size(); index++) {
-            if (index != plan.self() && (alive & (1 << index)) != 0) {
-                context.requests().send(trace, plan, index, request, trace.reason());
-            }
+    /**
+     * Returns whether this node is an acceptor that forms a majority with any one other acceptor, but not alone. This
+     * is the case with two or three replicas.
+     */
+    static boolean isMajorityWithAnyPeer(ReplicaPlan plan, Level level) {
+        return plan.self() >= 0 && !plan.isJoint() && plan.rule(level).requiredInCurrentList() == 2;
+    }
+
+    /** Sends this round's request to the other live acceptors. */
+    void sendToPeers(TraceRecorder trace, PeerRequest sent) {
+        request = sent;
+        contacted = alive & ~plan.localMask();
+        for (int left = contacted; left != 0; left &= left - 1) {
+            context.requests().send(trace, plan, Integer.numberOfTrailingZeros(left), sent, trace.reason());
         }
     }
 
-    void sendToSelf(TraceRecorder trace, PeerRequest request) {
+    /** Sends the request to the local replica, if any, which may reply before this method returns. */
+    void sendToSelf(TraceRecorder trace) {
         if (plan.self() >= 0) {
-            context.requests().send(trace, plan, plan.self(), request, trace.reason());
+            contacted |= plan.localMask();
+            PeerRequest local = request instanceof PeerRequest.Accept accept
+                    ? accept.unconditional()
+                    : Objects.requireNonNull(request);
+            context.requests().send(trace, plan, plan.self(), local, trace.reason());
         }
+    }
+
+    /**
+     * Returns whether a peer has accepted a conditional proposal that the local replica has not received yet. Until a
+     * peer does, the proposal may be based on a stale cell, and must not be stored.
+     */
+    boolean canAcceptLocally() {
+        return request instanceof PeerRequest.Accept
+                && responses.acknowledged() != 0
+                && (plan.localMask() & ~contacted) != 0;
+    }
+
+    /** Asks the peers whether they hold the same settled cell as the local replica. */
+    void confirm(TraceRecorder trace, PeerRequest.ReadDigest read, @Nullable Cell local) {
+        expected = local == null ? null : Digest.of(local);
+        responses.acknowledge(plan.self());
+        sendToPeers(trace, read);
     }
 
     /** Records a reply. Returns false if it is a duplicate or does not belong to this phase. */
@@ -102,14 +138,14 @@ final class CasRound {
         }
         switch (reply) {
             case PeerReply.Promised promise -> {
-                if (isAccepting) {
+                if (!(request instanceof PeerRequest.Prepare)) {
                     return false;
                 }
                 promised.add(index, promise);
                 responses.acknowledge(index);
             }
             case PeerReply.Accepted ignored -> {
-                if (!isAccepting) {
+                if (!(request instanceof PeerRequest.Accept)) {
                     return false;
                 }
                 responses.acknowledge(index);
@@ -118,6 +154,7 @@ final class CasRound {
                 // A rejection based on the promise floor is not conclusive: the replica may have accepted the cell and
                 // forgotten it.
                 preempted |= rejected.version().isSynthetic() ? 0 : bit;
+                rejecting |= request instanceof PeerRequest.Accept accept && rejected.isBelow(accept.cell()) ? bit : 0;
                 responses.markFailed(index);
                 if (preemptingVersion == null || rejected.version().isAfter(preemptingVersion)) {
                     preemptingVersion = rejected.version();
@@ -139,8 +176,14 @@ final class CasRound {
             case PeerReply.ReadReply ignored -> {
                 return false;
             }
-            case PeerReply.DigestReply ignored -> {
-                return false;
+            case PeerReply.DigestReply found -> {
+                if (!(request instanceof PeerRequest.ReadDigest)) {
+                    return false;
+                }
+                if (Objects.equals(found.digest(), expected)
+                        && found.settledState() == PeerReply.SettledState.SETTLED) {
+                    responses.acknowledge(index);
+                }
             }
         }
         replied |= bit;
@@ -173,16 +216,16 @@ final class CasRound {
      * all replicas reject the proposal, it certainly had no effect.
      */
     boolean mayAllReject() {
-        return isAccepting
+        return request instanceof PeerRequest.Accept
                 && preemptingVersion != null
-                && (alive & ~replied) != 0
+                && (contacted & ~replied) != 0
                 && (replied & ~preempted) == 0
                 && !context.plans().isOutdated(plan);
     }
 
     /** Returns whether any replica may have accepted the proposal or may still do so. */
     boolean mayBeAccepted() {
-        return (alive & ~preempted) != 0;
+        return (contacted & ~preempted) != 0;
     }
 
     @Nullable
@@ -208,17 +251,13 @@ final class CasRound {
             PeerRequest write = new PeerRequest.Write(id, plan.epoch(), trace.deadlineNanos(), trace.key(), cell);
             context.requests().send(trace, plan, Integer.numberOfTrailingZeros(left), write, trace.reason());
         }
-        int silent = (alive & ~replied & ~localMask()) | sent;
+        int silent = (alive & ~replied & ~plan.localMask()) | sent;
         if (silent != 0) {
             context.lateAcknowledgements().await(id, trace, plan, cell, silent, null);
         }
         context.requests()
-                .storeHint(trace, plan, (unreachable() | rejecting | (recipients & ~sent)) & ~localMask(), cell);
+                .storeHint(trace, plan, (unreachable() | rejecting | (recipients & ~sent)) & ~plan.localMask(), cell);
         return silent != 0;
-    }
-
-    private int localMask() {
-        return plan.self() < 0 ? 0 : 1 << plan.self();
     }
 
     /** Returns the replicas whose promise reported exactly this cell. */

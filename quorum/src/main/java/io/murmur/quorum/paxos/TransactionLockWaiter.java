@@ -1,8 +1,7 @@
 package io.murmur.quorum.paxos;
 
-import io.murmur.cluster.Storage;
+import io.murmur.model.Cell;
 import io.murmur.model.Key;
-import io.murmur.quorum.plan.ReplicaPlan;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -12,14 +11,13 @@ final class TransactionLockWaiter {
     /** Maximum number of consecutive checks that trust the local replica, which may have missed the lock's release. */
     private static final int MAX_LOCAL_CHECKS = 16;
 
-    private final Storage storage;
     private final BiConsumer<Key, TransactionLock> resolveLock;
     private final Key key;
     private int localChecks;
     private @Nullable TransactionLock lock;
 
-    TransactionLockWaiter(Storage storage, BiConsumer<Key, TransactionLock> resolveLock, Key key) {
-        this.storage = storage;
+    TransactionLockWaiter(BiConsumer<Key, TransactionLock> resolveLock, Key key) {
+
         this.resolveLock = resolveLock;
         this.key = key;
     }
@@ -49,10 +47,8 @@ final class TransactionLockWaiter {
      * Returns whether the local replica holds a lock that blocks all queued operations. A prepare request would then
      * only preempt the lock's holder.
      */
-    boolean isLockedLocally(ReplicaPlan plan, CasQueue queue) {
-        Storage.ReadOutcome.Found local =
-                plan.self() < 0 || localChecks == MAX_LOCAL_CHECKS ? null : storage.readFromMemory(key);
-        TransactionLock held = local == null ? null : TransactionLock.of(local.cell());
+    boolean isLockedLocally(@Nullable Cell local, CasQueue queue) {
+        TransactionLock held = localChecks == MAX_LOCAL_CHECKS ? null : TransactionLock.of(local);
         if (held == null || queue.canAnyBypass(held)) {
             localChecks = 0;
             return false;

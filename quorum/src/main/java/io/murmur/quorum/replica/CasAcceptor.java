@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Promises are in memory, and are retired once the key holds a cell at least as high as the ballot. Promises lost to
  * a restart or to eviction are covered by each slot's <i>floor</i>: a timestamp up to which every ballot counts as
- * promised and no cell counts as settled. The storage persists the highest timestamp that may have been promised.
+ * promised and no cell counts as settled. {@link PromiseBound} persists the floor that applies after a restart.
  */
 public final class CasAcceptor implements PaxosPromises {
 
@@ -78,7 +78,7 @@ public final class CasAcceptor implements PaxosPromises {
 
     private final Lineages lineages = new Lineages();
 
-    /** Maps each operation id to the version of the last cell proposed with it; oldest entry first. */
+    /** Maps each operation id to the version of the first cell proposed with it; oldest entry first. */
     private final Map<OperationKey, Version> cellsByOperation = new LinkedHashMap<>();
 
     private final LargeResults largeResults = new LargeResults();
@@ -355,6 +355,13 @@ public final class CasAcceptor implements PaxosPromises {
         }
     }
 
+    /** Returns the link from a cell to its parent, or null if it is unknown. */
+    @Nullable
+    Link linkOf(Key key, Version version) {
+        Proposal known = lineages.of(key).get(version);
+        return known == null ? null : known.link();
+    }
+
     /** Returns whether this replica recently accepted the proposal with this version. */
     boolean wasAccepted(Key key, Version version) {
         Proposal known = lineages.of(key).get(version);
@@ -380,8 +387,8 @@ public final class CasAcceptor implements PaxosPromises {
     }
 
     private void recordOperation(OperationKey operation, Version cell) {
-        cellsByOperation.remove(operation);
-        cellsByOperation.put(operation, cell);
+        Version first = cellsByOperation.remove(operation);
+        cellsByOperation.put(operation, first == null ? cell : first);
         if (cellsByOperation.size() > MAX_OPERATION_IDS) {
             Iterator<OperationKey> oldest = cellsByOperation.keySet().iterator();
             oldest.next();
@@ -389,15 +396,14 @@ public final class CasAcceptor implements PaxosPromises {
         }
     }
 
-    /**
-     * Returns whether a proposal contains an operation that another proposal already contained. Checks only proposals
-     * that skipped the prepare phase, which normally detects such duplicates.
-     */
+    /** Returns whether a ballot was promised as part of an accept request, without a check for duplicate operations. */
+    boolean isPromisedAhead(Key key, Version ballot) {
+        Promise promise = promises.get(key);
+        return promise != null && promise.isPromisedAhead && promise.ballot.equals(ballot);
+    }
+
+    /** Returns whether a proposal contains an operation that an earlier proposal contained. */
     boolean repeatsOperation(Key key, Link link) {
-        Promise promise = promises.isEmpty() || link.operations().isEmpty() ? null : promises.get(key);
-        if (promise == null || !promise.isPromisedAhead || !promise.ballot.equals(link.version())) {
-            return false;
-        }
         for (PeerReply.AppliedOperation done : link.operations()) {
             Version cell = cellsByOperation.get(new OperationKey(key, done.name()));
             if (cell != null && !cell.equals(link.version())) {

@@ -1,5 +1,6 @@
 package io.murmur.quorum.replica;
 
+import com.google.common.collect.Iterables;
 import io.murmur.cluster.message.PeerReply.AppliedOperation;
 import io.murmur.cluster.message.PeerReply.Link;
 import io.murmur.model.Key;
@@ -30,7 +31,7 @@ final class LargeResults {
 
     /** Stores the large results of a link, and returns the link without them. */
     Link extract(Key key, Link link) {
-        if (link.operations().stream().noneMatch(AppliedOperation::isLarge)) {
+        if (!Iterables.any(link.operations(), AppliedOperation::isLarge)) {
             return link;
         }
         List<AppliedOperation> operations = new ArrayList<>();

@@ -33,6 +33,7 @@ import io.murmur.quorum.common.QuorumSettings;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +61,7 @@ public final class Replica {
     private final Hints hints;
     private final ParkedRequests parked;
     private final CasAcceptor acceptor;
+    private final PromiseBound promiseBound;
     private final RecentWrites recentWrites;
     private final QuorumSettings settings;
     private final QuorumCounters counters;
@@ -86,6 +88,7 @@ public final class Replica {
         this.decisionPause = new DecisionPause(storage, environment.timers(), this::serveParked);
         this.hybridClock = hybridClock;
         this.acceptor = new CasAcceptor(hybridClock, storage, greatestTimestamp, greatestPromise);
+        this.promiseBound = new PromiseBound(storage, settings.maxClockDrift());
         this.recentWrites = new RecentWrites(clock, settings.maxClockDrift(), greatestTimestamp);
         this.settings = settings;
         this.counters = counters;
@@ -192,6 +195,8 @@ public final class Replica {
                         outcome -> reply.accept(
                                 digest(id, epoch, read.key(), hideIfPossiblyPurged(outcome, hasCaughtUp))));
             case PeerRequest.Prepare prepare -> prepare(prepare, epoch, hasCaughtUp, reply);
+            case PeerRequest.Accept accept
+            when accept.basis() != null -> acceptConditionally(from, accept, epoch, reply);
             case PeerRequest.Accept accept -> accept(accept, epoch, arrivedNanos, reply);
         }
     }
@@ -276,7 +281,7 @@ public final class Replica {
             reply.accept(new PeerReply.BallotRejected(prepare.id(), epoch, conflicting));
             return;
         }
-        storage.promise(prepare.ballot().timestamp(), outcome -> {
+        promiseBound.whenCovered(prepare.ballot(), outcome -> {
             switch (outcome) {
                 case PromiseOutcome.Recorded ignored ->
                     storage.read(
@@ -333,37 +338,89 @@ public final class Replica {
         return history.report(retried, prepare.ballot());
     }
 
-    private void accept(PeerRequest.Accept accept, long epoch, long arrivedNanos, Consumer<PeerReply> reply) {
-        Version version = accept.cell().version();
-        hybridClock.observe(version);
-        Version next = accept.next();
-        acceptor.recordArrival(accept.key(), next == null ? version : next);
-        // A ballot rejection implies that the cell was never stored here. That is false for a duplicate of an accepted
-        // request, so suppress the rejection and rely on the first reply.
-        Consumer<PeerReply> filteredReply = acceptor.wasAccepted(accept.key(), version)
-                ? response -> {
-                    if (!(response instanceof PeerReply.BallotRejected)) {
-                        reply.accept(response);
-                    }
-                }
-                : reply;
-        Version conflicting =
-                acceptor.repeatsOperation(accept.key(), accept.links().get(0))
-                        ? version
-                        : acceptor.accept(accept.key(), version, next, accept.id());
-        acceptor.link(accept.key(), accept.links(), conflicting == null ? version : null);
+    /** Returns whether every atomic operation with a higher ballot is certain to see a stored cell here. */
+    public boolean isSettled(Key key, @Nullable Cell held) {
+        return acceptor.settledState(key, held) == PeerReply.SettledState.SETTLED;
+    }
+
+    /** Returns the link from a cell to its parent, or null if this replica does not know it. */
+    public PeerReply.@Nullable Link linkOf(Key key, Version version) {
+        return acceptor.linkOf(key, version);
+    }
+
+    /**
+     * Promises the ballot of this shard's own proposal, which must be based on a {@link #readFromMemory} in the same
+     * task. Returns false if the promise would not be durable yet, is preempted, or is for a duplicate operation.
+     */
+    public boolean tryPromise(Key key, PeerReply.Link proposal, long requestId) {
+        return promiseBound.covers(proposal.version()) && promise(key, proposal, requestId) == null;
+    }
+
+    /** Promises a proposal's ballot in memory. Returns the conflicting version, or null on success. */
+    private @Nullable Version promise(Key key, PeerReply.Link proposal, long requestId) {
+        acceptor.recordArrival(key, proposal.version());
+        Version conflicting = acceptor.prepare(key, proposal.version(), requestId);
+        return conflicting == null && acceptor.repeatsOperation(key, proposal) ? proposal.version() : conflicting;
+    }
+
+    /** Runs both Paxos phases for a proposal whose sender forms a majority with this replica (decision 0058). */
+    private void acceptConditionally(NodeId from, PeerRequest.Accept accept, long epoch, Consumer<PeerReply> reply) {
+        hybridClock.observe(accept.cell().version());
+        Version conflicting = promise(accept.key(), accept.links().getFirst(), accept.id());
         if (conflicting != null) {
-            counters.countRejectedBallot();
-            filteredReply.accept(new PeerReply.BallotRejected(accept.id(), epoch, conflicting));
+            rejectProposal(accept, epoch, conflicting, reply);
             return;
         }
-        PendingAccept acceptance = new PendingAccept(accept, epoch, arrivedNanos, filteredReply);
-        if (next == null) {
-            acceptance.promised(new PromiseOutcome.Recorded());
-        } else {
-            hybridClock.observe(next);
-            storage.promise(next.timestamp(), acceptance::promised);
+        Digest basis = Objects.requireNonNull(accept.basis());
+        storage.read(accept.key(), outcome -> {
+            switch (outcome) {
+                case ReadOutcome.Found found -> {
+                    Cell held = found.cell();
+                    if (held == null || basis.version().isAfter(held.version()) || basis.equals(Digest.of(held))) {
+                        // Check the request again, because the ring or the promise may have changed during the read.
+                        handle(from, accept.unconditional(), reply);
+                    } else {
+                        rejectProposal(accept, epoch, held.version(), reply);
+                    }
+                }
+                case ReadOutcome.Refused refused ->
+                    reply.accept(new PeerReply.Refused(
+                            accept.id(), epoch, failure(refused.fault(), refused.detail(), Failure.Effect.NONE)));
+            }
+        });
+    }
+
+    /**
+     * Rejects a proposal, which implies that its cell was never stored here. A duplicate of an accepted request
+     * therefore gets no reply.
+     */
+    private void rejectProposal(PeerRequest.Accept accept, long epoch, Version conflicting, Consumer<PeerReply> reply) {
+        boolean isDuplicate = acceptor.wasAccepted(accept.key(), accept.cell().version());
+        acceptor.link(accept.key(), accept.links(), null);
+        counters.countRejectedBallot();
+        if (!isDuplicate) {
+            reply.accept(new PeerReply.BallotRejected(accept.id(), epoch, conflicting));
         }
+    }
+
+    private void accept(PeerRequest.Accept accept, long epoch, long arrivedNanos, Consumer<PeerReply> reply) {
+        Key key = accept.key();
+        Version version = accept.cell().version();
+        Version highest = accept.next() == null ? version : accept.next();
+        hybridClock.observe(highest);
+        acceptor.recordArrival(key, highest);
+        Version conflicting =
+                acceptor.repeatsOperation(key, accept.links().getFirst()) && acceptor.isPromisedAhead(key, version)
+                        ? version
+                        : acceptor.accept(key, version, accept.next(), accept.id());
+        if (conflicting != null) {
+            rejectProposal(accept, epoch, conflicting, reply);
+            return;
+        }
+        PendingAccept acceptance =
+                new PendingAccept(accept, epoch, arrivedNanos, acceptor.wasAccepted(key, version), reply);
+        acceptor.link(key, accept.links(), version);
+        promiseBound.whenCovered(highest, acceptance::promised);
         storage.write(accept.key(), accept.cell(), Durability.FSYNC, acceptance::written);
     }
 
@@ -573,11 +630,12 @@ public final class Replica {
         };
     }
 
-    /** Replies to an accept request once both its cell and the promise of the next ballot are durable. */
+    /** Replies to an accept request once both its cell and its promises are durable. */
     private final class PendingAccept {
         private final PeerRequest.Accept accept;
         private final long epoch;
         private final long arrivedNanos;
+        private final boolean isDuplicate;
         private final Consumer<PeerReply> reply;
         private @Nullable PromiseOutcome promised;
         private @Nullable WriteOutcome written;
@@ -586,11 +644,18 @@ public final class Replica {
          * Starts tracking an accept request.
          *
          * @param arrivedNanos the arrival time, on the monotonic clock
+         * @param isDuplicate whether this replica has admitted the same proposal before
          */
-        PendingAccept(PeerRequest.Accept accept, long epoch, long arrivedNanos, Consumer<PeerReply> reply) {
+        PendingAccept(
+                PeerRequest.Accept accept,
+                long epoch,
+                long arrivedNanos,
+                boolean isDuplicate,
+                Consumer<PeerReply> reply) {
             this.accept = accept;
             this.epoch = epoch;
             this.arrivedNanos = arrivedNanos;
+            this.isDuplicate = isDuplicate;
             this.reply = reply;
         }
 
@@ -626,7 +691,7 @@ public final class Replica {
          */
         private boolean isConclusive(WriteOutcome write) {
             return !(write instanceof WriteOutcome.Stored held)
-                    || !held.mayHaveBeenVisible()
+                    || !(isDuplicate || held.mayHaveBeenVisible())
                     || Cell.compare(held.cell(), accept.cell()) == 0;
         }
 

@@ -68,6 +68,7 @@ class CasFairnessTest {
         final Map<Key, Cell> held = new HashMap<>();
         private List<Runnable> log = new ArrayList<>();
         private boolean isSyncing;
+        private int pendingWrites;
         private final Map<NodeId, Long> lastArrivals = new HashMap<>();
         long longestNanos;
         int done;
@@ -157,12 +158,26 @@ class CasFairnessTest {
 
         @Override
         public void read(Key key, Consumer<ReadOutcome> callback) {
-            callback.accept(new ReadOutcome.Found(held.get(key)));
+            Runnable read = () -> callback.accept(new ReadOutcome.Found(held.get(key)));
+            if (pendingWrites > 0) {
+                log(read);
+            } else {
+                read.run();
+            }
+        }
+
+        @Override
+        public ReadOutcome.@Nullable Found readFromMemory(Key key) {
+            return pendingWrites > 0 ? null : new ReadOutcome.Found(held.get(key));
         }
 
         @Override
         public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
-            log(() -> callback.accept(new WriteOutcome.Stored(held.merge(key, cell, Cell::mergePresent))));
+            pendingWrites++;
+            log(() -> {
+                pendingWrites--;
+                callback.accept(new WriteOutcome.Stored(held.merge(key, cell, Cell::mergePresent)));
+            });
         }
 
         @Override

@@ -1,16 +1,12 @@
 package io.murmur.quorum.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.quorum.common.QuorumStatistics;
 import org.junit.jupiter.api.Test;
 
 /** Checks that atomic operations are linearizable under random schedules of messages, fsyncs and crashes. */
 class CasPropertyTest {
-
-    /** A seed that detects the mutant. If the schedule changes and it no longer does, try the next seeds. */
-    private static final long SEED_THAT_LOSES_A_PROMISE = 7;
 
     private static final int STEPS = 800;
 
@@ -96,17 +92,5 @@ class CasPropertyTest {
         }
         assertThat(shared).isPositive();
         assertThat(repairs).isGreaterThan(shared);
-    }
-
-    @Test
-    void detectsNonDurablePromiseMutant() {
-        RegisterWorkload register = new RegisterWorkload(SEED_THAT_LOSES_A_PROMISE, 0.1, 0);
-        register.forgetsPromises = true;
-
-        assertThatThrownBy(() -> {
-                    register.run(STEPS, true);
-                    register.check();
-                })
-                .isInstanceOf(AssertionError.class);
     }
 }

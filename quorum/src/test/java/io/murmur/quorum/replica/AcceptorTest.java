@@ -8,6 +8,7 @@ import static io.murmur.quorum.ShardTestBench.live;
 import static io.murmur.quorum.ShardTestBench.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.Storage;
 import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerReply.Accepted;
@@ -21,6 +22,7 @@ import io.murmur.cluster.message.PeerReply.WriteReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.ClearMark;
+import io.murmur.model.Digest;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.ShardTestBench;
@@ -87,8 +89,87 @@ class AcceptorTest {
 
         assertThat(bench.sent).isEmpty();
         bench.storage.catchUp();
-        assertThat(bench.storage.promises).containsExactly(BALLOT.timestamp());
+        assertThat(bench.storage.promises).singleElement().matches(bound -> bound >= BALLOT.timestamp());
         assertThat(reply()).isEqualTo(new Promised(id, 1, cell(EARLIER), true, List.of()));
+    }
+
+    @Test
+    void raisesPromiseBoundAheadOfTheBallots() {
+        prepare(BALLOT);
+        for (int millis = 1; millis < 300; millis++) {
+            assertThat(bench.storage.promises.getLast())
+                    .isGreaterThan(BALLOT.later(millis).timestamp());
+            prepare(BALLOT.later(millis));
+        }
+        assertThat(bench.storage.promises).hasSize(5);
+    }
+
+    @Test
+    void failedRaiseDoesNotCoverLaterBallots() {
+        bench.storage.fault = Storage.StorageFault.DISK_FULL;
+        prepare(BALLOT);
+        bench.storage.fault = null;
+
+        prepare(LATER);
+
+        assertThat(bench.storage.promises).hasSize(2);
+    }
+
+    private PeerRequest.Accept conditional(Version ballot, Cell basis, PeerReply.AppliedOperation... operations) {
+        lastId += 256;
+        List<Link> links = List.of(new Link(ballot, basis.version(), List.of(operations)));
+        return new PeerRequest.Accept(
+                lastId, 1, bench.inFiveSeconds(), KEY, cell(ballot), links, null, Digest.of(basis));
+    }
+
+    @Test
+    void acceptsConditionallyIfItsCellIsOlder() {
+        write(cell(EARLIER));
+        bench.receive(SECOND, conditional(LATER, cell(BALLOT)));
+        assertThat(reply()).isEqualTo(new Accepted(lastId, 1));
+    }
+
+    @Test
+    void rejectsConditionalAcceptIfItsCellIsNewerOrDiffers() {
+        write(cell(BALLOT));
+        bench.receive(SECOND, conditional(LATER, cell(EARLIER)));
+        assertThat(reply()).isEqualTo(new BallotRejected(lastId, 1, BALLOT));
+
+        bench.receive(SECOND, conditional(LATER.later(1), new Cell.Tombstone(BALLOT)));
+        assertThat(reply()).isEqualTo(new BallotRejected(lastId, 1, BALLOT));
+    }
+
+    @Test
+    void neverRejectsDuplicateOfConditionalAccept() {
+        PeerRequest.Accept accept = conditional(BALLOT, cell(EARLIER));
+        bench.receive(SECOND, accept);
+        bench.receive(SECOND, accept);
+        assertThat(reply()).isEqualTo(new Accepted(lastId, 1));
+    }
+
+    @Test
+    void alwaysRejectsConditionalAcceptThatRepeatsAnOperation() {
+        PeerReply.AppliedOperation operation = new PeerReply.AppliedOperation(EARLIER, true, null);
+        bench.receive(SECOND, conditional(BALLOT, cell(EARLIER), operation));
+        PeerRequest.Accept repeated = conditional(LATER, cell(BALLOT), operation);
+
+        for (int copy = 0; copy < 2; copy++) {
+            bench.receive(SECOND, repeated);
+            assertThat(reply()).isEqualTo(new BallotRejected(lastId, 1, LATER));
+        }
+    }
+
+    @Test
+    void rejectsConditionalAcceptThatIsPreemptedDuringItsRead() {
+        bench.storage.isSlow = true;
+        PeerRequest.Accept accept = conditional(BALLOT, cell(EARLIER));
+        bench.receive(SECOND, accept);
+        prepare(LATER);
+
+        bench.storage.catchUp();
+
+        assertThat(bench.lastTo(SECOND, BallotRejected.class)).isEqualTo(new BallotRejected(accept.id(), 1, LATER));
+        assertThat(bench.storage.writes).isZero();
     }
 
     @Test
@@ -182,7 +263,7 @@ class AcceptorTest {
         PeerRequest.Accept accept = acceptOf(EARLIER, null, LATER);
         bench.receive(SECOND, accept);
         assertThat(reply()).isEqualTo(new Accepted(accept.id(), 1));
-        assertThat(bench.storage.promises).contains(LATER.timestamp());
+        assertThat(bench.storage.promises).anyMatch(bound -> bound >= LATER.timestamp());
 
         bench.receive(SECOND, accept);
         assertThat(reply()).as("reply to the duplicate").isEqualTo(new Accepted(accept.id(), 1));

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -28,9 +29,6 @@ import org.junit.jupiter.api.Test;
  * messages.
  */
 class DecisionPauseTest {
-
-    /** A seed that detects the mutant. If the schedule changes and it no longer does, try the next seeds. */
-    private static final int SEED_THAT_TEARS_A_BACKUP = 23;
 
     private static final int STEPS = 4000;
     private static final List<Key> KEYS = List.of(Key.of("cache", "{a}1"), Key.of("cache", "{a}2"));
@@ -142,7 +140,11 @@ class DecisionPauseTest {
 
     @Test
     void backupWithoutPauseCanContainPartialTransaction() {
-        assertThat(new Backups(SEED_THAT_TEARS_A_BACKUP, false).torn).isPositive();
+        assertThat(IntStream.range(0, 200)
+                        .filter(seed -> new Backups(seed, false).torn > 0)
+                        .findFirst())
+                .as("a seed that tears a backup")
+                .isPresent();
     }
 
     /** A fault-free cluster that starts one transaction while all nodes are paused. */

@@ -203,7 +203,7 @@ class TransactionPropertyTest {
         int completed;
         int maxBatchSize;
         private int batchSize;
-        private long lastAppliedNanos;
+        private long batchMillis;
 
         /** @param applyTime the time that applying one transaction takes */
         BatchSizeProbe(Duration applyTime, IntFunction<List<Key>> keys) {
@@ -217,10 +217,10 @@ class TransactionPropertyTest {
             Node node = randomNode();
             for (int call = 0; call < CALLS; call++) {
                 TransactionFunction<Integer> change = (current, now) -> {
-                    batchSize = time.nanos() == lastAppliedNanos ? batchSize + 1 : 1;
+                    batchSize = now == batchMillis ? batchSize + 1 : 1;
                     maxBatchSize = Math.max(maxBatchSize, batchSize);
                     time.freeze(applyTime);
-                    lastAppliedNanos = time.nanos();
+                    batchMillis = now;
                     Cell.Live next =
                             new Cell.Live(new Version(1, node.id), Cell.NEVER, ShardTestBench.bytes("changed"));
                     return new TransactionFunction.Changed<>(List.of(next, next), batchSize);

@@ -854,7 +854,7 @@ enum Mutant {
                 byte[] value = new TransactionLock(lock.transactionId(), lock.previous(), null).value();
                 Cell cell = new Cell.Live(it.cell().version(), Cell.NEVER, value);
                 return new PeerRequest.Accept(
-                        it.id(), it.epoch(), it.deadlineNanos(), it.key(), cell, it.links(), it.next());
+                        it.id(), it.epoch(), it.deadlineNanos(), it.key(), cell, it.links(), it.next(), it.basis());
             }
             return request;
         }
@@ -967,7 +967,7 @@ enum Mutant {
         }
     },
 
-    /** An acceptor promises a ballot immediately, before the promise is durable and earlier writes are applied. */
+    /** An acceptor promises a ballot immediately, before the promise is durable. */
     BALLOT_NOT_DURABLE(Scenario.ATOMIC) {
         @Override
         Storage mutateStorage(Storage storage) {
@@ -982,6 +982,57 @@ enum Mutant {
                     callback.accept(new PromiseOutcome.Recorded());
                 }
             };
+        }
+    },
+
+    /** The durable promise bound lags behind the ballots that an acceptor promises without an fsync. */
+    PROMISE_BEYOND_THE_BOUND(Scenario.ATOMIC) {
+        @Override
+        Storage mutateStorage(Storage storage) {
+            return new AlteredStorage(storage) {
+                @Override
+                public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
+                    storage.write(key, cell, durability, callback);
+                }
+
+                @Override
+                public void promise(long timestamp, Consumer<PromiseOutcome> callback) {
+                    storage.promise(
+                            new Version(timestamp, NodeId.GREATEST).later(-125).timestamp(), callback);
+                }
+            };
+        }
+    },
+
+    /** An acceptor accepts a conditional proposal even though it has a newer cell than the proposer. */
+    IGNORE_ACCEPT_CONDITION(Scenario.ATOMIC) {
+        @Override
+        PeerRequest mutatePeerRequest(PeerRequest request, RingSource rings) {
+            return request instanceof PeerRequest.Accept accept ? accept.unconditional() : request;
+        }
+    },
+
+    /** A proposer stores its conditional proposal without waiting for a peer to accept it. */
+    STORE_UNCONFIRMED_PROPOSAL(Scenario.ATOMIC) {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return environment.withNetwork((to, message) -> {
+                if (message instanceof PeerRequest.Accept accept && accept.basis() != null) {
+                    environment.network().send(accept.cell().version().node(), accept.unconditional());
+                }
+                environment.network().send(to, message);
+            });
+        }
+    },
+
+    /** An operation that finds no value on its coordinator completes even if the peers have one. */
+    CONFIRM_EVERY_ABSENCE(Scenario.ATOMIC) {
+        @Override
+        void mutatePeerReply(PeerRequest request, PeerReply reply, Storage storage, Consumer<PeerReply> callback) {
+            callback.accept(
+                    reply instanceof PeerReply.DigestReply
+                            ? new PeerReply.DigestReply(reply.id(), reply.epoch(), null, PeerReply.SettledState.SETTLED)
+                            : reply);
         }
     },
 
@@ -1503,7 +1554,7 @@ enum Mutant {
                                     .toList()))
                     .toList();
             return new PeerRequest.Accept(
-                    it.id(), it.epoch(), it.deadlineNanos(), it.key(), it.cell(), links, it.next());
+                    it.id(), it.epoch(), it.deadlineNanos(), it.key(), it.cell(), links, it.next(), it.basis());
         }
     },
 
@@ -1855,7 +1906,8 @@ enum Mutant {
                         accept.key(),
                         accept.cell(),
                         accept.links(),
-                        accept.next());
+                        accept.next(),
+                        accept.basis());
         };
     }
 

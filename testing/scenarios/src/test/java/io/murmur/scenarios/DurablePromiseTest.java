@@ -22,6 +22,8 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Verifies that a Paxos promise survives a power cut.
@@ -47,9 +49,10 @@ class DurablePromiseTest {
         }
     }
 
-    @Test
-    void mutantGrantsTheLockTwice() {
-        Race race = new Race(1, Mutant.BALLOT_NOT_DURABLE);
+    @ParameterizedTest
+    @EnumSource(names = {"BALLOT_NOT_DURABLE", "PROMISE_BEYOND_THE_BOUND"})
+    void mutantGrantsTheLockTwice(Mutant mutant) {
+        Race race = new Race(1, mutant);
 
         assertThat(race.accept(race.lower)).isInstanceOf(PeerReply.Accepted.class);
         assertThat(race.accept(race.higher)).isInstanceOf(PeerReply.Accepted.class);
@@ -71,6 +74,9 @@ class DurablePromiseTest {
             world.publish(RING);
             proposers = world.addClient(new NodeId(9, 9), "proposers", (from, reply) -> replies.add(reply));
             start();
+            // Only the first promise is logged. Its bound covers the next two.
+            prepare();
+            world.run(Duration.ofMillis(10));
             lower = prepare();
             world.run(Duration.ofMillis(10));
             higher = prepare();

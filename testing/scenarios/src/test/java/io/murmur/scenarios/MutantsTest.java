@@ -105,7 +105,12 @@ class MutantsTest {
                 Mutant.EVICTION_BYPASSES_ACCEPTOR,
                 // Killed by OldHintTest.
                 Mutant.ACCEPT_EXPIRED_HINT,
+                // Killed by StaleCoordinatorTest.
+                Mutant.IGNORE_ACCEPT_CONDITION,
+                Mutant.STORE_UNCONFIRMED_PROPOSAL,
+                Mutant.CONFIRM_EVERY_ABSENCE,
                 // Killed by DurablePromiseTest.
+                Mutant.PROMISE_BEYOND_THE_BOUND,
                 Mutant.BALLOT_NOT_DURABLE));
     }
 

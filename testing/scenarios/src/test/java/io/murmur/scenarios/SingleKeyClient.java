@@ -47,7 +47,7 @@ final class SingleKeyClient {
     private int lastId;
 
     SingleKeyClient(Mutant mutant) {
-        this(mutant, SimulationProfile.BRIEF, ClusterVersion.V2);
+        this(mutant, SimulationProfile.BRIEF, ClusterVersion.SUPPORTED.newest());
     }
 
     SingleKeyClient(Mutant mutant, SimulationProfile profile, int clusterVersion) {

@@ -160,6 +160,11 @@ public final class SimulatedStorage implements Storage {
     }
 
     @Override
+    public ReadOutcome.@Nullable Found readFromMemory(Key key) {
+        return lastPendingWrites.containsKey(key) ? null : new ReadOutcome.Found(cells.get(key));
+    }
+
+    @Override
     public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
         long number = submitted + 1;
         lastPendingWrites.put(key, number);

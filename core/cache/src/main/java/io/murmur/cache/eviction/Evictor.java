@@ -256,7 +256,9 @@ final class Evictor {
     /** Changes a key atomically, unless its value is known to be gone. */
     private void change(Key key, ChangeFunction<Outcome> change, Consumer<Outcome> callback) {
         Storage.ReadOutcome.Found local = environment.storage().readFromMemory(key);
-        if (local != null && Cell.visible(local.cell(), environment.clock().wallMillis()) == null) {
+        if (local != null
+                && local.cell() != null
+                && Cell.visible(local.cell(), environment.clock().wallMillis()) == null) {
             callback.accept(Outcome.UNCHANGED);
             return;
         }

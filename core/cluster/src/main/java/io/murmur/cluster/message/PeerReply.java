@@ -133,7 +133,15 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
      *
      * @param version the higher ballot, or the newer cell's version
      */
-    record BallotRejected(long id, long epoch, Version version) implements PeerReply {}
+    record BallotRejected(long id, long epoch, Version version) implements PeerReply {
+        /**
+         * Returns whether a proposal failed only its {@linkplain PeerRequest.Accept#basis condition}. The replica then
+         * needs a hint if the other replicas commit the proposal.
+         */
+        public boolean isBelow(Cell proposed) {
+            return proposed.version().isAfter(version);
+        }
+    }
 
     /**
      * One step in a key's lineage: an atomic operation derived one cell from another.

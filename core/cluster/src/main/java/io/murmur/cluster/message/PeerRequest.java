@@ -1,9 +1,11 @@
 package io.murmur.cluster.message;
 
 import io.murmur.model.Cell;
+import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.Origin;
@@ -100,6 +102,9 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
      * @param links the cell's lineage as far as some replicas may lack it, newest first; 1 to
      *     {@link PeerReply#MAX_LINKS} entries
      * @param next a higher ballot to promise at the same time, so that the next operation can skip phase 1; may be null
+     * @param basis null if a majority has promised the ballot. Otherwise only the sender has, and this is the digest of
+     *     its cell, or {@link Digest#ABSENT}. The request is then <i>conditional</i>: the replica first promises the
+     *     ballot, and accepts only if it has no newer cell.
      */
     record Accept(
             long id,
@@ -108,6 +113,30 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
             Key key,
             Cell cell,
             List<PeerReply.Link> links,
-            @Nullable Version next)
-            implements PeerRequest {}
+            @Nullable Version next,
+            @Nullable Digest basis)
+            implements PeerRequest {
+
+        /** Creates a request whose ballot a majority has promised. */
+        public Accept(
+                long id,
+                long epoch,
+                long deadlineNanos,
+                Key key,
+                Cell cell,
+                List<PeerReply.Link> links,
+                @Nullable Version next) {
+            this(id, epoch, deadlineNanos, key, cell, links, next, null);
+        }
+
+        /** Returns this request without its condition. */
+        public Accept unconditional() {
+            return new Accept(id, epoch, deadlineNanos, key, cell, links, next);
+        }
+
+        @Override
+        public int sinceVersion() {
+            return basis == null ? ClusterVersion.V1 : ClusterVersion.V3;
+        }
+    }
 }

@@ -24,6 +24,7 @@ final class PeerCodec {
     private static final int HINT = 33;
     private static final int PREPARE = 34;
     private static final int ACCEPT = 35;
+    private static final int CONDITIONAL_ACCEPT = 39;
     private static final int WRITTEN = 40;
     private static final int READ_REPLY = 41;
     private static final int DIGEST_REPLY = 42;
@@ -41,7 +42,7 @@ final class PeerCodec {
     private PeerCodec() {}
 
     static boolean isRequest(int type) {
-        return type >= WRITE && type <= ACCEPT;
+        return (type >= WRITE && type <= ACCEPT) || type == CONDITIONAL_ACCEPT;
     }
 
     static boolean isReply(int type) {
@@ -77,11 +78,14 @@ final class PeerCodec {
                 header.writeOrigin(out, operation, null);
             }
         } else if (request instanceof PeerRequest.Accept m) {
-            header.writeRequest(out, ACCEPT, m);
+            header.writeRequest(out, m.basis() == null ? ACCEPT : CONDITIONAL_ACCEPT, m);
             CellCodec.writeKey(out, m.key());
             CellCodec.writeCell(out, m.cell());
             writeLinks(out, m.links());
             FieldCodec.writeOptionalVersion(out, m.next());
+            if (m.basis() != null) {
+                CellCodec.writeDigest(out, m.basis());
+            }
         } else {
             throw new IllegalStateException("unknown peer request type: " + request);
         }
@@ -149,7 +153,7 @@ final class PeerCodec {
                         CellCodec.readVersion(in),
                         FieldCodec.readOptionalVersion(in),
                         FieldCodec.readList(in, PeerRequest.MAX_OPERATIONS, header::readOperation));
-            case ACCEPT ->
+            case ACCEPT, CONDITIONAL_ACCEPT ->
                 new PeerRequest.Accept(
                         id,
                         epoch,
@@ -157,7 +161,8 @@ final class PeerCodec {
                         CellCodec.readKey(in),
                         CellCodec.readCell(in),
                         readLinks(in),
-                        FieldCodec.readOptionalVersion(in));
+                        FieldCodec.readOptionalVersion(in),
+                        type == ACCEPT ? null : CellCodec.readDigest(in));
             default -> throw new MalformedException("unknown request type: " + type);
         };
     }

@@ -388,7 +388,8 @@ final class Messages {
                                 keys(),
                                 cells(),
                                 links(),
-                                versions().injectNull(0.5))
+                                versions().injectNull(0.5),
+                                cells().map(Digest::of).injectNull(0.5))
                         .as(PeerRequest.Accept::new));
         kinds.put(
                 PeerReply.Promised.class,

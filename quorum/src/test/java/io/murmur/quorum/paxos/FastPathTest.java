@@ -1,0 +1,234 @@
+package io.murmur.quorum.paxos;
+
+import static io.murmur.quorum.ShardTestBench.KEY;
+import static io.murmur.quorum.ShardTestBench.SECOND;
+import static io.murmur.quorum.ShardTestBench.THIRD;
+import static io.murmur.quorum.ShardTestBench.WALL_MILLIS;
+import static io.murmur.quorum.ShardTestBench.bytes;
+import static io.murmur.quorum.ShardTestBench.live;
+import static io.murmur.quorum.ShardTestBench.version;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerReply.SettledState;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.PeerRequest.Accept;
+import io.murmur.cluster.message.PeerRequest.Prepare;
+import io.murmur.cluster.message.PeerRequest.ReadDigest;
+import io.murmur.model.Cell;
+import io.murmur.model.Digest;
+import io.murmur.model.Key;
+import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.model.ring.Ring;
+import io.murmur.quorum.Layouts;
+import io.murmur.quorum.ShardTestBench;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the coordinator's side of atomic operations that take one round trip. */
+class FastPathTest {
+
+    private static final Cell.Live LOCAL = live(WALL_MILLIS - 9, "local");
+    private static final Version NEWER = version(WALL_MILLIS - 5, THIRD);
+
+    private final List<CasOutcome<String>> outcomes = new ArrayList<>();
+    private ShardTestBench bench = warmBench(Layouts.ring(3));
+
+    /** Returns a node whose durable promise bound covers the current time. */
+    private static ShardTestBench warmBench(Ring ring) {
+        ShardTestBench warm = new ShardTestBench(ring);
+        warm.storage.isInMemory = true;
+        warm.storage.held.put(KEY, LOCAL);
+        warm.receive(THIRD, new Prepare(1, 1, warm.inFiveSeconds(), Key.of("cache", "other"), NEWER, null));
+        warm.sent.clear();
+        return warm;
+    }
+
+    private void write() {
+        bench.shard.change(
+                KEY,
+                bench.inFiveSeconds(),
+                (current, now) -> new ChangeFunction.Step.Put<>(bytes("new"), Cell.NEVER, ""),
+                outcomes::add);
+    }
+
+    private void read() {
+        bench.shard.change(
+                KEY, bench.inFiveSeconds(), (current, now) -> new ChangeFunction.Step.Keep<>(""), outcomes::add);
+    }
+
+    private Accept accept() {
+        return bench.lastTo(SECOND, Accept.class);
+    }
+
+    private void replyWithDigest(Cell held, SettledState state) {
+        bench.receive(
+                SECOND,
+                new PeerReply.DigestReply(bench.lastTo(SECOND, ReadDigest.class).id(), 1, Digest.of(held), state));
+    }
+
+    private void assertPreparing() {
+        assertThat(outcomes).isEmpty();
+        assertThat(bench.lastTo(SECOND, PeerRequest.class)).isInstanceOf(Prepare.class);
+    }
+
+    @Test
+    void storesLocallyOnlyAfterAPeerHasAccepted() {
+        write();
+        assertThat(accept().basis()).isEqualTo(Digest.of(LOCAL));
+        assertThat(bench.storage.writes).isZero();
+
+        bench.receive(SECOND, new PeerReply.Accepted(accept().id(), 1));
+
+        assertThat(outcomes).singleElement().isInstanceOf(CasOutcome.Done.class);
+        assertThat(bench.storage.held).containsEntry(KEY, accept().cell());
+        assertThat(bench.sent).as("one message per peer").hasSize(2);
+        assertThat(bench.storage.promises)
+                .as("only the earlier bound was logged")
+                .hasSize(1);
+    }
+
+    @Test
+    void promisesLocallyBeforeSending() {
+        write();
+
+        bench.receive(THIRD, new PeerRequest.Write(7, 1, bench.inFiveSeconds(), KEY, new Cell.Tombstone(NEWER)));
+
+        assertThat(bench.lastTo(THIRD, PeerReply.class))
+                .isEqualTo(new PeerReply.BallotRejected(7, 1, accept().cell().version()));
+    }
+
+    @Test
+    void completesWithoutTheLocalDiskIfBothPeersAccept() {
+        bench.storage.isSlow = true;
+        write();
+
+        bench.receive(SECOND, new PeerReply.Accepted(accept().id(), 1));
+        assertThat(outcomes).isEmpty();
+        bench.receive(THIRD, new PeerReply.Accepted(accept().id(), 1));
+
+        assertThat(outcomes).singleElement().isInstanceOf(CasOutcome.Done.class);
+    }
+
+    @Test
+    void proposalThatBothPeersRejectIsNotInDoubt() {
+        write();
+
+        bench.receive(SECOND, new PeerReply.BallotRejected(accept().id(), 1, NEWER));
+        bench.receive(THIRD, new PeerReply.BallotRejected(accept().id(), 1, NEWER));
+        bench.advance(Duration.ofMillis(5));
+
+        assertPreparing();
+        assertThat(bench.lastTo(SECOND, Prepare.class).since()).isNull();
+        assertThat(bench.storage.writes).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void storesHintForPeerThatFailedTheCondition(boolean isLate) {
+        write();
+        PeerReply rejection = new PeerReply.BallotRejected(accept().id(), 1, NEWER);
+
+        if (!isLate) {
+            bench.receive(THIRD, rejection);
+        }
+        bench.receive(SECOND, new PeerReply.Accepted(accept().id(), 1));
+        if (isLate) {
+            bench.receive(THIRD, rejection);
+        }
+
+        assertThat(bench.hints.valuesFor(THIRD)).containsExactly("new");
+    }
+
+    @Test
+    void preparesIfThePromiseWouldNotBeDurable() {
+        bench.advance(Duration.ofSeconds(1));
+        write();
+        assertPreparing();
+    }
+
+    @Test
+    void preparesBeforeTheUpgradeIsFinalized() {
+        bench = warmBench(Layouts.ring(3).withVersion(ClusterVersion.V2));
+        write();
+        assertPreparing();
+    }
+
+    @Test
+    void preparesIfTwoReplicasAreNoMajority() {
+        bench = warmBench(Layouts.ring(3, 3));
+        write();
+        assertPreparing();
+    }
+
+    @Test
+    void unchangedValueNeedsOnlyAMatchingDigest() {
+        read();
+        assertThat(outcomes).isEmpty();
+
+        replyWithDigest(LOCAL, SettledState.SETTLED);
+
+        assertThat(outcomes).containsExactly(new CasOutcome.Done<>("", LOCAL.version(), 2));
+        assertThat(bench.storage.writes).isZero();
+    }
+
+    @Test
+    void operationThatArrivesDuringAConfirmationGetsItsOwn() {
+        read();
+        read();
+
+        replyWithDigest(LOCAL, SettledState.SETTLED);
+
+        assertThat(outcomes).hasSize(1);
+        assertThat(bench.sentTo(SECOND, ReadDigest.class)).hasSize(2);
+    }
+
+    @Test
+    void preparesIfThePeerHasAnotherCell() {
+        read();
+        replyWithDigest(new Cell.Tombstone(NEWER), SettledState.SETTLED);
+        assertPreparing();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"UNSETTLED", "FORGOTTEN"})
+    void preparesIfTheCellIsNotSettledOnThePeer(SettledState state) {
+        read();
+        replyWithDigest(LOCAL, state);
+        assertPreparing();
+    }
+
+    @Test
+    void preparesIfTheCellIsNotSettledLocally() {
+        bench.receive(THIRD, new Prepare(2, 1, bench.inFiveSeconds(), KEY, version(WALL_MILLIS - 1, THIRD), null));
+        bench.receive(THIRD, new PeerRequest.Write(3, 1, bench.inFiveSeconds(), KEY, new Cell.Tombstone(NEWER)));
+        read();
+        assertPreparing();
+    }
+
+    @Test
+    void preparesIfTheValueHasJustExpired() {
+        bench.storage.held.put(KEY, new Cell.Live(LOCAL.version(), WALL_MILLIS - 1, bytes("expired")));
+        read();
+        assertPreparing();
+    }
+
+    @Test
+    void soleReplicaNeverCompletesSynchronously() {
+        bench = warmBench(Layouts.ring(1));
+        read();
+        assertThat(outcomes).isEmpty();
+
+        bench.advance(Duration.ZERO);
+
+        assertThat(outcomes).hasSize(1);
+    }
+}
