@@ -44,10 +44,10 @@ final class RecentWrites {
     /** Flag: the write was a retry, so any arrival with its version, even a late first attempt, is the same write. */
     private static final int RETRY = 8;
 
-    /** Flag: a copy, such as a read repair, that met a newer cell. Only {@link #arrivals} reports it. */
-    private static final int SUPERSEDED_COPY = 16;
+    /** Flag: the cell met a newer cell. Only {@link #arrivals} reports it. */
+    private static final int OUTDATED = 16;
 
-    private static final int FLAGS = STORED | PLAIN | UNSETTLED | RETRY | SUPERSEDED_COPY;
+    private static final int FLAGS = STORED | PLAIN | UNSETTLED | RETRY | OUTDATED;
 
     /** The part of a version that this class stores. */
     record CellId(long timestamp, int nodeHash) {
@@ -153,11 +153,13 @@ final class RecentWrites {
     }
 
     /**
-     * Records a cell from a read repair or hint that was older than the stored cell. The read that sent the repair may
-     * still return the older cell.
+     * Records a cell that was older than the stored cell. A read that sent it as a repair may still return it, and it
+     * may be an ancestor of the stored cell.
+     *
+     * @param isPlain whether the cell is a plain write, rather than a copy from another replica
      */
-    void recordSupersededCopy(Key key, Version version, long arrivedNanos) {
-        add(key, version, SUPERSEDED_COPY, arrivedNanos);
+    void recordSuperseded(Key key, Version version, boolean isPlain, long arrivedNanos) {
+        add(key, version, OUTDATED | (isPlain ? PLAIN : 0), arrivedNanos);
     }
 
     /** Returns the highest timestamp of any cell that may be missing from this history. */
@@ -309,7 +311,7 @@ final class RecentWrites {
     }
 
     private boolean isWriteOf(int at, long fingerprint) {
-        return keys[at] == fingerprint && (times[at] & SUPERSEDED_COPY) == 0;
+        return keys[at] == fingerprint && (times[at] & OUTDATED) == 0;
     }
 
     private boolean hasVersion(int at, Version version) {

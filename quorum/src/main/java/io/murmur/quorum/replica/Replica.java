@@ -507,9 +507,8 @@ public final class Replica {
                     recentWrites.recordStored(write.key(), version, write.origin(), false, arrivedNanos);
                     yield new PeerReply.BallotRejected(id, epoch, promised);
                 }
-                if (write.origin() == null) {
-                    recentWrites.recordSupersededCopy(write.key(), write.cell().version(), arrivedNanos);
-                }
+                recentWrites.recordSuperseded(
+                        write.key(), write.cell().version(), write.origin() != null, arrivedNanos);
                 // The tombstone that represents a purge boundary is synthetic: no replica stores it.
                 boolean mayBeUnsettled = promised != null || mayBeMissed || version.isSynthetic();
                 // Two clients chose the same version, so the recorded history belongs to the other write.
