@@ -225,8 +225,10 @@ public final class ConfigurationReader {
         int initialNodes = number(Setting.INITIAL_NODES, 0, 1000);
         int replicas = number(Setting.REPLICAS, 1, Ring.MAX_CONFIGURED_REPLICAS);
         int configuredShards = number(Setting.SHARDS, 0, 256);
-        int shards =
-                configuredShards == 0 ? Math.min(256, Runtime.getRuntime().availableProcessors()) : configuredShards;
+        // One core is left for the commit log, compaction and garbage collection.
+        int shards = configuredShards == 0
+                ? Math.clamp(Runtime.getRuntime().availableProcessors() - 1, 1, 256)
+                : configuredShards;
         HeapShares shares = HeapShares.ofThisJvm(shards);
         Map<String, CacheSettings> caches = get(Setting.CACHES, text -> caches(text, replicas));
         RespSettings resp = resp(caches);

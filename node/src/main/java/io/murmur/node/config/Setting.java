@@ -107,7 +107,7 @@ public enum Setting {
     SHARDS(
             "shards",
             "0",
-            "number of event loops, each of which owns part of the data; 0 means one per core, at most 256"),
+            "number of event loops, each of which owns part of the data; 0 means the number of cores minus one"),
     CACHES(
             "caches",
             "default",

@@ -58,7 +58,8 @@ class ConfigurationReaderTest {
         assertThat(configuration.isSeed()).isTrue();
         assertThat(configuration.initialNodes()).isEqualTo(1);
         assertThat(configuration.join()).isTrue();
-        assertThat(configuration.shards()).isEqualTo(Runtime.getRuntime().availableProcessors());
+        assertThat(configuration.shards())
+                .isEqualTo(Math.max(1, Runtime.getRuntime().availableProcessors() - 1));
         assertThat(configuration.caches()).containsOnlyKeys("default");
         assertThat(configuration.readTimeout()).isEqualTo(Duration.ofSeconds(20));
         assertThat(configuration.memtableBytes()).isEqualTo(64L << 20);
