@@ -28,33 +28,40 @@ import org.mapdb.Serializer;
 /**
  * An immutable, sorted MapDB file with its {@link SsTableMetadata metadata file}. Thread-safe and reference-counted: it
  * closes once it has been replaced and the last reader has released it.
+ *
+ * <p>The file is memory-mapped only after many lookups. While the row cache serves the reads, an SSTable is read just
+ * once, by compaction. Mapping it would add it to the process's resident memory until a later garbage collection.
  */
 public final class SsTable {
 
     public static final String FOLDER = "tables";
     static final String MAP = "cells";
 
+    /** Lookups after which the file is mapped. Until then, each lookup makes about ten system calls. */
+    static final int LOOKUPS_BEFORE_MAPPING = 10_000;
+
+    private final Disk disk;
     private final long number;
     private final Stats stats;
     private final boolean verified;
     private final DB db;
-    private final BTreeMap<byte[], byte[]> cells;
     private final BlockedBloomFilter filter;
     private final AtomicInteger references = new AtomicInteger(1);
+    private final AtomicInteger lookupsUntilMapping;
+    private volatile @Nullable DB mapped;
+    private volatile BTreeMap<byte[], byte[]> cells;
 
-    private SsTable(
-            long number,
-            Stats stats,
-            boolean verified,
-            DB db,
-            BTreeMap<byte[], byte[]> cells,
-            BlockedBloomFilter filter) {
+    private SsTable(Disk disk, long number, Stats stats, boolean verified, DB db, BlockedBloomFilter filter) {
+        this.disk = disk;
         this.number = number;
         this.stats = stats;
         this.verified = verified;
         this.db = db;
-        this.cells = cells;
+        this.cells = cellsOf(db);
         this.filter = filter;
+        // The pages of large cells are read only once or twice. Mapping them costs three times as much as reading them.
+        boolean isMappable = disk.path(fileOf(number)).isPresent() && !LargeCells.mayBeSplit(stats.largestCellBytes());
+        this.lookupsUntilMapping = new AtomicInteger(isMappable ? LOOKUPS_BEFORE_MAPPING : 0);
     }
 
     /**
@@ -103,13 +110,33 @@ public final class SsTable {
             throw new IOException(fileOf(number) + " is damaged: wrong checksum or length");
         }
         try {
-            DB db = SsTableImage.open(disk, fileOf(number), LargeCells.mayBeSplit(stats.largestCellBytes()));
-            BTreeMap<byte[], byte[]> cells = db.treeMap(MAP, Serializer.BYTE_ARRAY, Serializer.BYTE_ARRAY)
-                    .open();
-            return new SsTable(number, stats, verify, db, cells, read.filter());
+            DB db = SsTableImage.open(disk, fileOf(number), false);
+            return new SsTable(disk, number, stats, verify, db, read.filter());
         } catch (RuntimeException e) {
             throw toIoException(number, e);
         }
+    }
+
+    private static BTreeMap<byte[], byte[]> cellsOf(DB db) {
+        return db.treeMap(MAP, Serializer.BYTE_ARRAY, Serializer.BYTE_ARRAY).open();
+    }
+
+    /** Counts a lookup, and returns the B-tree to search. The caller must hold a reference. */
+    private BTreeMap<byte[], byte[]> cellsForLookup() {
+        if (lookupsUntilMapping.get() > 0 && lookupsUntilMapping.decrementAndGet() == 0) {
+            try {
+                DB opened = SsTableImage.open(disk, fileOf(number), true);
+                mapped = opened;
+                cells = cellsOf(opened);
+            } catch (IOException | RuntimeException ignored) {
+                // For example, compaction has deleted the file. The open channel can still read it.
+            }
+        }
+        return cells;
+    }
+
+    boolean isMapped() {
+        return mapped != null;
     }
 
     /** A file's length and the CRC32C over it. */
@@ -171,7 +198,7 @@ public final class SsTable {
      */
     public @Nullable Cell get(Key key) throws IOException {
         try {
-            byte[] cell = cells.get(SsTableKey.of(key));
+            byte[] cell = cellsForLookup().get(SsTableKey.of(key));
             return cell == null ? null : cell(cell);
         } catch (RuntimeException e) {
             throw toIoException(number, e);
@@ -181,7 +208,7 @@ public final class SsTable {
     /** Returns the version of a key's cell, or null. Cheaper than {@link #get} for large values. */
     public @Nullable Version versionOf(Key key) throws IOException {
         try {
-            byte[] row = cells.get(SsTableKey.of(key));
+            byte[] row = cellsForLookup().get(SsTableKey.of(key));
             return row == null ? null : LargeCells.readVersion(row);
         } catch (RuntimeException e) {
             throw toIoException(number, e);
@@ -196,7 +223,7 @@ public final class SsTable {
      * corrupt.
      */
     public Iterator<LazyEntry> iterateFrom(byte[] tableKey, boolean inclusive) {
-        ConcurrentNavigableMap<byte[], byte[]> tail = cells.tailMap(tableKey, inclusive);
+        ConcurrentNavigableMap<byte[], byte[]> tail = cellsForLookup().tailMap(tableKey, inclusive);
         // Large cells are stored outside the B-tree nodes, so skipped entries need not be read.
         return stats.largestCellBytes() > SsTableWriter.LARGE_CELL_BYTES
                 ? lazyEntries(
@@ -232,7 +259,8 @@ public final class SsTable {
     }
 
     private Cell loadCell(byte[] tableKey) {
-        return readUnchecked(() -> cell(Objects.requireNonNull(cells.get(tableKey), "SSTable key has no cell")));
+        return readUnchecked(
+                () -> cell(Objects.requireNonNull(cellsForLookup().get(tableKey), "SSTable key has no cell")));
     }
 
     private <T> Iterator<LazyEntry> lazyEntries(Supplier<Iterator<T>> start, Function<T, LazyEntry> toEntry) {
@@ -282,6 +310,10 @@ public final class SsTable {
     public void release() {
         if (references.decrementAndGet() == 0) {
             db.close();
+            DB opened = mapped;
+            if (opened != null) {
+                opened.close();
+            }
         }
     }
 }

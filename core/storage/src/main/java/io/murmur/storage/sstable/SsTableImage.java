@@ -106,14 +106,13 @@ final class SsTableImage {
     /**
      * Opens a finished file for reading.
      *
-     * @param hasLargeCells whether it has large cells, whose pages are read only once or twice; mapping them costs
-     *     three times as much as reading them
+     * @param isMapped whether to memory-map the file, instead of reading it through a channel
      */
-    static DB open(Disk disk, String name, boolean hasLargeCells) throws IOException {
+    static DB open(Disk disk, String name, boolean isMapped) throws IOException {
         Optional<Path> path = disk.path(name);
         if (path.isPresent()) {
             DBMaker.Maker file = DBMaker.fileDB(path.get().toFile());
-            return (hasLargeCells ? file.fileChannelEnable() : file.fileMmapEnable())
+            return (isMapped ? file.fileMmapEnable() : file.fileChannelEnable())
                     .fileLockDisable()
                     .readOnly()
                     .make();

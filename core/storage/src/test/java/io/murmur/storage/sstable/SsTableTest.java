@@ -3,14 +3,48 @@ package io.murmur.storage.sstable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.cluster.Storage.Entry;
 import io.murmur.cluster.Storage.StorageFault;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.storage.file.FileDisk;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.mapdb.DBException;
 
 class SsTableTest {
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void mapsFileAfterManyLookupsUnlessDeleted(boolean isDeleted, @TempDir Path folder) throws IOException {
+        Key key = Key.of("default", "key");
+        Cell cell = new Cell.Live(new Version(7, new NodeId(1, 2)), Cell.NEVER, new byte[10]);
+        try (FileDisk disk = FileDisk.open(folder)) {
+            SsTableWriter writer = new SsTableWriter(disk, 1, new SsTableWriter.SizeEstimate(1, 100));
+            writer.add(new Entry(key, cell));
+            SsTable table = writer.finish();
+            if (isDeleted) {
+                SsTable.delete(disk, 1);
+            }
+            for (int i = 1; i < SsTable.LOOKUPS_BEFORE_MAPPING; i++) {
+                table.get(key);
+            }
+            assertThat(table.isMapped()).isFalse();
+
+            assertThat(table.get(key)).isEqualTo(cell);
+            assertThat(table.isMapped()).isEqualTo(!isDeleted);
+            table.release();
+            assertThat(disk.list(SsTable.FOLDER)).hasSize(isDeleted ? 0 : 2);
+        }
+    }
 
     /** Misreporting damage would make the replica reject requests until it is rebuilt. */
     @Test
