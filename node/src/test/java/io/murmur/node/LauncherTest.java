@@ -1,5 +1,6 @@
 package io.murmur.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
@@ -105,6 +106,18 @@ final class LauncherTest {
             assertEquals("main two, library one", output(node));
         }
         assertEquals(2, trainingRuns(), "one training run for each of the two builds");
+    }
+
+    @Test
+    void userHeapOptionsTakePrecedence() throws IOException, InterruptedException {
+        String print = "-XX:+PrintCommandLineFlags ";
+        String sizedByNode = "-XX:G1ExpandByPercentOfAvailable=0";
+
+        assertEquals(
+                Runtime.version().feature() <= 25, murmur(print + "-Xmx64m").contains(sizedByNode));
+        for (String option : List.of("-Xms64m", "-XX:MaxHeapFreeRatio=70", "-XX:+UseSerialGC")) {
+            assertThat(murmur(print + option)).doesNotContain(sizedByNode);
+        }
     }
 
     // ---- Fake build

@@ -80,8 +80,8 @@ public final class MemoryCommand implements Callable<Integer> {
     @Option(
             names = "--settle",
             paramLabel = "SECONDS",
-            defaultValue = "15",
-            description = "delay between the last write and the measurement (default: ${DEFAULT-VALUE})")
+            defaultValue = "45",
+            description = "idle time before each measurement (default: ${DEFAULT-VALUE})")
     private int settleSeconds;
 
     @Mixin
@@ -139,6 +139,7 @@ public final class MemoryCommand implements Callable<Integer> {
         try (LocalCluster nodes = cluster.start()) {
             ProcessHandle process = nodes.process(0).toHandle();
             peerPort = nodes.port(0) + PEER_OFFSET;
+            TimeUnit.SECONDS.sleep(settleSeconds);
             collectGarbage(process);
             ProcessMemory empty = ProcessMemory.of(process);
             fill(nodes, workload);

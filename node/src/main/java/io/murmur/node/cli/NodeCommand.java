@@ -5,7 +5,7 @@ import io.murmur.node.Node;
 import io.murmur.node.config.ConfigurationException;
 import io.murmur.node.config.ConfigurationReader;
 import io.murmur.node.config.NodeConfiguration;
-import io.murmur.node.memory.HeapTrimmer;
+import io.murmur.node.memory.HeapSizer;
 import io.murmur.node.memory.MappedFileReleaser;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -104,12 +104,12 @@ final class NodeCommand implements Callable<Integer> {
         try {
             configuration = ConfigurationReader.read(file, System.getenv(), flags());
             System.setProperty("murmur.node", configuration.name());
+            HeapSizer.start(configuration.shards());
             node = Node.start(configuration, fatal());
         } catch (ConfigurationException | IOException e) {
             spec.commandLine().getErr().println("murmur node: " + e.getMessage());
             return 2;
         }
-        HeapTrimmer.start(() -> node.caches().all().stream().anyMatch(node.caches()::isBounded));
         MappedFileReleaser.start(node.store().counters()::deletedTables);
         CountDownLatch stop = new CountDownLatch(1);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> close(node), "shutdown"));

@@ -3,7 +3,7 @@ package io.murmur.node.demo;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.Streams;
-import io.murmur.node.memory.HeapTrimmer;
+import io.murmur.node.memory.MappedFileReleaser;
 import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -183,7 +183,7 @@ public final class LocalCluster implements AutoCloseable {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(inheritedJvmFlags());
-        command.add(HeapTrimmer.JVM_OPTION);
+        command.add(MappedFileReleaser.JVM_OPTION);
         command.addAll(
                 jvmFlags.stream().map(flag -> flag.replace("%n", name(node))).toList());
         command.add("-cp");
@@ -215,7 +215,8 @@ public final class LocalCluster implements AutoCloseable {
      */
     private static List<String> inheritedJvmFlags() {
         return Streams.concat(
-                        Stream.ofNullable(System.getProperty("murmur.node-option")),
+                        Stream.ofNullable(System.getProperty("murmur.node-options"))
+                                .flatMap(options -> Stream.of(options.split(" "))),
                         currentJvmFlags(),
                         Stream.ofNullable(System.getProperty("murmur.node-archive")))
                 .toList();

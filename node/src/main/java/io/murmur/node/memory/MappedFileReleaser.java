@@ -14,6 +14,9 @@ import java.util.function.LongSupplier;
  */
 public final class MappedFileReleaser {
 
+    /** The JVM option without which a requested collection would pause the node. */
+    public static final String JVM_OPTION = "-XX:+ExplicitGCInvokesConcurrent";
+
     private final LongSupplier deletedFiles;
     private final Runnable collect;
     private long releasedFiles;
@@ -44,8 +47,7 @@ public final class MappedFileReleaser {
 
     static boolean collectsConcurrently(List<String> jvmOptions, List<String> collectors) {
         // The serial and parallel collectors ignore the option.
-        return jvmOptions.contains(HeapTrimmer.JVM_OPTION)
-                && collectors.stream().noneMatch(name -> name.contains("MarkSweep"));
+        return jvmOptions.contains(JVM_OPTION) && collectors.stream().noneMatch(name -> name.contains("MarkSweep"));
     }
 
     void release() {

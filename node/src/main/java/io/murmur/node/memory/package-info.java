@@ -1,6 +1,6 @@
 /**
  * Heap sizing of the node process (decision 0028). {@link io.murmur.node.memory.HeapShares} divides the heap among the
- * parts of a node, and {@link io.murmur.node.memory.HeapTrimmer} keeps the heap from growing far beyond its live data.
+ * parts of a node, and {@link io.murmur.node.memory.HeapSizer} keeps the heap from growing far beyond its live data.
  */
 @NullMarked
 package io.murmur.node.memory;

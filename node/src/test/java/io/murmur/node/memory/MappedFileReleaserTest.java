@@ -28,7 +28,7 @@ class MappedFileReleaserTest {
     @ParameterizedTest
     @CsvSource({"G1 Old Generation,true", "ZGC Major Cycles,true", "MarkSweepCompact,false", "PS MarkSweep,false"})
     void neverPausesTheNode(String collector, boolean isConcurrent) {
-        assertThat(MappedFileReleaser.collectsConcurrently(List.of(HeapTrimmer.JVM_OPTION), List.of(collector)))
+        assertThat(MappedFileReleaser.collectsConcurrently(List.of(MappedFileReleaser.JVM_OPTION), List.of(collector)))
                 .isEqualTo(isConcurrent);
         assertThat(MappedFileReleaser.collectsConcurrently(List.of(), List.of(collector)))
                 .isFalse();
