@@ -139,6 +139,27 @@ class RespDatabasesTest {
     }
 
     @Test
+    void scriptsCannotChangeTheConnectionOrTheNode() throws Exception {
+        for (String command : List.of(
+                "murmur cache default",
+                "murmur level one",
+                "reset",
+                "quit",
+                "hello 3",
+                "auth secret",
+                "client setname a",
+                "client tracking on",
+                "config resetstat",
+                "sentinel master a",
+                "himport discardall",
+                "wait 1 0")) {
+            assertThat(at("a").run("EVAL redis.call(unpack(ARGV)) 0 " + command))
+                    .as(command)
+                    .contains("not allowed from script");
+        }
+    }
+
+    @Test
     void scriptsAreSharedButRunInSelectedDatabase() throws Exception {
         at("a").run("SELECT 1");
         String sha1 =

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import run.endive.runtime.ByteArrayMemory;
 import run.endive.runtime.ExportFunction;
 import run.endive.runtime.HostFunction;
 import run.endive.runtime.ImportValues;
@@ -61,6 +62,8 @@ public final class LuaMachine {
 
     private static final int INITIAL_PAGES = 17;
     private static final int MAX_PAGES = 1024;
+    private static final int BUFFER_BYTES = 1024;
+    private static final Type[] TYPES = Type.values();
 
     /** Number of Lua instructions between timeout checks. */
     private static final int INSTRUCTIONS_PER_CHECK = 10_000;
@@ -77,7 +80,6 @@ public final class LuaMachine {
         }
     }
 
-    private final Instance instance;
     private final Memory memory;
     private final List<Function> functions = new ArrayList<>();
     private final Unwinding unwinding = new Unwinding();
@@ -86,9 +88,34 @@ public final class LuaMachine {
     private final ExportFunction pushText;
     private final ExportFunction allocate;
     private final ExportFunction free;
+    private final ExportFunction getTop;
+    private final ExportFunction setTop;
+    private final ExportFunction insert;
+    private final ExportFunction typeOf;
+    private final ExportFunction toNumber;
+    private final ExportFunction toBoolean;
+    private final ExportFunction pushValue;
+    private final ExportFunction pushNil;
+    private final ExportFunction pushBoolean;
+    private final ExportFunction pushNumber;
+    private final ExportFunction pushFunction;
+    private final ExportFunction createTable;
+    private final ExportFunction objectLength;
+    private final ExportFunction rawGetIndex;
+    private final ExportFunction rawSetIndex;
+    private final ExportFunction rawGet;
+    private final ExportFunction rawSet;
+    private final ExportFunction nextEntry;
+    private final ExportFunction setReadOnly;
+    private final ExportFunction gc;
+    private final ExportFunction loadBuffer;
+    private final ExportFunction pcall;
 
     /** The WebAssembly address at which {@code lua_tolstring} stores the string length. */
     private final int length;
+
+    /** The WebAssembly address of the buffer through which short strings are pushed. */
+    private final int buffer;
 
     /** The address of the running {@code lua_State}. Each coroutine has a separate state. */
     private int state;
@@ -100,9 +127,10 @@ public final class LuaMachine {
     /** Creates an interpreter, which takes a few milliseconds. */
     public LuaMachine() {
         WasmModule module = LuaModule.load();
-        this.instance = Instance.builder(module)
+        Instance instance = Instance.builder(module)
                 .withMachineFactory(LuaModule::create)
                 .withMemoryLimits(new MemoryLimits(INITIAL_PAGES, MAX_PAGES))
+                .withMemoryFactory(ByteArrayMemory::new)
                 .withImportValues(imports(module))
                 .build();
         this.memory = instance.memory();
@@ -111,8 +139,31 @@ public final class LuaMachine {
         this.pushText = instance.export("lua_pushlstring");
         this.allocate = instance.export("malloc");
         this.free = instance.export("free");
+        this.getTop = instance.export("lua_gettop");
+        this.setTop = instance.export("lua_settop");
+        this.insert = instance.export("lua_insert");
+        this.typeOf = instance.export("lua_type");
+        this.toNumber = instance.export("lua_tonumber");
+        this.toBoolean = instance.export("lua_toboolean");
+        this.pushValue = instance.export("lua_pushvalue");
+        this.pushNil = instance.export("lua_pushnil");
+        this.pushBoolean = instance.export("lua_pushboolean");
+        this.pushNumber = instance.export("lua_pushnumber");
+        this.pushFunction = instance.export("push_function");
+        this.createTable = instance.export("lua_createtable");
+        this.objectLength = instance.export("lua_objlen");
+        this.rawGetIndex = instance.export("lua_rawgeti");
+        this.rawSetIndex = instance.export("lua_rawseti");
+        this.rawGet = instance.export("lua_rawget");
+        this.rawSet = instance.export("lua_rawset");
+        this.nextEntry = instance.export("lua_next");
+        this.setReadOnly = instance.export("lua_enablereadonlytable");
+        this.gc = instance.export("lua_gc");
+        this.loadBuffer = instance.export("luaL_loadbuffer");
+        this.pcall = instance.export("lua_pcall");
         instance.export("_initialize").apply();
         this.length = (int) allocate.apply(Integer.BYTES)[0];
+        this.buffer = (int) allocate.apply(BUFFER_BYTES)[0];
         this.timeoutNanos = Long.MAX_VALUE;
         this.state = (int) instance.export("open").apply(INSTRUCTIONS_PER_CHECK)[0];
         if (state == 0) {
@@ -180,22 +231,14 @@ public final class LuaMachine {
 
     // ---- the stack
 
-    private long call(String name, long... arguments) {
-        long[] all = new long[arguments.length + 1];
-        all[0] = state;
-        System.arraycopy(arguments, 0, all, 1, arguments.length);
-        long[] results = instance.export(name).apply(all);
-        return results == null || results.length == 0 ? 0 : results[0];
-    }
-
     /** Returns the number of values on the stack. */
     public int size() {
-        return (int) call("lua_gettop");
+        return (int) getTop.apply(state)[0];
     }
 
     /** Truncates the stack to the given number of values. */
     public void setTop(int values) {
-        call("lua_settop", values);
+        setTop.apply(state, values);
     }
 
     /** Pops the given number of values off the stack. */
@@ -204,17 +247,17 @@ public final class LuaMachine {
     }
 
     public Type type(int index) {
-        return Type.values()[(int) call("lua_type", index)];
+        return TYPES[(int) typeOf.apply(state, index)[0]];
     }
 
     /** Returns the number at a stack index, or 0 if the value is not numeric. */
     public double number(int index) {
-        return Double.longBitsToDouble(call("lua_tonumber", index));
+        return Double.longBitsToDouble(toNumber.apply(state, index)[0]);
     }
 
     /** Returns whether the value at a stack index is neither {@code nil} nor {@code false}. */
     public boolean isTrue(int index) {
-        return call("lua_toboolean", index) != 0;
+        return toBoolean.apply(state, index)[0] != 0;
     }
 
     /** Returns the string at a stack index, converting a number in place. Returns null for other types. */
@@ -223,16 +266,21 @@ public final class LuaMachine {
         return text == 0 ? null : memory.readBytes(text, memory.readInt(length));
     }
 
+    /** Pushes the value at a stack index again. */
+    public void pushCopy(int index) {
+        pushValue.apply(state, index);
+    }
+
     public void pushNil() {
-        call("lua_pushnil");
+        pushNil.apply(state);
     }
 
     public void push(boolean value) {
-        call("lua_pushboolean", value ? 1 : 0);
+        pushBoolean.apply(state, value ? 1 : 0);
     }
 
     public void push(double value) {
-        call("lua_pushnumber", Double.doubleToRawLongBits(value));
+        pushNumber.apply(state, Double.doubleToRawLongBits(value));
     }
 
     /**
@@ -241,6 +289,11 @@ public final class LuaMachine {
      * @throws LuaException if the interpreter is out of memory
      */
     public void push(byte[] text) {
+        if (text.length <= BUFFER_BYTES) {
+            memory.write(buffer, text, 0, text.length);
+            pushText.apply(state, buffer, text.length);
+            return;
+        }
         int copy = copy(text);
         pushText.apply(state, copy, text.length);
         free.apply(copy);
@@ -253,7 +306,7 @@ public final class LuaMachine {
     /** Pushes a function that calls the host. */
     public void push(Function function) {
         functions.add(function);
-        call("push_function", functions.size() - 1);
+        pushFunction.apply(state, functions.size() - 1);
     }
 
     private int copy(byte[] bytes) {
@@ -270,32 +323,32 @@ public final class LuaMachine {
 
     /** Pushes a new table with the given initial array capacity. */
     public void pushTable(int values) {
-        call("lua_createtable", values, 0);
+        createTable.apply(state, values, 0);
     }
 
     /** Returns the array length of the table at a stack index. */
     public int length(int table) {
-        return (int) call("lua_objlen", table);
+        return (int) objectLength.apply(state, table)[0];
     }
 
     /** Pushes {@code table[index]}. */
     public void get(int table, int index) {
-        call("lua_rawgeti", table, index);
+        rawGetIndex.apply(state, table, index);
     }
 
     /** Pops a value and stores it in {@code table[index]}. */
     public void set(int table, int index) {
-        call("lua_rawseti", table, index);
+        rawSetIndex.apply(state, table, index);
     }
 
     /** Pops a key and pushes {@code table[key]}. */
     public void get(int table) {
-        call("lua_rawget", table);
+        rawGet.apply(state, table);
     }
 
     /** Pops a value and then a key, and stores the value in {@code table[key]}. */
     public void set(int table) {
-        call("lua_rawset", table);
+        rawSet.apply(state, table);
     }
 
     /** Pushes {@code table[name]}. */
@@ -307,7 +360,7 @@ public final class LuaMachine {
     /** Pops a value and stores it in {@code table[name]}. */
     public void set(int table, String name) {
         push(name);
-        call("lua_insert", -2);
+        insert.apply(state, -2);
         set(table < 0 && table > GLOBALS ? table - 1 : table);
     }
 
@@ -317,12 +370,12 @@ public final class LuaMachine {
      * @return false, without pushing anything, if there are no more entries
      */
     public boolean next(int table) {
-        return call("lua_next", table) != 0;
+        return nextEntry.apply(state, table)[0] != 0;
     }
 
     /** Makes a table read-only or writable, for both scripts and the host. */
     public void protect(int table, boolean isProtected) {
-        call("lua_enablereadonlytable", table, isProtected ? 1 : 0);
+        setReadOnly.apply(state, table, isProtected ? 1 : 0);
     }
 
     // ---- running
@@ -337,7 +390,7 @@ public final class LuaMachine {
         int text = copy(source);
         int chunkName = copy(name.getBytes(StandardCharsets.UTF_8));
         try {
-            run("luaL_loadbuffer", text, source.length, chunkName);
+            run(loadBuffer, state, text, source.length, chunkName);
         } finally {
             if (isUsable) {
                 free.apply(text);
@@ -365,7 +418,7 @@ public final class LuaMachine {
     public void call(int arguments, int results, int handler, long nanos) {
         startNanos = System.nanoTime();
         timeoutNanos = nanos;
-        run("lua_pcall", arguments, results, handler);
+        run(pcall, state, arguments, results, handler);
     }
 
     /**
@@ -377,9 +430,9 @@ public final class LuaMachine {
         return isUsable;
     }
 
-    private void run(String name, long... arguments) {
+    private void run(ExportFunction function, long... arguments) {
         try {
-            check(call(name, arguments));
+            check(function.apply(arguments)[0]);
         } catch (WasmEngineException e) {
             isUsable = false;
             throw new LuaException(
@@ -406,6 +459,6 @@ public final class LuaMachine {
 
     /** Returns the size of the Lua heap in bytes, including garbage. */
     public int bytes() {
-        return (int) call("lua_gc", 3, 0) * 1024;
+        return (int) gc.apply(state, 3, 0)[0] * 1024;
     }
 }

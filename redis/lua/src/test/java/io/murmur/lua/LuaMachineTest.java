@@ -11,6 +11,7 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LuaMachineTest {
 
@@ -48,6 +49,16 @@ class LuaMachineTest {
             """)
     void librariesBehaveAsInValkey(String script, String expected) {
         assertThat(run(script)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1024, 1025, 70_000})
+    void pushedStringsAreIndependent(int length) {
+        lua.push("a".repeat(length));
+        lua.push("b".repeat(length));
+
+        assertThat(lua.text(-2)).asString(StandardCharsets.UTF_8).isEqualTo("a".repeat(length));
+        assertThat(lua.text(-1)).asString(StandardCharsets.UTF_8).isEqualTo("b".repeat(length));
     }
 
     @Test

@@ -94,6 +94,14 @@ public final class ClusterKeyspace implements Keyspace {
         return call.session().key(call.cache().name(), bytes);
     }
 
+    private List<Key> keys(CommandCall call, List<byte[]> arguments) {
+        List<Key> keys = new ArrayList<>(arguments.size());
+        for (byte[] bytes : arguments) {
+            keys.add(key(call, bytes));
+        }
+        return keys;
+    }
+
     /**
      * Prefetches keys that a session is about to read.
      *
@@ -213,7 +221,7 @@ public final class ClusterKeyspace implements Keyspace {
      */
     private void readAll(
             CommandCall call, List<byte[]> keys, ObjIntConsumer<Cell.@Nullable Live> each, Runnable callback) {
-        List<Key> all = keys.stream().map(bytes -> key(call, bytes)).toList();
+        List<Key> all = keys(call, keys);
         sendInBatches(
                 call,
                 all,
@@ -452,8 +460,10 @@ public final class ClusterKeyspace implements Keyspace {
 
     @Override
     public <R> void transact(CommandCall call, List<byte[]> keys, TransactionBody<R> work, Consumer<R> callback) {
-        List<Key> all = keys.stream().map(bytes -> key(call, bytes)).toList();
-        checkSlot(new TreeSet<>(all));
+        List<Key> all = keys(call, keys);
+        if (all.size() > 1) {
+            checkSlot(new TreeSet<>(all));
+        }
         new StagedCall<>(this, call, all, work, callback).start();
     }
 
@@ -540,8 +550,7 @@ public final class ClusterKeyspace implements Keyspace {
     @Override
     public <R> void changeAll(
             CommandCall call, List<byte[]> keys, ChangeFunction<R> change, Consumer<List<R>> callback) {
-        List<Key> all = new ArrayList<>(keys.size());
-        keys.forEach(bytes -> all.add(key(call, bytes)));
+        List<Key> all = keys(call, keys);
         changeFrom(call, all, 0, change, new ArrayList<>(Collections.nCopies(all.size(), null)), callback);
     }
 

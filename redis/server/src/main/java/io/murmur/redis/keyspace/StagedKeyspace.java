@@ -14,11 +14,8 @@ import io.murmur.redis.session.CommandRecorder;
 import io.murmur.redis.session.StagingArea;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -83,8 +80,9 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     private static final long WORKER_TIMEOUT_NANOS = 5_000_000_000L;
 
     private final KeyspaceNotifier notifier;
-    private final Map<Key, Cell> states = new TreeMap<>();
-    private final Set<Key> used = new HashSet<>();
+    private final List<Key> loadedKeys;
+    private final List<Cell> states;
+    private final boolean[] isUsed;
     private final List<Runnable> afterCommit = new ArrayList<>();
     private final long wallMillis;
     private final long leadMillis;
@@ -94,6 +92,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     /**
      * Creates a view of the given keys.
      *
+     * @param keys the keys, sorted and distinct
      * @param current the current cell of each key, in the same order
      * @param isOnWorker whether the transaction runs on a worker thread rather than on a shard
      * @param notifier publishes keyspace notifications after the commit
@@ -109,14 +108,14 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
         this.wallMillis = wallMillis;
         this.leadMillis = leadMillis;
         this.isOnWorker = isOnWorker;
-        for (int index = 0; index < keys.size(); index++) {
-            states.put(keys.get(index), current.get(index));
-        }
+        this.loadedKeys = keys;
+        this.states = new ArrayList<>(current);
+        this.isUsed = new boolean[keys.size()];
     }
 
     /** Returns the cells to commit, in key order. Unchanged keys have their original cell instances. */
     List<Cell> states() {
-        return new ArrayList<>(states.values());
+        return states;
     }
 
     /** Returns the time limit for a script, in nanoseconds. */
@@ -171,41 +170,49 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
 
     /** Returns the current {@linkplain Cell#valueOrTombstone value or tombstone} of a key. */
     public Cell currentCell(Key key) {
-        requireLoaded(List.of(key));
-        return Cell.valueOrTombstone(states.get(key), wallMillis);
+        return Cell.valueOrTombstone(states.get(use(key)), wallMillis);
     }
 
     private void requireLoaded(List<Key> keys) {
-        List<Key> missing =
-                keys.stream().filter(key -> !states.containsKey(key)).toList();
+        List<Key> missing = keys.stream()
+                .filter(key -> Collections.binarySearch(loadedKeys, key) < 0)
+                .toList();
         if (!missing.isEmpty()) {
             throw new KeyMissing(missing);
         }
-        used.addAll(keys);
     }
 
     /** Returns whether the transaction has read or written a key. */
     public boolean hasUsed(Key key) {
-        return used.contains(key);
+        int index = Collections.binarySearch(loadedKeys, key);
+        return index >= 0 && isUsed[index];
     }
 
-    private Key key(CommandCall call, byte[] bytes) {
-        Key key = new Key(call.cache().name(), bytes);
-        requireLoaded(List.of(key));
-        return key;
+    /** Marks a key as used and returns its index. Throws {@link KeyMissing} if the key is not loaded. */
+    private int use(Key key) {
+        int index = Collections.binarySearch(loadedKeys, key);
+        if (index < 0) {
+            throw new KeyMissing(List.of(key));
+        }
+        isUsed[index] = true;
+        return index;
     }
 
-    private Cell.@Nullable Live liveCell(CommandCall call, byte[] bytes) {
-        return Cell.visible(states.get(key(call, bytes)), wallMillis);
+    private int use(CommandCall call, byte[] bytes) {
+        return use(new Key(call.cache().name(), bytes));
     }
 
-    private void stageWrite(CommandCall call, byte[] bytes, byte[] value, long expiresAtMillis) {
-        states.put(key(call, bytes), new Cell.Live(Version.ZERO, expiresAtMillis, value));
+    private Cell.@Nullable Live liveCell(int index) {
+        return Cell.visible(states.get(index), wallMillis);
     }
 
-    private void remove(CommandCall call, byte[] bytes) {
-        if (liveCell(call, bytes) != null) {
-            states.put(key(call, bytes), new Cell.Tombstone(Version.ZERO));
+    private void stageWrite(int index, byte[] value, long expiresAtMillis) {
+        states.set(index, new Cell.Live(Version.ZERO, expiresAtMillis, value));
+    }
+
+    private void remove(int index) {
+        if (liveCell(index) != null) {
+            states.set(index, new Cell.Tombstone(Version.ZERO));
         }
     }
 
@@ -216,7 +223,8 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     }
 
     private <R> R applyChange(CommandCall call, byte[] bytes, ChangeFunction<R> change) {
-        Cell.Live before = liveCell(call, bytes);
+        int index = use(call, bytes);
+        Cell.Live before = liveCell(index);
         ChangeFunction.Step<R> step = change.apply(before, wallMillis);
         KeyChange keyChange = KeyChange.of(before, step);
         if (keyChange != null) {
@@ -224,15 +232,15 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
         }
         switch (step) {
             case ChangeFunction.Step.Keep<R> ignored -> {}
-            case ChangeFunction.Step.Put<R> put -> stageWrite(call, bytes, put.value(), put.expiresAtMillis());
-            case ChangeFunction.Step.Remove<R> ignored -> remove(call, bytes);
+            case ChangeFunction.Step.Put<R> put -> stageWrite(index, put.value(), put.expiresAtMillis());
+            case ChangeFunction.Step.Remove<R> ignored -> remove(index);
         }
         return step.result();
     }
 
     @Override
     public void get(CommandCall call, byte[] key, Consumer<Cell.@Nullable Live> callback) {
-        callback.accept(liveCell(call, key));
+        callback.accept(liveCell(use(call, key)));
     }
 
     @Override
@@ -240,23 +248,22 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
         requireLoaded(
                 keys.stream().map(key -> new Key(call.cache().name(), key)).toList());
         List<Cell.@Nullable Live> cells = new ArrayList<>();
-        keys.forEach(key -> cells.add(liveCell(call, key)));
+        keys.forEach(key -> cells.add(liveCell(use(call, key))));
         callback.accept(cells);
     }
 
     @Override
     public void count(CommandCall call, List<byte[]> keys, LongConsumer callback) {
-        callback.accept(keys.stream().filter(key -> liveCell(call, key) != null).count());
+        callback.accept(
+                keys.stream().filter(key -> liveCell(use(call, key)) != null).count());
     }
 
     @Override
     public void put(CommandCall call, byte[] key, byte[] value, long timeToLiveMillis, Runnable callback) {
-        notifyAfterCommit(call, key, KeyChange.written(liveCell(call, key), value, timeToLiveMillis > 0, List.of()));
+        int index = use(call, key);
+        notifyAfterCommit(call, key, KeyChange.written(liveCell(index), value, timeToLiveMillis > 0, List.of()));
         stageWrite(
-                call,
-                key,
-                CommandException.checkStringValue(value),
-                expiresAtMillis(call, timeToLiveMillis, wallMillis));
+                index, CommandException.checkStringValue(value), expiresAtMillis(call, timeToLiveMillis, wallMillis));
         callback.run();
     }
 
@@ -283,8 +290,9 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
 
     @Override
     public void delete(CommandCall call, byte[] key, Runnable callback) {
-        notifyAfterCommit(call, key, KeyChange.removed(liveCell(call, key)));
-        remove(call, key);
+        int index = use(call, key);
+        notifyAfterCommit(call, key, KeyChange.removed(liveCell(index)));
+        remove(index);
         callback.run();
     }
 

@@ -29,7 +29,7 @@ final class NestedCommandRecorder implements CommandRecorder {
 
     private final ClientSession session;
     private final Statistics statistics;
-    private final IdentityHashMap<Command, Count> counts = new IdentityHashMap<>();
+    private final IdentityHashMap<Command, Count> counts = new IdentityHashMap<>(4);
     private final List<Recorded> recorded = new ArrayList<>();
 
     NestedCommandRecorder(Statistics statistics, ClientSession session) {

@@ -30,6 +30,10 @@ final class ScriptKeyUsage {
 
         /** Adds the keys that one run of the script accessed. */
         void add(String cache, List<byte[]> keys, StagedKeyspace staged) {
+            if (keys.size() < MAX_TRACKED_KEYS && usedMask.get() == (1L << keys.size()) - 1) {
+                // All of the keys are already recorded.
+                return;
+            }
             long used = 0;
             for (int index = 0; index < Math.min(keys.size(), MAX_TRACKED_KEYS); index++) {
                 used |= staged.hasUsed(new Key(cache, keys.get(index))) ? 1L << index : 0;

@@ -13,8 +13,10 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -50,14 +52,29 @@ final class ScriptMachine {
     /** Stack index of the prelude's error handler. */
     private static final int ERROR_HANDLER = 2;
 
-    /** Stack index of the table of compiled scripts, keyed by SHA-1 digest. */
-    private static final int COMPILED_SCRIPTS = 3;
+    /** Stack indexes of the strings {@code KEYS} and {@code ARGV}. */
+    private static final int KEYS_NAME = 3;
+
+    private static final int ARGV_NAME = 4;
+
+    /** Stack index of the array of compiled scripts. */
+    private static final int COMPILED_SCRIPTS = 5;
+
+    /** Limit on the log messages of one execution, which are buffered until its commit. */
+    private static final int MAX_LOG_BYTES = 1 << 20;
+
+    private static final int LOG_MESSAGE_OVERHEAD_BYTES = 64;
 
     /** Executes the commands that a script issues with {@code redis.call} or {@code redis.pcall}. */
     interface CommandExecutor {
 
         /** Executes a command. An exception aborts the script, and is rethrown after the script has ended. */
         Reply call(CommandRequest request);
+
+        /** Runs a task if this execution of the script takes effect. By default, runs it immediately. */
+        default void afterCommit(Runnable task) {
+            task.run();
+        }
     }
 
     /** A pool of idle interpreters, which grows to the peak number of concurrent scripts. Thread-safe. */
@@ -114,7 +131,11 @@ final class ScriptMachine {
     }
 
     private final LuaMachine lua = new LuaMachine();
-    private int compiledCount;
+
+    /** The index of each script in {@link #COMPILED_SCRIPTS}, by SHA-1 digest. */
+    private final Map<String, Integer> compiled = new HashMap<>();
+
+    private int logBytes;
     private int protocol = 2;
     private int failedLine;
     private boolean isReusable;
@@ -130,7 +151,7 @@ final class ScriptMachine {
             return 1;
         });
         lua.push(machine -> {
-            LOG.info("Lua script log: {}", new String(Objects.requireNonNull(machine.text(2)), UTF_8));
+            log(Objects.requireNonNull(machine.text(2)));
             return 0;
         });
         lua.push(machine -> {
@@ -150,7 +171,25 @@ final class ScriptMachine {
             return 0;
         });
         lua.call(8, 2, INTERNAL_TIMEOUT_NANOS);
+        lua.push("KEYS");
+        lua.push("ARGV");
         lua.pushTable(0);
+    }
+
+    /** Implements {@code redis.log}. An execution that is discarded logs nothing. */
+    private void log(byte[] message) {
+        if (executor == null) {
+            writeLog(new String(message, UTF_8));
+        } else if (logBytes <= MAX_LOG_BYTES) {
+            logBytes += message.length + LOG_MESSAGE_OVERHEAD_BYTES;
+            String text =
+                    logBytes <= MAX_LOG_BYTES ? new String(message, UTF_8) : "(messages beyond 1 MiB are omitted)";
+            executor.afterCommit(() -> writeLog(text));
+        }
+    }
+
+    private static void writeLog(String message) {
+        LOG.info("Lua script log: {}", message);
     }
 
     private static byte[] prelude() {
@@ -205,6 +244,7 @@ final class ScriptMachine {
         executor = commandExecutor;
         thrown = null;
         failedLine = 0;
+        logBytes = 0;
         protocol = 2;
         boolean isCompiled = script.function() != null;
         try {
@@ -213,8 +253,8 @@ final class ScriptMachine {
             lua.call(1, 0, INTERNAL_TIMEOUT_NANOS);
             String function = script.function();
             lua.protect(LuaMachine.GLOBALS, false);
-            set("KEYS", function == null ? keys : null);
-            set("ARGV", function == null ? arguments : null);
+            setGlobal(KEYS_NAME, function == null ? keys : null);
+            setGlobal(ARGV_NAME, function == null ? arguments : null);
             lua.protect(LuaMachine.GLOBALS, true);
             if (function != null) {
                 lua.get(PRELUDE, CALL_FUNCTION);
@@ -252,12 +292,12 @@ final class ScriptMachine {
             return;
         }
         isReusable = lua.bytes() < MAX_POOLED_HEAP_BYTES;
-        if (compiledCount < MAX_COMPILED_SCRIPTS) {
+        if (compiled.size() < MAX_COMPILED_SCRIPTS) {
             lua.setTop(COMPILED_SCRIPTS);
         } else {
-            lua.setTop(ERROR_HANDLER);
+            lua.setTop(COMPILED_SCRIPTS - 1);
             lua.pushTable(0);
-            compiledCount = 0;
+            compiled.clear();
         }
     }
 
@@ -268,13 +308,14 @@ final class ScriptMachine {
         }
     }
 
-    private void set(String name, @Nullable List<byte[]> values) {
+    private void setGlobal(int nameIndex, @Nullable List<byte[]> values) {
+        lua.pushCopy(nameIndex);
         if (values == null) {
             lua.pushNil();
         } else {
             push(values);
         }
-        lua.set(LuaMachine.GLOBALS, name);
+        lua.set(LuaMachine.GLOBALS);
     }
 
     private void push(List<byte[]> values) {
@@ -297,15 +338,14 @@ final class ScriptMachine {
     }
 
     private void pushCompiled(LuaScript script) {
-        lua.get(COMPILED_SCRIPTS, script.sha1());
-        if (lua.type(-1) == LuaMachine.Type.FUNCTION) {
-            return;
+        Integer index = compiled.get(script.sha1());
+        if (index == null) {
+            index = compiled.size() + 1;
+            lua.load(script.text(), "@" + script.chunkName());
+            lua.set(COMPILED_SCRIPTS, index);
+            compiled.put(script.sha1(), index);
         }
-        lua.pop(1);
-        compiledCount++;
-        lua.load(script.text(), "@" + script.chunkName());
-        lua.set(COMPILED_SCRIPTS, script.sha1());
-        lua.get(COMPILED_SCRIPTS, script.sha1());
+        lua.get(COMPILED_SCRIPTS, index);
     }
 
     // ---- libraries

@@ -68,8 +68,8 @@ final class ScriptRunner {
                 new Keyspace.TransactionBody<Reply>() {
                     @Override
                     public Reply run(StagedKeyspace staged) {
-                        Reply reply = execute(
-                                script, keys, arguments, inner -> command(call, inner, staged, mayWrite), staged);
+                        Reply reply =
+                                execute(script, keys, arguments, new StagedExecutor(call, staged, mayWrite), staged);
                         used.add(call.cache().name(), keys, staged);
                         return reply;
                     }
@@ -92,6 +92,21 @@ final class ScriptRunner {
             return machines.run(script, keys, arguments, executor, staged.timeoutNanos());
         } catch (ScriptTimeoutException e) {
             throw staged.timeoutException();
+        }
+    }
+
+    /** Connects one execution of a script to its staged keys. */
+    private record StagedExecutor(CommandCall parent, StagedKeyspace staged, boolean mayWrite)
+            implements ScriptMachine.CommandExecutor {
+
+        @Override
+        public Reply call(CommandRequest request) {
+            return command(parent, request, staged, mayWrite);
+        }
+
+        @Override
+        public void afterCommit(Runnable task) {
+            staged.afterCommit(task);
         }
     }
 

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class ScriptStore {
 
     private static final long MAX_BYTES = 64 << 20;
+    private static final ThreadLocal<MessageDigest> SHA1 = ThreadLocal.withInitial(ScriptStore::newDigest);
 
     private final Keyspace keyspace;
     private final Cache<String, LuaScript> cached = CacheBuilder.newBuilder()
@@ -32,8 +33,12 @@ final class ScriptStore {
     }
 
     static String sha1(byte[] text) {
+        return HexFormat.of().formatHex(SHA1.get().digest(text));
+    }
+
+    private static MessageDigest newDigest() {
         try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(text));
+            return MessageDigest.getInstance("SHA-1");
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every JVM has SHA-1", e);
         }

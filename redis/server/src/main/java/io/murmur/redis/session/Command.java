@@ -153,6 +153,18 @@ public record Command(
         return new Command(name, arity, all, keys, permissions, since, summary, subcommands, handler);
     }
 
+    /**
+     * Returns a copy that scripts cannot call, including its subcommands other than {@code HELP}. Use it for commands
+     * that change the connection or the node, because a script may run several times and on any thread.
+     */
+    public Command notInScripts() {
+        List<Command> restricted = subcommands.stream()
+                .map(each -> each.name.endsWith("|help") ? each : each.notInScripts())
+                .toList();
+        Command copy = new Command(name, arity, flags, keys, permissions, since, summary, restricted, handler);
+        return requiresSubcommand() ? copy : copy.with(Flag.NOSCRIPT);
+    }
+
     /** Returns a copy of this command with the handler that {@code wrapper} creates for it. */
     public Command wrappedBy(Function<Command, Handler> wrapper) {
         return new Command(name, arity, flags, keys, permissions, since, summary, subcommands, wrapper.apply(this));

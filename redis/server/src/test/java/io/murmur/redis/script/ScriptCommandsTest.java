@@ -6,6 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.murmur.redis.command.data.CommandLine;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
@@ -14,6 +18,7 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 final class ScriptCommandsTest {
 
@@ -207,6 +212,42 @@ final class ScriptCommandsTest {
     @Test
     void pcallReturnsTheErrorOfACommandAsAString() {
         assertEquals("[nil, \"ERR no such key\"]", eval("return {pcall(redis.call, 'LSET', 'k', 0, 'a')}", "0"));
+    }
+
+    @Test
+    void discardedExecutionLogsNothing() {
+        // The undeclared key restarts the script.
+        assertThat(logOf("redis.log(2, 'once') redis.call('GET', 'undeclared')"))
+                .containsExactly("Lua script log: once");
+    }
+
+    @Test
+    void limitsBufferedLogMessages() {
+        assertThat(logOf("redis.log(2, 'first') redis.log(2, ('x'):rep(1024):rep(1024)) redis.log(2, 'last')"))
+                .containsExactly("Lua script log: first", "Lua script log: (messages beyond 1 MiB are omitted)");
+        assertThat(logOf("redis.log(2, 'next')")).containsExactly("Lua script log: next");
+    }
+
+    private List<String> logOf(String script) {
+        Logger logger = (Logger) LoggerFactory.getLogger(ScriptMachine.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.setLevel(Level.INFO);
+        logger.addAppender(log);
+        try {
+            assertEquals("nil", eval(script, "0"));
+            return log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+        } finally {
+            logger.detachAppender(log);
+            logger.setLevel(null);
+        }
+    }
+
+    @Test
+    void recompilesScriptsAfterCompiledCacheOverflows() {
+        for (int i = 0; i < 1010; i++) {
+            assertEquals(String.valueOf(i % 1005 + 1), eval("return ARGV[1] + " + i % 1005, "0", "1"));
+        }
     }
 
     @Test

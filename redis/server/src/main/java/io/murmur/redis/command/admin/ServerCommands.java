@@ -79,49 +79,51 @@ public final class ServerCommands implements CommandGroup {
                 Command.keyless("debug", -2, "1.0.0", "Not supported.", call -> call.fail("ERR DEBUG is not supported"))
                         .with(Flag.ADMIN),
                 Command.container(
-                        "config",
-                        "2.0.0",
-                        "Reads and changes settings.",
-                        List.of(
-                                Command.keyless(
-                                                "config|get",
-                                                -3,
-                                                "2.0.0",
-                                                "Returns settings under their Redis names.",
-                                                this::get)
-                                        .with(Flag.ADMIN),
-                                Command.keyless(
-                                                "config|set",
-                                                -4,
-                                                "2.0.0",
-                                                "Sets the cache's size limit or events cluster-wide,"
-                                                        + " or this node's monitoring options.",
-                                                this::set)
-                                        .with(Flag.ADMIN),
-                                Command.keyless(
-                                                "config|resetstat",
-                                                2,
-                                                "2.0.0",
-                                                "Resets the INFO statistics.",
-                                                this::resetStatistics)
-                                        .with(Flag.ADMIN),
-                                Command.keyless(
-                                                "config|rewrite",
-                                                2,
-                                                "2.8.0",
-                                                "Not supported: a node never writes its configuration file.",
-                                                call -> call.fail("ERR The server is running without a config file"))
-                                        .with(Flag.ADMIN),
-                                Command.help(
-                                        "config",
-                                        "5.0.0",
-                                        "GET <pattern>",
-                                        "    Return parameters matching the glob-like <pattern> and their values.",
-                                        "SET <directive> <value>",
-                                        "    Set maxmemory, maxmemory-policy, notify-keyspace-events,"
-                                                + " slowlog-* or latency-monitor-threshold; most others are read-only.",
-                                        "RESETSTAT",
-                                        "    Reset statistics reported by the INFO command."))));
+                                "config",
+                                "2.0.0",
+                                "Reads and changes settings.",
+                                List.of(
+                                        Command.keyless(
+                                                        "config|get",
+                                                        -3,
+                                                        "2.0.0",
+                                                        "Returns settings under their Redis names.",
+                                                        this::get)
+                                                .with(Flag.ADMIN),
+                                        Command.keyless(
+                                                        "config|set",
+                                                        -4,
+                                                        "2.0.0",
+                                                        "Sets the cache's size limit or events cluster-wide,"
+                                                                + " or this node's monitoring options.",
+                                                        this::set)
+                                                .with(Flag.ADMIN),
+                                        Command.keyless(
+                                                        "config|resetstat",
+                                                        2,
+                                                        "2.0.0",
+                                                        "Resets the INFO statistics.",
+                                                        this::resetStatistics)
+                                                .with(Flag.ADMIN),
+                                        Command.keyless(
+                                                        "config|rewrite",
+                                                        2,
+                                                        "2.8.0",
+                                                        "Not supported: a node never writes its configuration file.",
+                                                        call -> call.fail(
+                                                                "ERR The server is running without a config file"))
+                                                .with(Flag.ADMIN),
+                                        Command.help(
+                                                "config",
+                                                "5.0.0",
+                                                "GET <pattern>",
+                                                "    Return parameters matching the glob-like <pattern> and their values.",
+                                                "SET <directive> <value>",
+                                                "    Set maxmemory, maxmemory-policy, notify-keyspace-events,"
+                                                        + " slowlog-* or latency-monitor-threshold; most others are read-only.",
+                                                "RESETSTAT",
+                                                "    Reset statistics reported by the INFO command.")))
+                        .notInScripts());
     }
 
     private String lolwut() {

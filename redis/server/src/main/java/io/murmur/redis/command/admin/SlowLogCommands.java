@@ -98,7 +98,7 @@ public final class SlowLogCommands implements CommandGroup {
     }
 
     private void reset(CommandCall call) {
-        log().clear();
+        call.afterCommit(log()::clear);
         call.reply(Reply.OK);
     }
 }

@@ -206,7 +206,7 @@ public final class ClusterCommands implements CommandGroup {
     }
 
     private static void readOnly(CommandCall call, boolean isReadOnly) {
-        call.session().readOnly(isReadOnly);
+        call.afterCommit(() -> call.session().readOnly(isReadOnly));
         call.reply(Reply.OK);
     }
 

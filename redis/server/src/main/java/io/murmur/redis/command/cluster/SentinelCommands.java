@@ -87,7 +87,8 @@ public final class SentinelCommands implements CommandGroup {
                     call -> call.fail("ERR SENTINEL " + name.toUpperCase(Locale.ROOT)
                             + " is not supported: there is no leader to monitor or fail over")));
         }
-        return List.of(Command.container("sentinel", "2.8.4", "Emulates Redis Sentinel for client failover.", all));
+        return List.of(Command.container("sentinel", "2.8.4", "Emulates Redis Sentinel for client failover.", all)
+                .notInScripts());
     }
 
     private Command masterQuery(String name, String summary, BiConsumer<CommandCall, RedisTopology> handler) {

@@ -49,7 +49,8 @@ public final class ClientCommands implements CommandGroup {
     public List<Command> commands() {
         List<Command> all = new ArrayList<>(new TrackingCommands(clients).commands());
         all.addAll(connectionSubcommands());
-        return List.of(Command.container("client", "2.4.0", "Inspects and manages client connections.", all));
+        return List.of(Command.container("client", "2.4.0", "Inspects and manages client connections.", all)
+                .notInScripts());
     }
 
     private List<Command> connectionSubcommands() {

@@ -70,9 +70,9 @@ public final class ConnectionCommands implements CommandGroup {
                                 call -> call.reply(new Reply.Bulk(call.request().argument(1))))
                         .with(Flag.FAST),
                 Command.keyless("quit", -1, "1.0.0", "Closes the connection.", this::quit)
-                        .with(Flag.FAST, Flag.NO_AUTH),
+                        .with(Flag.FAST, Flag.NO_AUTH, Flag.NOSCRIPT),
                 Command.keyless("reset", 1, "6.2.0", "Resets the connection's state.", this::reset)
-                        .with(Flag.FAST, Flag.NO_AUTH),
+                        .with(Flag.FAST, Flag.NO_AUTH, Flag.NOSCRIPT),
                 Command.keyless(
                                 "select",
                                 2,
@@ -81,9 +81,9 @@ public final class ConnectionCommands implements CommandGroup {
                                 this::select)
                         .with(Flag.FAST),
                 Command.keyless("hello", -1, "6.0.0", "Selects the protocol and optionally authenticates.", this::hello)
-                        .with(Flag.FAST, Flag.NO_AUTH),
+                        .with(Flag.FAST, Flag.NO_AUTH, Flag.NOSCRIPT),
                 Command.keyless("auth", -2, "1.0.0", "Authenticates the connection.", this::auth)
-                        .with(Flag.FAST, Flag.NO_AUTH));
+                        .with(Flag.FAST, Flag.NO_AUTH, Flag.NOSCRIPT));
     }
 
     private void ping(CommandCall call) {

@@ -37,11 +37,12 @@ public final class MurmurCommands implements CommandGroup {
                 "Selects consistency levels and caches (Murmur extension).",
                 List.of(
                         Command.keyless(
-                                "murmur|level",
-                                -2,
-                                "",
-                                "Gets or sets the connection's consistency levels.",
-                                this::level),
+                                        "murmur|level",
+                                        -2,
+                                        "",
+                                        "Gets or sets the connection's consistency levels.",
+                                        this::level)
+                                .notInScripts(),
                         Command.keyless(
                                         "murmur|with",
                                         -5,
@@ -50,7 +51,8 @@ public final class MurmurCommands implements CommandGroup {
                                                 + " MURMUR WITH LEVEL one GET key.",
                                         call -> call.fail("ERR MURMUR WITH cannot be nested in another command"))
                                 .with(Command.Flag.MOVABLEKEYS),
-                        Command.keyless("murmur|cache", -2, "", "Gets or sets the connection's cache.", this::cache),
+                        Command.keyless("murmur|cache", -2, "", "Gets or sets the connection's cache.", this::cache)
+                                .notInScripts(),
                         Command.keyless("murmur|caches", 2, "", "Lists the caches.", this::caches),
                         Command.help(
                                 "murmur",

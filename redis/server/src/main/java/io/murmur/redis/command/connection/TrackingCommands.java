@@ -164,7 +164,6 @@ final class TrackingCommands {
     }
 
     private void track(CommandCall call) {
-        rejectIfStaged(call);
         CommandRequest request = call.request();
         Options options = new Options(request, clients.get());
         if (request.is(2, "on")) {
@@ -179,18 +178,7 @@ final class TrackingCommands {
         }
     }
 
-    /**
-     * Rejects the command in a transaction or script, which may be retried and may run outside the connection's event
-     * loop.
-     */
-    private static void rejectIfStaged(CommandCall call) {
-        if (call.isStaged()) {
-            throw new CommandException("ERR " + call.request().name() + " is not allowed in a transaction or a script");
-        }
-    }
-
     private void caching(CommandCall call) {
-        rejectIfStaged(call);
         TrackingState tracking = call.session().tracking();
         TrackingState.Options options = tracking.options();
         if (options == null || options.mode() == Mode.ALL) {

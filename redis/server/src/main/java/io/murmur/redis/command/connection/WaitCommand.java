@@ -55,7 +55,8 @@ public final class WaitCommand implements CommandGroup {
     @Override
     public List<Command> commands() {
         return List.of(
-                Command.keyless("wait", 3, "3.0.0", "Waits until replicas store this connection's writes.", this::run));
+                Command.keyless("wait", 3, "3.0.0", "Waits until replicas store this connection's writes.", this::run)
+                        .notInScripts());
     }
 
     private void run(CommandCall call) {

@@ -42,9 +42,12 @@ final class ExpiryChanges {
             }
             long previous = ExpiringValue.keyExpiresAtMillis(current);
             long next = lifetime.expiresAtMillis(current, now);
-            return conditions.stream().allMatch(condition -> condition.isMetBy(previous, next))
-                    ? put(current.value(), next, now, Reply.ONE)
-                    : new Step.Keep<>(Reply.ZERO);
+            for (Condition condition : conditions) {
+                if (!condition.isMetBy(previous, next)) {
+                    return new Step.Keep<>(Reply.ZERO);
+                }
+            }
+            return put(current.value(), next, now, Reply.ONE);
         };
     }
 

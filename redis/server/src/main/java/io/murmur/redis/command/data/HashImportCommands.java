@@ -46,6 +46,7 @@ public final class HashImportCommands implements CommandGroup {
                                         SINCE,
                                         "Defines a named list of fields (a fieldset).",
                                         this::prepare)
+                                .notInScripts()
                                 .with(Flag.DENYOOM),
                         Command.writing(
                                         "himport|set",
@@ -56,23 +57,26 @@ public final class HashImportCommands implements CommandGroup {
                                         this::set)
                                 .with(Flag.DENYOOM),
                         Command.keyless(
-                                "himport|discard",
-                                3,
-                                SINCE,
-                                "Discards a fieldset.",
-                                call -> call.reply(
-                                        call.session()
-                                                        .fieldsets()
-                                                        .discard(call.request().argument(2))
-                                                ? Reply.ONE
-                                                : Reply.ZERO)),
+                                        "himport|discard",
+                                        3,
+                                        SINCE,
+                                        "Discards a fieldset.",
+                                        call -> call.reply(
+                                                call.session()
+                                                                .fieldsets()
+                                                                .discard(call.request()
+                                                                        .argument(2))
+                                                        ? Reply.ONE
+                                                        : Reply.ZERO))
+                                .notInScripts(),
                         Command.keyless(
-                                "himport|discardall",
-                                2,
-                                SINCE,
-                                "Discards all fieldsets.",
-                                call -> call.reply(
-                                        Reply.number(call.session().fieldsets().discardAll()))),
+                                        "himport|discardall",
+                                        2,
+                                        SINCE,
+                                        "Discards all fieldsets.",
+                                        call -> call.reply(Reply.number(
+                                                call.session().fieldsets().discardAll())))
+                                .notInScripts(),
                         Command.help(
                                 "himport",
                                 SINCE,

@@ -17,6 +17,7 @@ import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.KeyPositions;
 import io.murmur.redis.value.ValueType;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -129,8 +130,7 @@ public final class KeyCommands implements CommandGroup {
                 call,
                 call.request().arguments(1),
                 new Deletion(),
-                removed -> call.reply(Reply.number(
-                        removed.stream().filter(isRemoved -> isRemoved).count())));
+                removed -> call.reply(Reply.number(Collections.frequency(removed, true))));
     }
 
     private void type(CommandCall call) {

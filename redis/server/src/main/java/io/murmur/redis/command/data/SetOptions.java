@@ -95,10 +95,12 @@ final class SetOptions {
 
     /** Parses an expiry option and returns the index of its time argument. Any other option is a syntax error. */
     private int parseExpiry(CommandRequest request, int index) {
-        ExpiryOption option = EXPIRIES.stream()
-                .filter(candidate -> request.is(index, candidate.name()))
-                .findFirst()
-                .orElse(null);
+        ExpiryOption option = null;
+        for (ExpiryOption candidate : EXPIRIES) {
+            if (request.is(index, candidate.name())) {
+                option = candidate;
+            }
+        }
         boolean isCompatible = !keepsExpiry && !persists && (expiry == null || expiry.equals(option));
         if (option == null || !isCompatible || index + 1 == request.size()) {
             throw CommandException.syntax();
