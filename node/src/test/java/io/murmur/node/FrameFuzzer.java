@@ -108,6 +108,8 @@ final class FrameFuzzer {
                 new PeerRequest.Prepare(21, 1, deadline, key, version, version),
                 new PeerRequest.Accept(
                         22, 1, deadline, key, live, List.of(new PeerReply.Link(version, version)), version),
+                new PeerRequest.Accept(
+                        22, 1, deadline, key, live, List.of(new PeerReply.Link(version, null)), null, Digest.ABSENT),
                 new PeerReply.Promised(23, 1, live, true, List.of(new PeerReply.Link(version, version))),
                 new PeerReply.Accepted(24, 1),
                 new PeerReply.BallotRejected(25, 1, version),

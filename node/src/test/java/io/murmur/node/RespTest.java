@@ -457,6 +457,15 @@ class RespTest {
         }
     }
 
+    /** The coordinator's replica is the last to store the result of an atomic operation. */
+    @Test
+    void countsLocalKeyThatOnlyPeersHaveAcknowledged() throws Exception {
+        for (int count = 1; count <= 50; count++) {
+            assertThat(client.run("INCR {foo}" + count)).isEqualTo("1");
+            assertThat(client.run("CLUSTER COUNTKEYSINSLOT 12182")).isEqualTo(String.valueOf(count));
+        }
+    }
+
     @Test
     void listsLocalKeysInSlot() throws Exception {
         client.run("SET {foo}1 x");

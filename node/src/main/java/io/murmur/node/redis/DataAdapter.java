@@ -125,7 +125,7 @@ public final class DataAdapter implements DataBackend {
     @Override
     public CompletableFuture<Boolean> visitLocalKeys(String cache, int slot, Predicate<byte[]> visitor) {
         SlotScan scan = new SlotScan(cache, slot, visitor);
-        scan.continueAfter(null);
+        scan.start();
         return scan.done;
     }
 
@@ -145,7 +145,13 @@ public final class DataAdapter implements DataBackend {
             this.shard = engine.shards().get(shardOfSlot.applyAsInt(slot));
         }
 
-        void continueAfter(@Nullable Key after) {
+        /** Waits for pending writes first, because the other replicas may have acknowledged them already. */
+        void start() {
+            shard.loop()
+                    .execute(() -> engine.store().shard(shard.index()).afterPendingWrites(() -> continueAfter(null)));
+        }
+
+        private void continueAfter(@Nullable Key after) {
             shard.loop()
                     .execute(() -> engine.store().shard(shard.index()).scan(slot, slot, after, SCAN_PAGE, outcome -> {
                         switch (outcome) {

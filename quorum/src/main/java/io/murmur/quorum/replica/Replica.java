@@ -371,16 +371,15 @@ public final class Replica {
             rejectProposal(accept, epoch, conflicting, reply);
             return;
         }
-        Digest basis = Objects.requireNonNull(accept.basis());
         storage.read(accept.key(), outcome -> {
             switch (outcome) {
                 case ReadOutcome.Found found -> {
-                    Cell held = found.cell();
-                    if (held == null || basis.version().isAfter(held.version()) || basis.equals(Digest.of(held))) {
-                        // Check the request again, because the ring or the promise may have changed during the read.
+                    Version rejected = checkCondition(accept, found.cell());
+                    if (rejected == null) {
+                        // Check the request again, because the ring may have changed during the read.
                         handle(from, accept.unconditional(), reply);
                     } else {
-                        rejectProposal(accept, epoch, held.version(), reply);
+                        rejectProposal(accept, epoch, rejected, reply);
                     }
                 }
                 case ReadOutcome.Refused refused ->
@@ -388,6 +387,17 @@ public final class Replica {
                             accept.id(), epoch, failure(refused.fault(), refused.detail(), Failure.Effect.NONE)));
             }
         });
+    }
+
+    /** Returns the version with which to reject a conditional proposal after reading the key, or null to continue. */
+    private @Nullable Version checkCondition(PeerRequest.Accept accept, @Nullable Cell held) {
+        Digest basis = Objects.requireNonNull(accept.basis());
+        if (held != null && !basis.version().isAfter(held.version()) && !basis.equals(Digest.of(held))) {
+            // If the proposed cell is already stored, some replica has found the condition to be met.
+            return Cell.compare(held, accept.cell()) == 0 ? null : held.version();
+        }
+        // A ballot that overtook the proposal during the read may write nothing. The low version requests a hint.
+        return acceptor.preemptingBallot(accept.key(), accept.cell().version()) == null ? null : Version.ZERO;
     }
 
     /**
@@ -445,9 +455,16 @@ public final class Replica {
             case PeerRequest.Read ignored -> null;
             case PeerRequest.ReadDigest ignored -> null;
             case PeerRequest.Prepare prepare -> checkClockDrift(prepare.ballot());
-            case PeerRequest.Accept accept ->
-                checkClockDrift(accept.next() == null ? accept.cell().version() : accept.next());
+            case PeerRequest.Accept accept -> checkProposal(accept);
         };
+    }
+
+    private @Nullable Failure checkProposal(PeerRequest.Accept accept) {
+        Version ballot = accept.cell().version();
+        if (accept.links().isEmpty() || !accept.links().getFirst().version().equals(ballot)) {
+            return new Failure.BadRequest("the lineage of a proposal must start with its cell");
+        }
+        return checkClockDrift(accept.next() != null && accept.next().isAfter(ballot) ? accept.next() : ballot);
     }
 
     /**

@@ -168,8 +168,34 @@ class AcceptorTest {
 
         bench.storage.catchUp();
 
-        assertThat(bench.lastTo(SECOND, BallotRejected.class)).isEqualTo(new BallotRejected(accept.id(), 1, LATER));
+        assertThat(bench.lastTo(SECOND, BallotRejected.class).isBelow(accept.cell()))
+                .as("needs a hint, because the later ballot may write nothing")
+                .isTrue();
         assertThat(bench.storage.writes).isZero();
+    }
+
+    /** A repair has delivered the cell, or the lineage that recorded its acceptance has been discarded. */
+    @Test
+    void acceptsConditionallyIfItAlreadyHasTheProposedCell() {
+        write(cell(BALLOT));
+        bench.receive(SECOND, conditional(BALLOT, cell(EARLIER)));
+        assertThat(reply()).isEqualTo(new Accepted(lastId, 1));
+    }
+
+    @Test
+    void rejectsAcceptWhoseLineageDoesNotStartWithItsCell() {
+        for (List<Link> links : List.of(List.of(new Link(BALLOT.later(3_600_000), null)), List.<Link>of())) {
+            bench.receive(
+                    SECOND,
+                    new PeerRequest.Accept(1, 1, bench.inFiveSeconds(), KEY, cell(BALLOT), links, null, Digest.ABSENT));
+            assertThat(reply())
+                    .isInstanceOfSatisfying(
+                            PeerReply.Refused.class,
+                            refused -> assertThat(refused.failure()).isInstanceOf(Failure.BadRequest.class));
+        }
+
+        prepare(LATER);
+        assertThat(reply()).isInstanceOf(Promised.class);
     }
 
     @Test

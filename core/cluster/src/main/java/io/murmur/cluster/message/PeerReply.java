@@ -131,7 +131,8 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
      * and never will. After a Write, the cell or a newer one is durable, but it does not count as acknowledged, because
      * an earlier Prepare may have missed it.
      *
-     * @param version the higher ballot, or the newer cell's version
+     * @param version the higher ballot, the newer cell's version, or {@link Version#ZERO} if a later request overtook
+     *     a conditional proposal
      */
     record BallotRejected(long id, long epoch, Version version) implements PeerReply {
         /**
