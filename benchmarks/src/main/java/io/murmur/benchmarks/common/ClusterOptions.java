@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Command-line options that configure and start the node processes of a benchmark. */
@@ -17,8 +18,8 @@ public final class ClusterOptions {
     @Option(names = "--nodes", defaultValue = "3", description = "number of nodes (default: ${DEFAULT-VALUE})")
     private int nodes;
 
-    @Option(names = "--shards", defaultValue = "1", description = "event loops per node (default: ${DEFAULT-VALUE})")
-    private int shards;
+    @Option(names = "--shards", description = "event loops per node (default: the node's default)")
+    private @Nullable Integer shards;
 
     @Option(
             names = "--durability",
@@ -47,9 +48,9 @@ public final class ClusterOptions {
             description = "the first node's port; HTTP is 1000 higher (default: ${DEFAULT-VALUE})")
     private int basePort;
 
-    /** Starts the nodes and waits until they are ready. They stop when this process exits. */
+    /** Starts the nodes with the launcher and waits until they are ready. They stop when this process exits. */
     public LocalCluster start() throws IOException, InterruptedException {
-        return start(node -> "127.0.0.1", data, basePort);
+        return start(Path.of(System.getProperty("murmur.home", ".")), data, basePort);
     }
 
     /** Adds node settings that {@code --set} can override. */
@@ -64,7 +65,11 @@ public final class ClusterOptions {
      * @param portOffset the distance of their ports from {@code --base-port}
      */
     public LocalCluster startBuild(Path home, String folder, int portOffset) throws IOException, InterruptedException {
-        LocalCluster.Hosts launched = new LocalCluster.Hosts() {
+        return start(home, data.resolve(folder), basePort + portOffset);
+    }
+
+    private static LocalCluster.Hosts launchedFrom(Path home) {
+        return new LocalCluster.Hosts() {
             @Override
             public String address(int node) {
                 return "127.0.0.1";
@@ -77,18 +82,18 @@ public final class ClusterOptions {
                 return line;
             }
         };
-        return start(launched, data.resolve(folder), basePort + portOffset);
     }
 
-    private LocalCluster start(LocalCluster.Hosts hosts, Path folder, int port)
-            throws IOException, InterruptedException {
-        if (nodes < 1 || shards < 1) {
+    private LocalCluster start(Path home, Path folder, int port) throws IOException, InterruptedException {
+        if (nodes < 1 || (shards != null && shards < 1)) {
             throw new IOException("--nodes and --shards must be at least 1");
         }
-        List<String> flags = new ArrayList<>(
-                List.of("--set", "shards=" + shards, "--set", "caches=default:durability=" + durability));
+        List<String> flags = new ArrayList<>(List.of("--set", "caches=default:durability=" + durability));
+        if (shards != null) {
+            flags.addAll(List.of("--set", "shards=" + shards));
+        }
         settings.forEach(setting -> flags.addAll(List.of("--set", setting)));
-        LocalCluster cluster = new LocalCluster(folder, port, nodes, nodes, flags, List.of(), hosts);
+        LocalCluster cluster = new LocalCluster(folder, port, nodes, nodes, flags, List.of(), launchedFrom(home));
         cluster.checkPorts();
         cluster.prepareFolder();
         Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "stop-nodes"));
@@ -103,9 +108,9 @@ public final class ClusterOptions {
     public String description() {
         return String.format(
                 Locale.ROOT,
-                "%d nodes with %d shard(s), durability %s%s",
+                "%d nodes with %s, durability %s%s",
                 nodes,
-                shards,
+                shards == null ? "the default number of shards" : shards + " shard(s)",
                 durability,
                 settings.isEmpty() ? "" : ", " + String.join(", ", settings));
     }

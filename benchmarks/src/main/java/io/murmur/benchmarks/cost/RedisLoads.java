@@ -1,169 +1,134 @@
 package io.murmur.benchmarks.cost;
 
-import com.google.common.math.Quantiles;
-import io.murmur.benchmarks.common.RedisProcesses;
-import io.murmur.node.demo.LocalCluster;
-import java.io.BufferedOutputStream;
+import com.google.common.base.Strings;
+import com.google.common.base.Verify;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.function.ToDoubleFunction;
-import java.util.stream.IntStream;
+import java.util.function.Consumer;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.params.ScanParams;
+import redis.clients.jedis.resps.ScanResult;
 
-/** Generates load with {@code redis-benchmark} and {@code redis-cli}, and measures the server's CPU time. */
+/**
+ * Defines the load of each row, and keeps one server's data in the state that the load needs. The rows share three sets
+ * of keys, so that the number of live keys stays constant: strings, hashes, and temporary keys that expire or are
+ * deleted.
+ */
 final class RedisLoads {
-    /** Minimum number of requests per run. The first run uses it to estimate the throughput. */
-    private static final int TRIAL_CALLS = 20_000;
+    /** {@code redis-benchmark} replaces each occurrence with a different random number of the same length. */
+    private static final String RANDOM = "__rand_int__";
 
-    /** The keys of {@code redis-benchmark} consist of this prefix and 12 digits. */
-    private static final String KEY_PREFIX = "key:";
+    private static final String STRING = "key:";
+    private static final String HASH = "hash:";
+    private static final String TEMPORARY = "tmp:";
+    private static final String ABSENT = "absent:";
 
-    private final int clients;
-    private final int valueBytes;
+    private static final String LIMITER = "local n = redis.call('INCR', KEYS[1])"
+            + " if n == 1 then redis.call('PEXPIRE', KEYS[1], ARGV[1]) end return n";
+    private static final String TRANSFER = "redis.call('DECR', KEYS[1]) return redis.call('INCR', KEYS[2])";
+
+    private static final int COLD_SETS = 40_000;
+    private static final int MAX_DELETIONS = 15_000;
+    private static final int PIPELINED = 16;
+    private static final int CONTENDING_CLIENTS = 16;
+
+    private final LoadGenerator generator;
     private final int keys;
-    private final Map<List<Object>, Double> rates = new HashMap<>();
+    private final String value;
+    private final int bulkKeys;
+
+    /** The value that the strings were last filled with. */
+    private String filledValue = "";
+
     private int bulkLoads;
 
-    /** A port to send commands to, and the processes whose CPU time is counted. */
-    record Server(String name, int port, List<ProcessHandle> processes) {
-        /** Sends commands to the first node, and counts the CPU time of all nodes. */
-        static Server of(String name, LocalCluster nodes) {
-            List<ProcessHandle> processes = IntStream.range(0, nodes.size())
-                    .mapToObj(node -> nodes.process(node).toHandle())
-                    .toList();
-            return new Server(name, nodes.respPort(0), processes);
-        }
-
-        static Server of(String name, RedisProcesses redis) {
-            return new Server(name, redis.port(), redis.handles());
-        }
-
-        private long cpuNanos() {
-            return processes.stream()
-                    .mapToLong(process -> process.info()
-                            .totalCpuDuration()
-                            .orElse(Duration.ZERO)
-                            .toNanos())
-                    .sum();
-        }
-    }
-
-    /** One measurement. The p99 is 0 if not measured. The CPU time is per command, summed over all processes. */
-    record Sample(double callsPerSecond, double p99Millis, double cpuMicros) {
-        /** Takes the median of each metric separately, because a flush distorts the p99 more than the CPU time. */
-        static Sample median(List<Sample> turns) {
-            return new Sample(
-                    median(turns, Sample::callsPerSecond),
-                    median(turns, Sample::p99Millis),
-                    median(turns, Sample::cpuMicros));
-        }
-
-        private static double median(List<Sample> turns, ToDoubleFunction<Sample> metric) {
-            return Quantiles.median().compute(turns.stream().mapToDouble(metric).toArray());
-        }
-    }
-
-    RedisLoads(int clients, int valueBytes, int keys) {
-        this.clients = clients;
-        this.valueBytes = valueBytes;
+    RedisLoads(LoadGenerator generator, int keys, int valueBytes, int bulkKeys) {
+        this.generator = generator;
         this.keys = keys;
+        this.value = "x".repeat(valueBytes);
+        this.bulkKeys = bulkKeys;
     }
 
-    /** Sends a command {@code count} times with redis-benchmark, in pipelines of {@code pipelined} commands. */
-    Sample calls(long count, Server server, String command, int pipelined) throws IOException, InterruptedException {
-        List<String> line = new ArrayList<>(List.of("redis-benchmark", "--csv", "-t", command));
-        Map.of("-p", server.port, "-c", clients, "-d", valueBytes, "-r", keys, "-n", count, "-P", pipelined)
-                .forEach((option, number) -> line.addAll(List.of(option, String.valueOf(number))));
-        long before = server.cpuNanos();
-        String output = run(new ProcessBuilder(line));
-        double cpuMicros = (server.cpuNanos() - before) / 1000.0 / count;
-        // The columns are test, rps, avg, min, p50, p95, p99 and max, with latencies in milliseconds.
-        String[] columns = output.strip().lines().toList().getLast().split("\",\"", -1);
-        if (columns.length != 8) {
-            throw new IOException("expected 8 columns from redis-benchmark, but got: " + output.strip());
-        }
-        return new Sample(Double.parseDouble(columns[1]), Double.parseDouble(columns[6]), cpuMicros);
+    Server server() {
+        return generator.server();
     }
 
-    /** Repeats {@code redis-benchmark}, which has no time limit, for about {@code time}. Uses the longest run's p99. */
-    Sample runFor(Duration time, Server server, String command, int pipelined)
-            throws IOException, InterruptedException {
-        List<Object> load = List.of(server, command, pipelined);
-        double wanted = time.toMillis() / 1000.0;
-        double seconds = 0;
-        double micros = 0;
-        long calls = 0;
-        long maxCount = 0;
-        Sample longest = new Sample(0, 0, 0);
-        while (seconds < 0.9 * wanted) {
-            long count = (long) Math.max(TRIAL_CALLS, rates.getOrDefault(load, 0.0) * (wanted - seconds));
-            // Rounds up, because redis-benchmark always sends full pipelines on all connections.
-            count = Math.ceilDiv(count, (long) clients * pipelined) * clients * pipelined;
-            Sample run = calls(count, server, command, pipelined);
-            rates.put(load, run.callsPerSecond);
-            seconds += count / run.callsPerSecond;
-            micros += count * run.cpuMicros;
-            calls += count;
-            if (count > maxCount) {
-                maxCount = count;
-                longest = run;
-            }
-        }
-        return new Sample(calls / seconds, longest.p99Millis, micros / calls);
+    /** Creates all strings and hashes. */
+    void fill() throws IOException, InterruptedException {
+        prepare(Row.SET);
+        generator.pipe(keys, number -> List.of("HSET", key(HASH, number), "field", "0"));
     }
 
-    /** Writes each key that the benchmark reads. */
-    void fill(Server server) throws IOException, InterruptedException {
-        pipe(server, KEY_PREFIX, keys);
-    }
-
-    /** Writes {@code count} new keys over one connection with {@code redis-cli --pipe}. */
-    Sample bulk(Server server, int count) throws IOException, InterruptedException {
-        return pipe(server, "bulk" + bulkLoads++ + ":", count);
-    }
-
-    private Sample pipe(Server server, String prefix, int count) throws IOException, InterruptedException {
-        Path commands = Files.createTempFile("murmur-bulk", ".resp");
-        try {
-            String value = "x".repeat(valueBytes);
-            try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(commands))) {
-                for (int number = 0; number < count; number++) {
-                    String key = String.format(Locale.ROOT, "%s%012d", prefix, number);
-                    out.write(("*3\r\n$3\r\nSET\r\n" + bulkString(key) + bulkString(value))
-                            .getBytes(StandardCharsets.US_ASCII));
-                }
-            }
-            long before = server.cpuNanos();
-            long start = System.nanoTime();
-            run(new ProcessBuilder("redis-cli", "-p", String.valueOf(server.port), "--pipe")
-                    .redirectInput(commands.toFile()));
-            double seconds = (System.nanoTime() - start) / 1e9;
-            return new Sample(count / seconds, 0, (server.cpuNanos() - before) / 1000.0 / count);
-        } finally {
-            Files.delete(commands);
+    /** Overwrites the strings if the row needs other values than they have. */
+    void prepare(Row row) throws IOException, InterruptedException {
+        String needed = row == Row.INCR ? "0" : value;
+        if (!needed.equals(filledValue)) {
+            set(STRING, keys, needed);
+            filledValue = needed;
         }
     }
 
-    private static String bulkString(String text) {
-        return "$" + text.length() + "\r\n" + text + "\r\n";
+    /** Takes one measurement. */
+    Sample measure(Row row) throws IOException, InterruptedException {
+        return switch (row) {
+            // The count is fixed, because the cost falls steeply during JIT warm-up.
+            case COLD -> generator.random(COLD_SETS, 1, "SET", STRING + RANDOM, value);
+            case SET -> generator.timed(1, "SET", STRING + RANDOM, value);
+            case GET -> generator.timed(1, "GET", STRING + RANDOM);
+            case SET_PIPELINED -> generator.timed(PIPELINED, "SET", STRING + RANDOM, value);
+            case GET_PIPELINED -> generator.timed(PIPELINED, "GET", STRING + RANDOM);
+            case SETNX -> generator.timed(1, "SET", TEMPORARY + RANDOM, "1", "NX", "PX", "50");
+            case SETNX_TAKEN -> generator.timed(1, "SET", STRING + RANDOM, "1", "NX", "PX", "50");
+            case DEL -> deleteExisting();
+            case DEL_ABSENT -> generator.timed(1, "DEL", ABSENT + RANDOM);
+            case HSET -> generator.timed(1, "HSET", HASH + RANDOM, "field", RANDOM);
+            case LIMITER ->
+                generator.timed(1, "EVALSHA", generator.loadScript(LIMITER), "1", TEMPORARY + RANDOM, "1000");
+            case INCR -> generator.timed(1, "INCR", STRING + RANDOM);
+            case CONTENDED -> contend(server().ports());
+            case CONTENDED_ONE -> contend(List.of(server().port()));
+            case DBSIZE -> repeat(redis -> Verify.verify(redis.dbSize() >= 2L * keys, "DBSIZE is too low"));
+            case KEYS -> repeat(redis -> verifyNoMatch(redis.keys(ABSENT + "*").size()));
+            case SCAN -> repeat(RedisLoads::scan);
+            case BULK -> set("bulk" + bulkLoads++ + ":", bulkKeys, value);
+            case MEMORY -> throw new IllegalArgumentException("the row " + row + " has no load");
+        };
     }
 
-    /** Runs a Redis tool and returns its output. Throws if the tool fails, as it does after an error reply. */
-    private static String run(ProcessBuilder tool) throws IOException, InterruptedException {
-        Process process = tool.redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (process.waitFor() != 0) {
-            throw new IOException(tool.command().get(0) + " failed: "
-                    + output.strip().lines().distinct().limit(5).toList());
-        }
-        return output;
+    private Sample deleteExisting() throws IOException, InterruptedException {
+        int count = Math.min(keys, MAX_DELETIONS);
+        set(TEMPORARY, count, "1");
+        return generator.sequential(count, "DEL", TEMPORARY + RANDOM);
+    }
+
+    private Sample contend(List<Integer> ports) throws IOException, InterruptedException {
+        return generator.repeat(
+                CONTENDING_CLIENTS, ports, redis -> redis.eval(TRANSFER, 2, "{account}:from", "{account}:to"));
+    }
+
+    private Sample repeat(Consumer<Jedis> operation) throws IOException, InterruptedException {
+        return generator.repeat(1, server().ports(), operation);
+    }
+
+    private static void scan(Jedis redis) {
+        ScanParams params = new ScanParams().match(ABSENT + "*").count(1000);
+        String cursor = ScanParams.SCAN_POINTER_START;
+        do {
+            ScanResult<String> page = redis.scan(cursor, params);
+            verifyNoMatch(page.getResult().size());
+            cursor = page.getCursor();
+        } while (!cursor.equals(ScanParams.SCAN_POINTER_START));
+    }
+
+    private static void verifyNoMatch(int matches) {
+        Verify.verify(matches == 0, "found %s keys that were never written", matches);
+    }
+
+    private Sample set(String prefix, int count, String newValue) throws IOException, InterruptedException {
+        return generator.pipe(count, number -> List.of("SET", key(prefix, number), newValue));
+    }
+
+    private static String key(String prefix, int number) {
+        return prefix + Strings.padStart(String.valueOf(number), RANDOM.length(), '0');
     }
 }

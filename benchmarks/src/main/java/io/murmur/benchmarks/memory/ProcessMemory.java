@@ -11,14 +11,23 @@ import java.util.List;
  * @param residentBytes the resident set size, including mapped files
  * @param anonymousBytes the resident memory that is not backed by files: heap, stacks and buffers
  */
-record ProcessMemory(long residentBytes, long anonymousBytes) {
+public record ProcessMemory(long residentBytes, long anonymousBytes) {
 
     private static final int KIB = 1024;
 
     static ProcessMemory of(ProcessHandle process) throws IOException {
+        return parse(status(process));
+    }
+
+    /** Returns the highest resident set size that a process has had. */
+    public static long peakResidentBytes(ProcessHandle process) throws IOException {
+        return bytes(status(process), "VmHWM:");
+    }
+
+    private static List<String> status(ProcessHandle process) throws IOException {
         Path status = Path.of("/proc", String.valueOf(process.pid()), "status");
         try {
-            return parse(Files.readAllLines(status));
+            return Files.readAllLines(status);
         } catch (IOException e) {
             throw new IOException("the memory of process " + process.pid() + " cannot be read: " + e.getMessage(), e);
         }

@@ -1,0 +1,68 @@
+package io.murmur.benchmarks.cost;
+
+import io.murmur.benchmarks.common.Results;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.ToDoubleFunction;
+
+/** Formats the result tables. The current build's figures are followed by their ratio to the baseline. */
+final class CostReport {
+    static final String CURRENT = "Murmur";
+    static final String BASELINE = "baseline";
+
+    private final Results page;
+
+    CostReport(Results page) {
+        this.page = page;
+    }
+
+    void startTable() {
+        page.header("load", "server", "commands/s", "p99, ms", "total server CPU, µs/command");
+    }
+
+    /** Adds a line for each server. */
+    void add(Row row, Map<String, Sample> servers) {
+        servers.forEach((server, sample) -> {
+            page.row(
+                    row.title(),
+                    server,
+                    cell(sample.callsPerSecond() < 100 ? "%.2f" : "%,.0f", server, servers, Sample::callsPerSecond),
+                    sample.p99Millis() > 0 ? cell("%,.1f", server, servers, Sample::p99Millis) : "",
+                    cell("%,.1f", server, servers, Sample::cpuMicros));
+            Map<String, Object> fields = fields(row, server);
+            fields.put("callsPerSecond", sample.callsPerSecond());
+            fields.put("p99Millis", sample.p99Millis());
+            fields.put("cpuMicros", sample.cpuMicros());
+            page.fact(fields);
+        });
+    }
+
+    /** Adds a table with each server's peak resident memory in bytes. */
+    void addMemory(Map<String, Long> servers) {
+        page.header("server", "peak resident memory (VmHWM) of the largest process, MiB");
+        servers.forEach((server, bytes) -> {
+            page.row(server, cell("%,.0f", server, servers, peak -> peak / (double) (1 << 20)));
+            Map<String, Object> fields = fields(Row.MEMORY, server);
+            fields.put("peakResidentBytes", bytes);
+            page.fact(fields);
+        });
+    }
+
+    private static <T> String cell(String format, String server, Map<String, T> servers, ToDoubleFunction<T> metric) {
+        double figure = metric.applyAsDouble(Objects.requireNonNull(servers.get(server)));
+        T baseline = servers.get(BASELINE);
+        return baseline != null && server.equals(CURRENT)
+                ? String.format(Locale.ROOT, format + " (%.3f×)", figure, figure / metric.applyAsDouble(baseline))
+                : String.format(Locale.ROOT, format, figure);
+    }
+
+    private static Map<String, Object> fields(Row row, String server) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("benchmark", "cost");
+        fields.put("load", row.title());
+        fields.put("server", server);
+        return fields;
+    }
+}

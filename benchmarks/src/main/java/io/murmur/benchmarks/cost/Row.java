@@ -1,0 +1,42 @@
+package io.murmur.benchmarks.cost;
+
+import java.util.Locale;
+
+/** The rows of the result, in the order in which they are measured. */
+enum Row {
+    COLD("first 40,000 SETs"),
+    SET("SET"),
+    GET("GET"),
+    SET_PIPELINED("SET, 16 in a pipeline"),
+    GET_PIPELINED("GET, 16 in a pipeline"),
+    SETNX("SET NX PX, key free"),
+    SETNX_TAKEN("SET NX PX, key taken"),
+    DEL("DEL, key exists"),
+    DEL_ABSENT("DEL, key absent"),
+    HSET("HSET"),
+    LIMITER("limiter script"),
+    INCR("INCR"),
+    CONTENDED("script on the same two keys, all nodes"),
+    CONTENDED_ONE("script on the same two keys, one node"),
+    MEMORY("peak resident memory"),
+    DBSIZE("DBSIZE"),
+    KEYS("KEYS, no match"),
+    SCAN("full SCAN, no match"),
+    BULK("SETs of new keys over one connection");
+
+    private final String title;
+
+    Row(String title) {
+        this.title = title;
+    }
+
+    String title() {
+        return title;
+    }
+
+    /** Returns the row's name for {@code --rows}. */
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

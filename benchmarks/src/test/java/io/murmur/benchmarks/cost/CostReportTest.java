@@ -1,0 +1,35 @@
+package io.murmur.benchmarks.cost;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.benchmarks.common.Results;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class CostReportTest {
+
+    @Test
+    void showsRatiosToBaselineForCurrentBuildOnly() {
+        StringWriter out = new StringWriter();
+        CostReport report = new CostReport(new Results(new PrintWriter(out), "title", "cost", "versions"));
+
+        report.add(Row.INCR, Map.of("Murmur", new Sample(2000, 3, 90), "baseline", new Sample(1000, 4, 200)));
+        report.addMemory(Map.of("Murmur", 300L << 20));
+
+        assertThat(out.toString().lines())
+                .contains(
+                        "| INCR | Murmur | 2,000 (2.000×) | 3.0 (0.750×) | 90.0 (0.450×) |",
+                        "| INCR | baseline | 1,000 | 4.0 | 200.0 |",
+                        "| Murmur | 300 |");
+    }
+
+    @Test
+    void takesMedianOfEachMetricSeparately() {
+        List<Sample> turns = List.of(new Sample(300, 4, 30), new Sample(100, 23, 35), new Sample(200, 5, 40));
+
+        assertThat(Sample.median(turns)).isEqualTo(new Sample(200, 5, 35));
+    }
+}
