@@ -46,6 +46,8 @@ public record CacheSettings(
     }
 
     public CacheSettings {
+        // Every request compares its cache name several times, which is fastest for the same instance.
+        name = name.intern();
         events = Set.copyOf(events);
         if (!isValidName(name)) {
             throw new IllegalArgumentException(

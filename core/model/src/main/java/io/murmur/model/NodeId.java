@@ -1,5 +1,6 @@
 package io.murmur.model;
 
+import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,18 @@ public record NodeId(long high, long low) implements Comparable<NodeId> {
     /** Reads the text form of a UUID; throws {@link IllegalArgumentException} on anything else. */
     public static NodeId parse(String text) {
         return of(UUID.fromString(text));
+    }
+
+    /**
+     * Returns the position of this id in a list, or -1. Unlike in {@link List#indexOf}, which all types share, the JIT compiler can inline the comparison.
+     */
+    public int indexIn(List<NodeId> nodes) {
+        for (int index = 0; index < nodes.size(); index++) {
+            if (equals(nodes.get(index))) {
+                return index;
+            }
+        }
+        return -1;
     }
 
     /** Returns the first eight hexadecimal digits, for display. */

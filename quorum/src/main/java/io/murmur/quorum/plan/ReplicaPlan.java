@@ -253,7 +253,7 @@ public final class ReplicaPlan {
     }
 
     public int indexOf(NodeId node) {
-        return owners.indexOf(node);
+        return node.indexIn(owners);
     }
 
     Member owner(int index) {

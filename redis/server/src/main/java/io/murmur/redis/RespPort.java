@@ -249,7 +249,11 @@ public final class RespPort implements RespServer.Host {
         statistics.tick();
         server.tracking().expireAndTrim(node.clock().wallMillis());
         // Compute slot maps on the worker. The future completes on a shard, whose requests would be delayed.
-        sentinelNotifier.refresh().thenAcceptAsync(this::updateRedirects, worker);
+        sentinelNotifier.refresh().thenAccept(topology -> {
+            if (!topology.equals(lastHealthyTopology)) {
+                worker.execute(() -> updateRedirects(topology));
+            }
+        });
     }
 
     private void updateRedirects(RedisTopology topology) {

@@ -59,7 +59,7 @@ public final class Caches {
 
     private Caches(Map<String, CacheSettings> configured, long maxBytes) {
         this.maxBytes = maxBytes;
-        this.configured = Collections.unmodifiableMap(new LinkedHashMap<>(configured));
+        this.configured = new LinkedHashMap<>(configured);
         this.definitions = new Definitions(this.configured, Map.of());
     }
 
@@ -93,7 +93,7 @@ public final class Caches {
         }
         functions = new CacheSettings(FUNCTIONS, ring.replicas(), Level.QUORUM, Level.QUORUM, Durability.FSYNC, null);
         Definitions previous = definitions;
-        definitions = new Definitions(Collections.unmodifiableMap(open), closed);
+        definitions = new Definitions(open, closed);
         if (!definitions.equals(previous)) {
             listeners.forEach(Runnable::run);
         }
@@ -165,7 +165,7 @@ public final class Caches {
 
     /** Returns all open caches, with the configured ones first. */
     public Collection<CacheSettings> all() {
-        return definitions.open.values();
+        return Collections.unmodifiableCollection(definitions.open.values());
     }
 
     /** Returns the node's size limit for all caches together, or {@link Long#MAX_VALUE} if there is none. */
@@ -180,7 +180,7 @@ public final class Caches {
 
     /** Returns the names of all open caches. */
     public Set<String> names() {
-        return definitions.open.keySet();
+        return Collections.unmodifiableSet(definitions.open.keySet());
     }
 
     /** Returns each cache's replication factor by name, including caches that are being dropped. */

@@ -531,7 +531,7 @@ public final class Ring {
 
     /** Returns whether a node is a current or future replica of a cache in a partition. */
     public boolean isOwner(NodeId node, int partition, Replication replication) {
-        return owners(partition, replication.current()).contains(node)
+        return node.indexIn(owners(partition, replication.current())) >= 0
                 || nextOwners(partition, replication).contains(node);
     }
 

@@ -81,7 +81,7 @@ public final class CellCodec {
 
     /**
      * Validates and interns a cache name, so that millions of keys share one string. A race between threads only causes
-     * an extra copy.
+     * an extra lookup.
      */
     private static String internCacheName(String read) {
         int index = read.hashCode() & (RECENT_NAMES.length - 1);
@@ -92,8 +92,9 @@ public final class CellCodec {
         if (!Key.isValidCache(read)) {
             throw new MalformedException("invalid cache name");
         }
-        RECENT_NAMES[index] = read;
-        return read;
+        String interned = read.intern();
+        RECENT_NAMES[index] = interned;
+        return interned;
     }
 
     public static void writeOptionalKey(WireWriter out, @Nullable Key key) {

@@ -18,7 +18,8 @@ public final class ReplyWriter {
     /** Strings of at least this many bytes are wrapped instead of copied. */
     static final int LARGE_STRING_BYTES = 16 << 10;
 
-    private static final int BUFFER_BYTES = 4 << 10;
+    private static final int MIN_BUFFER_BYTES = 256;
+    private static final int MAX_BUFFER_BYTES = 4 << 10;
 
     /** Estimated heap size of a reply object and its reference, excluding the payload. */
     private static final int OBJECT_BYTES = 40;
@@ -40,6 +41,9 @@ public final class ReplyWriter {
     private final byte[] digits = new byte[20];
     private @Nullable ByteBuf out;
     private long bytes;
+
+    /** Initial capacity of the next buffer. Small buffers let the replies to many clients share a memory page. */
+    private int bufferBytes = MIN_BUFFER_BYTES;
 
     /**
      * Creates a writer.
@@ -64,6 +68,7 @@ public final class ReplyWriter {
         }
         out = null;
         bytes += full.readableBytes();
+        bufferBytes = Math.clamp(2L * full.readableBytes(), MIN_BUFFER_BYTES, MAX_BUFFER_BYTES);
         sink.accept(full);
         return true;
     }
@@ -83,7 +88,7 @@ public final class ReplyWriter {
             to = null;
         }
         if (to == null) {
-            to = allocator.ioBuffer(BUFFER_BYTES);
+            to = allocator.ioBuffer(bufferBytes);
             out = to;
         }
         return to;

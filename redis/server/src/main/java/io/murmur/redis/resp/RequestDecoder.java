@@ -141,14 +141,22 @@ public final class RequestDecoder {
             if (remainingArguments == 0) {
                 boolean wasTruncated = isTruncated;
                 isTruncated = false;
-                return new CommandRequest(wasTruncated, end().toArray(new byte[0][]));
+                return new CommandRequest(wasTruncated, toArray(end()));
             }
         }
         return null;
     }
 
     private static CommandRequest request(List<byte[]> arguments) {
-        return new CommandRequest(arguments.toArray(new byte[0][]));
+        return new CommandRequest(toArray(arguments));
+    }
+
+    private static byte[][] toArray(List<byte[]> arguments) {
+        byte[][] array = new byte[arguments.size()][];
+        for (int index = 0; index < array.length; index++) {
+            array[index] = arguments.get(index);
+        }
+        return array;
     }
 
     private List<byte[]> end() {

@@ -1,9 +1,10 @@
 package io.murmur.redis.server;
 
-import com.google.common.collect.HashMultiset;
-import com.google.common.collect.Multiset;
+import io.netty.util.collection.IntObjectHashMap;
+import io.netty.util.collection.IntObjectMap;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Detects key conflicts between a connection's in-flight commands, by key hash. Keys are indexed lazily, because most
@@ -16,8 +17,12 @@ final class InFlightKeys {
      */
     static final int MAX_KEYS = 1 << 13;
 
-    private final Multiset<Integer> read = HashMultiset.create();
-    private final Multiset<Integer> written = HashMultiset.create();
+    private static final int MULTIPLIER = ThreadLocalRandom.current().nextInt() | 1;
+
+    /** The number of reads of each key, or the negated number of writes. A key never has both in flight. */
+    private final IntObjectMap<Integer> uses = new IntObjectHashMap<>();
+
+    private int indexedKeys;
     private final Deque<PendingCommand> unindexed = new ArrayDeque<>();
 
     void onStarted(PendingCommand command) {
@@ -26,7 +31,9 @@ final class InFlightKeys {
 
     /** Removes the keys of a completed command. */
     void onCompleted(PendingCommand command) {
-        command.removeKeysFrom(keysOf(command));
+        if (command.areKeysIndexed()) {
+            count(command, -1);
+        }
         while (!unindexed.isEmpty() && unindexed.peek().isComplete()) {
             unindexed.remove();
         }
@@ -41,7 +48,8 @@ final class InFlightKeys {
             return true;
         }
         for (int key : keys) {
-            if (written.contains(key) || (isWrite && read.contains(key))) {
+            Integer count = uses.get(spread(key));
+            if (count != null && (isWrite || count < 0)) {
                 return true;
             }
         }
@@ -51,17 +59,32 @@ final class InFlightKeys {
     private boolean indexAll() {
         for (PendingCommand first = unindexed.peek(); first != null; first = unindexed.peek()) {
             if (!first.isComplete()) {
-                if (read.size() + written.size() + first.keys().length > MAX_KEYS) {
+                if (indexedKeys + first.keys().length > MAX_KEYS) {
                     return false;
                 }
-                first.addKeysTo(keysOf(first));
+                first.markKeysIndexed();
+                count(first, 1);
             }
             unindexed.remove();
         }
         return true;
     }
 
-    private Multiset<Integer> keysOf(PendingCommand command) {
-        return command.isWrite() ? written : read;
+    /** Adds a command's keys if {@code delta} is 1, and removes them if it is -1. */
+    private void count(PendingCommand command, int delta) {
+        int change = command.isWrite() ? -delta : delta;
+        for (int key : command.keys()) {
+            Integer previous = uses.remove(spread(key));
+            Integer count = previous == null ? change : previous + change;
+            if (count != 0) {
+                uses.put(spread(key), count);
+            }
+            indexedKeys += delta;
+        }
+    }
+
+    /** Permutes the hashes, because the map probes linearly and similar keys have consecutive hashes. */
+    private static int spread(int hash) {
+        return Integer.reverse(hash * MULTIPLIER);
     }
 }

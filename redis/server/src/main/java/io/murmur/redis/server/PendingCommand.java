@@ -2,7 +2,6 @@ package io.murmur.redis.server;
 
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ResolvedCommand;
-import java.util.Collection;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -113,21 +112,13 @@ final class PendingCommand implements Consumer<Reply> {
         return heldBytes;
     }
 
-    /** Adds the hashes of the command's keys to {@code inFlight}. */
-    void addKeysTo(Collection<Integer> inFlight) {
+    /** Records that {@link InFlightKeys} has indexed the command's keys. */
+    void markKeysIndexed() {
         areKeysIndexed = true;
-        for (int key : keys()) {
-            inFlight.add(key);
-        }
     }
 
-    /** Undoes {@link #addKeysTo}, if it was called. */
-    void removeKeysFrom(Collection<Integer> inFlight) {
-        if (areKeysIndexed) {
-            for (Integer key : keys()) {
-                inFlight.remove(key);
-            }
-        }
+    boolean areKeysIndexed() {
+        return areKeysIndexed;
     }
 
     boolean isWrite() {

@@ -440,7 +440,9 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         Reply reply = resolver.finalReply(command, result);
         command.complete(reply);
         pipeline.onCompleted(command);
-        requests.onCompleted(command.reservedBytes(), System.nanoTime() - command.startNanos());
+        if (command.reservedBytes() > 0) {
+            requests.onCompleted(command.reservedBytes(), System.nanoTime() - command.startNanos());
+        }
         if (isClosed) {
             return;
         }

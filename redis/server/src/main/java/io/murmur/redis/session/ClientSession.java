@@ -12,7 +12,6 @@ import io.murmur.security.User;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -102,7 +101,7 @@ public final class ClientSession {
     private final EventLoop loop;
     private CacheSettings defaultCache;
     private final Connection connection;
-    private final Writes writes = new Writes();
+    private final SessionWrites writes = new SessionWrites();
     private final Subscriptions subscriptions = new Subscriptions();
     private final Transaction transaction = new Transaction();
     private final TrackingState tracking = new TrackingState();
@@ -375,7 +374,7 @@ public final class ClientSession {
     }
 
     /** Returns the recent writes, whose replication {@code WAIT} checks. */
-    public Writes writes() {
+    public SessionWrites writes() {
         return writes;
     }
 
@@ -459,77 +458,5 @@ public final class ClientSession {
         isNoTouch = false;
         fieldsets.discardAll();
         release();
-    }
-
-    /**
-     * Records a connection's recent writes for {@code WAIT}. Only the latest write of each key is stored, because it
-     * supersedes earlier ones.
-     */
-    public static final class Writes {
-
-        /** Maximum number of keys stored. For older writes, only the lowest acknowledgement count is retained. */
-        static final int MAX_KEYS = 128;
-
-        /**
-         * A completed write.
-         *
-         * @param acknowledged the number of replicas known to store it
-         */
-        public record Write(Key key, Version version, int acknowledged) {}
-
-        private final LinkedHashMap<Key, Write> latest = new LinkedHashMap<>();
-        private int minEvictedAcks = Integer.MAX_VALUE;
-
-        private void add(Key key, Version version, int acknowledged) {
-            Write previous = latest.remove(key);
-            if (previous != null && previous.version().compareTo(version) > 0) {
-                latest.put(key, previous);
-                return;
-            }
-            if (latest.size() == MAX_KEYS) {
-                Write eldest = latest.values().iterator().next();
-                latest.remove(eldest.key());
-                minEvictedAcks = Math.min(minEvictedAcks, eldest.acknowledged());
-            }
-            latest.put(key, new Write(key, version, acknowledged));
-        }
-
-        /** Returns whether the connection's last write of a key has this version or a newer one. */
-        public boolean has(Key key, Version version) {
-            Write last = latest.get(key);
-            return last != null && last.version().compareTo(version) >= 0;
-        }
-
-        /** Returns the latest write of each recently written key. */
-        public List<Write> latest() {
-            return List.copyOf(latest.values());
-        }
-
-        /**
-         * Returns the lowest acknowledgement count among the evicted writes, or {@code Integer.MAX_VALUE} if there are
-         * none.
-         */
-        public int minEvictedAcks() {
-            return minEvictedAcks;
-        }
-
-        /** Raises the known replica count of a write, so that a later {@code WAIT} need not query it again. */
-        public void updateAcks(Write write, int replicas) {
-            if (replicas > write.acknowledged()) {
-                latest.computeIfPresent(
-                        write.key(),
-                        (key, last) -> last.version().equals(write.version())
-                                ? new Write(key, last.version(), Math.max(replicas, last.acknowledged()))
-                                : last);
-            }
-        }
-
-        /**
-         * Resets {@link #minEvictedAcks} after {@code WAIT} has reported it. That count can never increase, so it would
-         * otherwise limit the result of every later {@code WAIT}.
-         */
-        public void clearEvicted() {
-            minEvictedAcks = Integer.MAX_VALUE;
-        }
     }
 }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes Sentinel failover events when a node stops serving. Some clients look up their master only once, and stay
@@ -35,6 +36,7 @@ public final class SentinelNotifier {
     private final Clients clients;
     private final LongSupplier wallMillis;
     private Map<NodeId, NodeEndpoint> serving = Map.of();
+    private @Nullable RedisTopology lastTopology;
 
     /**
      * Creates a notifier.
@@ -65,9 +67,10 @@ public final class SentinelNotifier {
 
     /** Reports lost nodes. Does nothing in a minority partition, where healthy nodes would appear dead. */
     private synchronized void reportLostNodes(RedisTopology topology) {
-        if (!topology.isAtLeastHalfAlive()) {
+        if (topology.equals(lastTopology) || !topology.isAtLeastHalfAlive()) {
             return;
         }
+        lastTopology = topology;
         Map<NodeId, NodeEndpoint> next = new LinkedHashMap<>();
         SentinelMasterSelector.serving(topology)
                 .forEach(node -> next.put(node.member().id(), node));

@@ -9,9 +9,9 @@ import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.SessionErrors;
-import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.SessionWrites;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -78,10 +78,10 @@ public final class WaitCommand implements CommandGroup {
     private final class PendingWait {
 
         private final CommandCall call;
-        private final ClientSession.Writes writes;
+        private final SessionWrites writes;
         private final long requiredReplicas;
         private final long timeoutMillis;
-        private final List<ClientSession.Writes.Write> recentWrites;
+        private final List<SessionWrites.Write> recentWrites;
         private final int minAcksOfOlderWrites;
         /** The number of confirmed replicas for each recent write. */
         private final int[] confirmedReplicas;
@@ -103,7 +103,7 @@ public final class WaitCommand implements CommandGroup {
             this.recentWrites = writes.latest();
             this.minAcksOfOlderWrites = writes.minEvictedAcks();
             this.confirmedReplicas = recentWrites.stream()
-                    .mapToInt(ClientSession.Writes.Write::acknowledged)
+                    .mapToInt(SessionWrites.Write::acknowledged)
                     .toArray();
         }
 
@@ -148,7 +148,7 @@ public final class WaitCommand implements CommandGroup {
             // Queries may complete synchronously, so add one count that is released after the loop.
             pendingQueries = indexes.size() + 1;
             for (int index : indexes) {
-                ClientSession.Writes.Write write = recentWrites.get(index);
+                SessionWrites.Write write = recentWrites.get(index);
                 CommandSupport.onResult(
                         replicaCounter.count(write.key(), write.version()), call.child(this::complete), count -> {
                             confirmedReplicas[index] = Math.max(confirmedReplicas[index], count);
