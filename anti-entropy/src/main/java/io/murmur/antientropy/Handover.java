@@ -110,7 +110,8 @@ final class Handover {
                                 last.slot(),
                                 after,
                                 SyncRequest.MAX_HEADS,
-                                0),
+                                0,
+                                null),
                         SyncReply.HeadsReply.class,
                         reply -> {
                             Version cleared = reply.cleared();

@@ -11,6 +11,7 @@ import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.ClearMark;
 import io.murmur.model.Digest;
+import io.murmur.model.Glob;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
@@ -44,13 +45,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class SyncRequestHandler {
 
-    /** Maximum number of {@link SyncRequest.Heads} requests served concurrently. */
+    /** Maximum number of key listings and counts served concurrently. */
     private static final int MAX_LISTINGS = 64;
+
+    /** A page ends after this many bytes of entries that do not match its pattern. */
+    private static final int MAX_UNMATCHED_BYTES = 256 << 10;
 
     private final SyncEnvironment environment;
     private final SyncSettings settings;
     private final SlotDigestProvider summaries;
     private final SteppedScan scan;
+    private final LiveKeyCounts keyCounts;
     private final ReplicationFactors replicas;
     private final RepairWriter writer;
     private final RepairListener repairListener;
@@ -70,13 +75,19 @@ final class SyncRequestHandler {
      * @param scan scans intact slots only
      * @param repairListener notified of repairs that other nodes lead
      */
-    SyncRequestHandler(SyncContext context, SteppedScan scan, RepairListener repairListener, SyncCounters counters) {
+    SyncRequestHandler(
+            SyncContext context,
+            SteppedScan scan,
+            LiveKeyCounts keyCounts,
+            RepairListener repairListener,
+            SyncCounters counters) {
         this.environment = context.environment();
         this.settings = context.settings();
         this.summaries = context.summaries();
         this.replicas = context.replicas();
         this.writer = context.writer();
         this.scan = scan;
+        this.keyCounts = keyCounts;
         this.repairListener = repairListener;
         this.counters = counters;
     }
@@ -128,6 +139,7 @@ final class SyncRequestHandler {
             case SyncRequest.Cells m -> ring.ownershipEpoch(m.partition());
             case SyncRequest.Push m -> ring.ownershipEpoch(m.partition());
             case SyncRequest.Heads m -> ring.ownershipEpoch(m.partition());
+            case SyncRequest.CountKeys m -> ring.ownershipEpoch(m.partition());
         };
     }
 
@@ -142,6 +154,8 @@ final class SyncRequestHandler {
         boolean fits = switch (request) {
             case SyncRequest.Page m -> first <= m.firstSlot() && m.firstSlot() <= m.lastSlot() && m.lastSlot() <= last;
             case SyncRequest.Heads m -> first <= m.firstSlot() && m.firstSlot() <= m.lastSlot() && m.lastSlot() <= last;
+            case SyncRequest.CountKeys m ->
+                first <= m.firstSlot() && m.firstSlot() <= m.lastSlot() && m.lastSlot() <= last;
             case SyncRequest.Roots m -> m.roots().stream().allMatch(root -> root.partition() < ring.partitions());
             case SyncRequest.SlotDigests ignored -> true;
             case SyncRequest.LeafDigests m -> first <= m.slot() && m.slot() <= last;
@@ -168,13 +182,15 @@ final class SyncRequestHandler {
      * listings and catch-ups cannot block each other.
      */
     private boolean isFull(SyncRequest request) {
-        return request instanceof SyncRequest.Heads
-                ? activeListings == MAX_LISTINGS
-                : activeRequests == settings.maxServed();
+        return isListing(request) ? activeListings == MAX_LISTINGS : activeRequests == settings.maxServed();
+    }
+
+    private static boolean isListing(SyncRequest request) {
+        return request instanceof SyncRequest.Heads || request instanceof SyncRequest.CountKeys;
     }
 
     private void count(SyncRequest request, int delta) {
-        if (request instanceof SyncRequest.Heads) {
+        if (isListing(request)) {
             activeListings += delta;
         } else {
             activeRequests += delta;
@@ -238,6 +254,7 @@ final class SyncRequestHandler {
         private final NodeId from;
         private final SyncRequest request;
         private boolean dropped;
+        private long unmatchedBytes;
 
         ActiveRequest(NodeId from, SyncRequest request) {
             this.from = from;
@@ -267,6 +284,7 @@ final class SyncRequestHandler {
                 case SyncRequest.Cells m -> cells(m);
                 case SyncRequest.Push m -> push(m);
                 case SyncRequest.Heads m -> heads(m);
+                case SyncRequest.CountKeys m -> countKeys(m);
                 case SyncRequest.Purge m -> purge(m);
             }
         }
@@ -430,6 +448,7 @@ final class SyncRequestHandler {
 
         private void heads(SyncRequest.Heads m, @Nullable Version cleared) {
             BoundedPage<Head> page = new BoundedPage<>(settings.pageBytes());
+            Glob glob = m.pattern() == null ? null : new Glob(m.pattern());
             scan.run(
                     m.firstSlot(),
                     m.lastSlot(),
@@ -439,15 +458,40 @@ final class SyncRequestHandler {
                         if (!entry.key().cache().equals(m.cache())) {
                             return true;
                         }
+                        if (glob != null && !glob.matches(entry.key().bytes())) {
+                            return skipUnmatched(entry, page, m.limit());
+                        }
                         Head head = Head.of(entry);
-                        if (!head.isChangedSince(
-                                m.changedSinceMillis(), environment.clock().wallMillis())) {
+                        if (m.changedSinceMillis() != 0
+                                && !head.isChangedSince(
+                                        m.changedSinceMillis(),
+                                        environment.clock().wallMillis())) {
                             return true;
                         }
                         return page.size() < m.limit() && page.offer(head, WireBytes.of(head));
                     },
                     end -> sendPage(
                             end, more -> new SyncReply.HeadsReply(request.id(), epoch(), cleared, page.items(), more)));
+        }
+
+        /** Returns whether the listing continues. If not, the page ends with a key after which the next one resumes. */
+        private boolean skipUnmatched(Entry entry, BoundedPage<Head> page, int limit) {
+            unmatchedBytes += WireBytes.of(entry);
+            if (unmatchedBytes < MAX_UNMATCHED_BYTES) {
+                return true;
+            }
+            if (page.size() < limit) {
+                Head tombstone = new Head(entry.key(), Version.ZERO, 0, false);
+                page.offer(tombstone, WireBytes.of(tombstone));
+            }
+            return false;
+        }
+
+        private void countKeys(SyncRequest.CountKeys m) {
+            keyCounts.count(
+                    m,
+                    this::isActive,
+                    (end, live) -> sendPage(end, more -> new SyncReply.KeysCounted(request.id(), epoch(), live)));
         }
 
         private void slotDigests(SyncRequest.SlotDigests m) {

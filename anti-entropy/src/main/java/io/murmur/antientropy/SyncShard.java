@@ -29,6 +29,7 @@ public final class SyncShard {
 
     private final SyncCounters counters = new SyncCounters();
     private final CachedSlotDigests cachedDigests;
+    private final LiveKeyCounts keyCounts;
     private final SyncContext context;
     private final SyncRequestHandler source;
     private final RepairScheduler scheduler;
@@ -50,6 +51,7 @@ public final class SyncShard {
         SteppedScan damageTolerantScan = new SteppedScan(environment.replica()::scan, environment.timers());
         SteppedScan intactScan = new SteppedScan(environment.storage()::scan, environment.timers());
         this.cachedDigests = new CachedSlotDigests(intactScan, replicas);
+        this.keyCounts = new LiveKeyCounts(intactScan);
         this.context = new SyncContext(
                 environment.withRing(new RefreshingRingSource(environment.ring())),
                 settings,
@@ -63,9 +65,9 @@ public final class SyncShard {
                 new ScannedSlotDigests(damageTolerantScan, replicas),
                 counters);
         this.scheduler = new RepairScheduler(context, listener);
-        this.source = new SyncRequestHandler(context, intactScan, scheduler, counters);
+        this.source = new SyncRequestHandler(context, intactScan, keyCounts, scheduler, counters);
         this.rebuilds = new PartitionRebuilder(context, this::catchUp);
-        environment.replica().observerRegistry().accept(cachedDigests);
+        environment.replica().observerRegistry().accept(cachedDigests.and(keyCounts));
     }
 
     /** Starts scheduled repairs and rebuilds. Call once, after the first ring is available. */
@@ -196,9 +198,10 @@ public final class SyncShard {
         new Handover(context, ring, range, hintWindow, callback).start();
     }
 
-    /** Discards the cached digests of a range from which cells have been removed. */
+    /** Discards the cached digests and key counts of a range from which cells have been removed. */
     public void invalidateDigests(CacheRange range) {
         cachedDigests.changed(range.firstSlot(), range.lastSlot());
+        keyCounts.changed(range.firstSlot(), range.lastSlot());
     }
 
     /** Schedules an early repair because a replica missed a write. Does nothing unless this node owns the partition. */

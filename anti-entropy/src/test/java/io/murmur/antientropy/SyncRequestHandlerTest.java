@@ -374,7 +374,8 @@ class SyncRequestHandlerTest {
                 lastSlot,
                 after,
                 limit,
-                changedSinceMillis);
+                changedSinceMillis,
+                null);
     }
 
     private SyncReply.HeadsReply headsOf(SyncRequest.Heads request) {
@@ -476,6 +477,7 @@ class SyncRequestHandlerTest {
                     m.digests().stream()
                             .mapToLong(SyncReply.SlotDigest::entries)
                             .sum();
+                case SyncReply.KeysCounted ignored -> 1;
                 case SyncReply.HeadsReply m -> m.heads().size();
                 case SyncReply.RootsReply m -> throw new AssertionError(m);
                 case SyncReply.PushAck m -> throw new AssertionError(m);

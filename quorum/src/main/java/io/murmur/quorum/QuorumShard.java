@@ -34,6 +34,8 @@ import io.murmur.quorum.paxos.CasCoordinator;
 import io.murmur.quorum.paxos.TransactionLock;
 import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.plan.ReplicaPlans;
+import io.murmur.quorum.read.CountCall;
+import io.murmur.quorum.read.CountOutcome;
 import io.murmur.quorum.read.KeyScanner;
 import io.murmur.quorum.read.KeysCall;
 import io.murmur.quorum.read.KeysOutcome;
@@ -253,6 +255,20 @@ public final class QuorumShard {
             keyScanner.list(call, callback);
         } else {
             callback.accept(new KeysOutcome.Failed(rejection));
+        }
+    }
+
+    /** Counts a cache's keys in a slot range. Calls {@code callback} exactly once, possibly before returning. */
+    public void countKeys(CountCall call, Consumer<CountOutcome> callback) {
+        if (clockGate.mustDelay()) {
+            clockGate.delay(() -> countKeys(call, callback));
+            return;
+        }
+        Failure rejection = clockGate.readRejection();
+        if (rejection == null) {
+            keyScanner.count(call, callback);
+        } else {
+            callback.accept(new CountOutcome.Failed(rejection));
         }
     }
 

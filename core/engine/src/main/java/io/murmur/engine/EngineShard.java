@@ -31,6 +31,8 @@ import io.murmur.protocol.Message;
 import io.murmur.quorum.QuorumShard;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumSettings;
+import io.murmur.quorum.read.CountCall;
+import io.murmur.quorum.read.CountOutcome;
 import io.murmur.quorum.read.KeysCall;
 import io.murmur.quorum.read.KeysOutcome;
 import io.murmur.storage.ReplicaStore;
@@ -209,6 +211,11 @@ public final class EngineShard {
         run(Operation.LIST_KEYS, clock.monotonicNanos(), callerLoop, callback, done -> quorum.keys(call, done));
     }
 
+    /** Counts keys of this shard; see {@link QuorumShard#countKeys}. Thread-safe. */
+    public void countKeys(CountCall call, Executor callerLoop, Consumer<CountOutcome> callback) {
+        run(Operation.LIST_KEYS, clock.monotonicNanos(), callerLoop, callback, done -> quorum.countKeys(call, done));
+    }
+
     /**
      * Starts a request on this shard's thread, records its latency, and runs {@code callback} on {@code callerLoop}.
      */
@@ -222,6 +229,8 @@ public final class EngineShard {
         loop.run(() -> request.accept(outcome -> {
             latencies.record(operation, clock.monotonicNanos() - sinceNanos);
             if (outcome instanceof CasOutcome.Failed<?> failed) {
+                latencies.recordFailure(failed.failure());
+            } else if (outcome instanceof CountOutcome.Failed failed) {
                 latencies.recordFailure(failed.failure());
             } else if (outcome instanceof KeysOutcome.Failed failed) {
                 latencies.recordFailure(failed.failure());

@@ -3,6 +3,7 @@ package io.murmur.engine;
 import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
+import io.murmur.model.Glob;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
@@ -183,7 +184,8 @@ final class ShardRouter {
                 request.limit(),
                 request.level(),
                 request.deadlineNanos(),
-                request.changedSinceMillis());
+                request.changedSinceMillis(),
+                request.prefix() == null ? null : Glob.prefixPattern(request.prefix()));
         keys(call, callerLoop, outcome -> {
             ClientReply.Result result = switch (outcome) {
                 case KeysOutcome.Page page -> {

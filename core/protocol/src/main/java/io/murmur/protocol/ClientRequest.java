@@ -384,7 +384,7 @@ public sealed interface ClientRequest extends Message.Request {
      *     expired since this time, in milliseconds since the Unix epoch, and a {@link io.murmur.model.ClearMark} key if
      *     the cache was cleared. Returns only {@link io.murmur.model.ClearMark#purgedTombstonesKey} if tombstones of
      *     that age may have been purged
-     * @param prefix the bytes that the returned keys start with, or null for all keys. Other keys still count towards
+     * @param prefix the bytes that the returned keys start with, or null for all keys. Other keys may count towards
      *     {@code limit}
      */
     record GetKeys(

@@ -3,7 +3,6 @@ package io.murmur.storage;
 import io.murmur.cluster.Storage.Entry;
 import io.murmur.cluster.Storage.ScanOutcome;
 import io.murmur.cluster.Storage.StorageFault;
-import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
 import io.murmur.storage.memtable.Memtables;
@@ -12,7 +11,6 @@ import io.murmur.storage.sstable.SsTableReads;
 import io.murmur.storage.sstable.SsTableSet;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -137,32 +135,28 @@ final class ShardScans {
                     (fault, detail) -> complete(new ScanOutcome.Refused(fault, detail)));
         }
 
-        private TreeMap<Key, Cell> mergeWithMemtables(SsTableSet.Page inTables, @Nullable Key from) {
-            TreeMap<Key, Cell> found = new TreeMap<>();
-            inTables.entries().forEach(entry -> found.merge(entry.key(), entry.cell(), Cell::mergePresent));
-            memtables.scanInto(found, firstSlot, lastSlot, from, limit);
-            if (inTables.isTruncated()) {
-                // After the last key read, the SSTables may hold cells that are not in memory.
-                found.tailMap(inTables.entries().getLast().key(), false).clear();
+        private List<Entry> mergeWithMemtables(SsTableSet.Page inTables, @Nullable Key from) {
+            List<Entry> found = memtables.mergeWith(inTables.entries(), firstSlot, lastSlot, from, limit);
+            if (!inTables.isTruncated()) {
+                return found;
             }
-            return found;
+            // After the last key read, the SSTables may hold cells that are not in memory.
+            Key last = inTables.entries().getLast().key();
+            return found.stream()
+                    .takeWhile(entry -> entry.key().compareTo(last) <= 0)
+                    .toList();
         }
 
         /** Completes the scan with the visible entries, or continues it if all entries found are hidden. */
-        private void onEntries(TreeMap<Key, Cell> found, boolean isTruncated) {
-            List<Entry> visible = new ArrayList<>();
-            int count = 0;
-            for (var entry : found.entrySet()) {
-                if (count == limit) {
-                    break;
-                }
-                count++;
-                cursor = entry.getKey();
-                if (!visibility.isHidden(entry.getKey(), entry.getValue())) {
-                    visible.add(new Entry(entry.getKey(), entry.getValue()));
+        private void onEntries(List<Entry> found, boolean isTruncated) {
+            List<Entry> visible = new ArrayList<>(found.size());
+            for (Entry entry : found) {
+                cursor = entry.key();
+                if (!visibility.isHidden(entry.key(), entry.cell())) {
+                    visible.add(entry);
                 }
             }
-            boolean mayBeMore = isTruncated || count == limit;
+            boolean mayBeMore = isTruncated || found.size() == limit;
             if (!visible.isEmpty() || !mayBeMore) {
                 complete(new ScanOutcome.Page(visible, mayBeMore));
             } else {

@@ -2,6 +2,7 @@ package io.murmur.node.control;
 
 import io.murmur.engine.Engine;
 import io.murmur.model.Clock;
+import io.murmur.model.Glob;
 import io.murmur.model.Key;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
@@ -29,7 +30,7 @@ public final class PrefixRemovals {
 
     private static final int MAX_HISTORY = 16;
 
-    /** Number of keys scanned per batch. */
+    /** Maximum number of keys deleted per batch. */
     private static final int PAGE_SIZE = 512;
 
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
@@ -134,7 +135,14 @@ public final class PrefixRemovals {
             int first = ring.firstSlot(partitionsDone);
             engine.keys(
                     new KeysCall(
-                            cache, first, first + ring.slotsPerPartition() - 1, after, PAGE_SIZE, null, deadline()),
+                            cache,
+                            first,
+                            first + ring.slotsPerPartition() - 1,
+                            after,
+                            PAGE_SIZE,
+                            null,
+                            deadline(),
+                            Glob.prefixPattern(prefix)),
                     loop,
                     outcome -> {
                         switch (outcome) {

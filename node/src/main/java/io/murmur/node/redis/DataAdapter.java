@@ -19,11 +19,14 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.paxos.TransactionLock;
+import io.murmur.quorum.read.CountCall;
+import io.murmur.quorum.read.CountOutcome;
 import io.murmur.quorum.read.KeysCall;
 import io.murmur.quorum.read.KeysOutcome;
 import io.murmur.redis.backend.DataBackend;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -95,11 +98,26 @@ public final class DataAdapter implements DataBackend {
                 query.after(),
                 Math.min(query.limit(), SyncRequest.MAX_HEADS),
                 query.level(),
-                query.deadlineNanos());
+                query.deadlineNanos(),
+                query.pattern());
         engine.keys(call, callerLoop, outcome -> {
             switch (outcome) {
                 case KeysOutcome.Page page -> onPage.accept(new KeyPage(page.live(), page.last()));
                 case KeysOutcome.Failed failed -> onFailure.accept(failed.failure());
+            }
+        });
+    }
+
+    @Override
+    public void countKeys(
+            CountQuery query, Executor callerLoop, Consumer<OptionalLong> onCount, Consumer<Failure> onFailure) {
+        CountCall call =
+                new CountCall(query.cache(), query.firstSlot(), query.lastSlot(), query.level(), query.deadlineNanos());
+        engine.shards().get(shardOfSlot.applyAsInt(query.firstSlot())).countKeys(call, callerLoop, outcome -> {
+            switch (outcome) {
+                case CountOutcome.Counted counted -> onCount.accept(OptionalLong.of(counted.keys()));
+                case CountOutcome.NeedsListing ignored -> onCount.accept(OptionalLong.empty());
+                case CountOutcome.Failed failed -> onFailure.accept(failed.failure());
             }
         });
     }

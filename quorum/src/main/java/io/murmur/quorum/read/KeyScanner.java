@@ -5,12 +5,15 @@ import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncReply.Head;
 import io.murmur.cluster.message.SyncReply.HeadsReply;
+import io.murmur.cluster.message.SyncReply.KeySetDigest;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.ClearMark;
+import io.murmur.model.Glob;
 import io.murmur.model.Key;
 import io.murmur.model.Level;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -23,11 +26,13 @@ import io.murmur.quorum.plan.QuorumRule;
 import io.murmur.quorum.plan.ReplicaPlan;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -35,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lists a cache's keys by querying as many replicas of a partition as a read would, and merging their pages. A listing
- * at QUORUM therefore reflects every write and delete that was acknowledged at QUORUM before it.
+ * at QUORUM therefore reflects every write and delete that was acknowledged at QUORUM before it. So does a count.
  *
  * <p>While a partition moves, only its current owners are queried: writes are acknowledged in both owner lists, and an
  * incoming owner may still hold keys that were deleted since it last owned the partition. If replicas report a stale
@@ -67,18 +72,57 @@ public final class KeyScanner {
         this.settings = context.settings();
     }
 
+    /** Lists one page of keys. Calls {@code callback} exactly once, possibly before returning. */
     public void list(KeysCall call, Consumer<KeysOutcome> callback) {
-        CacheSettings cache = settings.caches().get(call.cache());
-        Level level = call.level() != null ? call.level() : cache == null ? Level.ONE : cache.readLevel();
+        resolve(
+                call.cache(),
+                call.level(),
+                failure -> callback.accept(new KeysOutcome.Failed(failure)),
+                (cache, level) -> {
+                    if (mayHavePurgedTombstones(call.changedSinceMillis())) {
+                        callback.accept(
+                                new KeysOutcome.Page(List.of(ClearMark.purgedTombstonesKey(call.cache())), null));
+                    } else {
+                        new Listing(call, cache, level, callback).start();
+                    }
+                });
+    }
+
+    /** Counts keys without transferring them. Calls {@code callback} exactly once, possibly before returning. */
+    public void count(CountCall call, Consumer<CountOutcome> callback) {
+        resolve(
+                call.cache(),
+                call.level(),
+                failure -> callback.accept(new CountOutcome.Failed(failure)),
+                (cache, level) -> {
+                    if (canReplicasMatchAndCount()) {
+                        new Count(call, cache, level, callback).start();
+                    } else {
+                        callback.accept(new CountOutcome.NeedsListing());
+                    }
+                });
+    }
+
+    private boolean canReplicasMatchAndCount() {
+        return environment.ring().current().version() >= ClusterVersion.V3;
+    }
+
+    /** Looks up and validates the cache and the level of a request. */
+    private void resolve(
+            String name,
+            @Nullable Level requested,
+            Consumer<Failure> onFailure,
+            BiConsumer<CacheSettings, Level> onValid) {
+        CacheSettings cache = settings.caches().get(name);
         if (cache == null) {
-            callback.accept(new KeysOutcome.Failed(QuorumFailures.unknownCache(call.cache())));
-        } else if (level.equals(Level.ANY)) {
-            callback.accept(
-                    new KeysOutcome.Failed(new Failure.BadRequest("level ANY is for writes; read at ONE or above")));
-        } else if (mayHavePurgedTombstones(call.changedSinceMillis())) {
-            callback.accept(new KeysOutcome.Page(List.of(ClearMark.purgedTombstonesKey(call.cache())), null));
+            onFailure.accept(QuorumFailures.unknownCache(name));
+            return;
+        }
+        Level level = requested != null ? requested : cache.readLevel();
+        if (level.equals(Level.ANY)) {
+            onFailure.accept(new Failure.BadRequest("level ANY is for writes; read at ONE or above"));
         } else {
-            new Listing(call, cache, level, callback).start();
+            onValid.accept(cache, level);
         }
     }
 
@@ -95,126 +139,59 @@ public final class KeyScanner {
     }
 
     /** One listing in flight. */
-    private final class Listing implements PeerCalls.ReplyHandler {
+    private final class Listing extends Query<HeadsReply, KeysOutcome> {
         private final KeysCall call;
-        private final CacheSettings cache;
         private final Level level;
-        private final Consumer<KeysOutcome> callback;
-        private final Timer deadline;
-
-        private long id;
-        private ReplicaPlan plan;
-        private QuorumRule rule;
-        private int contacted;
-        private int rejected;
-        private final Map<NodeId, HeadsReply> pages = new HashMap<>();
-        private @Nullable Failure rejection;
-        private @Nullable Timer timer;
-        private boolean ended;
+        private final boolean isMatchedByReplicas;
 
         Listing(KeysCall call, CacheSettings cache, Level level, Consumer<KeysOutcome> callback) {
+            super(call.firstSlot(), call.deadlineNanos(), cache, level, callback);
             this.call = call;
-            this.cache = cache;
             this.level = level;
-            this.callback = callback;
-            updatePlan();
-            long remainingNanos =
-                    Math.max(0, call.deadlineNanos() - environment.clock().monotonicNanos());
-            this.deadline = environment.timers().after(Duration.ofNanos(remainingNanos), this::onTimeout);
+            this.isMatchedByReplicas = call.changedSinceMillis() == 0 && canReplicasMatchAndCount();
         }
 
-        private void updatePlan() {
-            plan = context.plans().plan(call.firstSlot(), cache);
-            rule = plan.rule(level);
-        }
-
-        void start() {
-            updatePlan();
-            id = environment.calls().open(this);
-            Failure invalidLevel = plan.rejection(level);
-            if (invalidLevel != null) {
-                end(new KeysOutcome.Failed(invalidLevel));
-                return;
-            }
-            pages.clear();
-            contacted = 0;
-            rejected = 0;
-            int alive = context.plans().alive(plan) & plan.list(0);
-            if (!rule.isMetInCurrentList(alive, plan)) {
-                closeRound();
-                timer = context.plans().scheduleLivenessRetry(call.deadlineNanos(), plan, alive, this::start);
-                if (timer == null) {
-                    end(new KeysOutcome.Failed(new Failure.Unavailable(
-                            rule.countedInCurrentList(alive, plan), rule.requiredInCurrentList())));
-                }
-                return;
-            }
-            query(plan.isJoint() ? alive : rule.nearest(alive, context.plans().nearest(plan), plan));
-            timer = environment.timers().after(HEDGE_DELAY, this::queryRemaining);
-        }
-
-        private void queryRemaining() {
-            query(context.plans().alive(plan) & plan.list(0) & ~contacted);
-        }
-
-        private void query(int indexes) {
-            contacted |= indexes;
-            SyncRequest.Heads request = new SyncRequest.Heads(
-                    id,
-                    plan.epoch(),
+        @Override
+        SyncRequest request(long requestId, ReplicaPlan replicas) {
+            return new SyncRequest.Heads(
+                    requestId,
+                    replicas.epoch(),
                     call.deadlineNanos(),
-                    plan.partition(),
-                    cache.name(),
+                    replicas.partition(),
+                    call.cache(),
                     call.firstSlot(),
                     call.lastSlot(),
                     call.after(),
                     call.limit(),
-                    call.changedSinceMillis());
-            for (NodeId replica : nodes(indexes)) {
-                environment.network().send(replica, request);
-            }
-        }
-
-        private List<NodeId> nodes(int indexes) {
-            List<NodeId> nodes = new ArrayList<>();
-            for (int index = 0; index < plan.size(); index++) {
-                if ((indexes & (1 << index)) != 0) {
-                    nodes.add(plan.node(index));
-                }
-            }
-            return nodes;
-        }
-
-        private int replied() {
-            int replied = 0;
-            for (NodeId node : pages.keySet()) {
-                replied |= 1 << plan.indexOf(node);
-            }
-            return replied;
+                    call.changedSinceMillis(),
+                    isMatchedByReplicas ? call.pattern() : null);
         }
 
         @Override
-        public void onReply(NodeId from, Message.Reply reply) {
-            int index = plan.indexOf(from);
-            if (index < 0 || (contacted & (1 << index)) == 0) {
-                return;
+        @Nullable
+        HeadsReply ifValid(Message.Reply reply) {
+            // A partial page needs a last key to resume from.
+            return reply instanceof HeadsReply page
+                            && (!page.more() || !page.heads().isEmpty())
+                    ? page
+                    : null;
+        }
+
+        @Override
+        KeysOutcome failed(Failure failure) {
+            return new KeysOutcome.Failed(failure);
+        }
+
+        private KeysOutcome.Page matching(KeysOutcome.Page page) {
+            if (isMatchedByReplicas || call.pattern() == null) {
+                return page;
             }
-            if (reply instanceof HeadsReply page && isUsable(page)) {
-                pages.put(from, page);
-                observe(page);
-                if (rule.isMetInCurrentList(replied(), plan)) {
-                    merge();
-                }
-                return;
-            }
-            rejection = reply instanceof SyncReply.Refused rejected
-                    ? QuorumFailures.mostRelevant(rejection, rejected.failure())
-                    : new Failure.StorageFailed("a replica sent an invalid key listing", Failure.Effect.NONE);
-            rejected |= 1 << index;
-            queryRemaining();
-            if ((replied() | rejected) == contacted) {
-                retryOrFail();
-            }
+            Glob glob = new Glob(call.pattern());
+            return new KeysOutcome.Page(
+                    page.live().stream()
+                            .filter(key -> glob.matches(key.bytes()))
+                            .toList(),
+                    page.last());
         }
 
         /** Advances the hybrid clock past the listed versions, so that deleting a listed key needs no restamp. */
@@ -226,11 +203,12 @@ public final class KeyScanner {
             }
         }
 
-        private void merge() {
-            closeRound();
-            MergedKeyListing merged = MergedKeyListing.of(pages.values());
+        @Override
+        void merge(Collection<HeadsReply> pages) {
+            pages.forEach(this::observe);
+            MergedKeyListing merged = MergedKeyListing.of(pages);
             if (call.changedSinceMillis() == 0) {
-                KeysOutcome.Page page = merged.live(environment.clock().wallMillis());
+                KeysOutcome.Page page = matching(merged.live(environment.clock().wallMillis()));
                 List<Key> toRead = merged.keysToRead();
                 if (toRead.isEmpty()) {
                     end(page);
@@ -268,16 +246,191 @@ public final class KeyScanner {
                                 live.remove(key);
                             }
                             unresolved.remove(key);
-                            if (unresolved.isEmpty() && !ended) {
+                            if (unresolved.isEmpty() && !hasEnded()) {
                                 removeAbsent(live, toRead.subList(batch.size(), toRead.size()), last);
                             }
                         });
             }
         }
+    }
 
-        /** Returns whether a page is valid: a partial page needs a last key to resume from. */
-        private boolean isUsable(HeadsReply page) {
-            return !page.more() || !page.heads().isEmpty();
+    /**
+     * One count in flight. If the same keys are live on all queried replicas, a merged listing has exactly these keys,
+     * whichever replica has the newest cell of each.
+     */
+    private final class Count extends Query<SyncReply.KeysCounted, CountOutcome> {
+        private final CountCall call;
+        private final long wallMillis = environment.clock().wallMillis();
+
+        Count(CountCall call, CacheSettings cache, Level level, Consumer<CountOutcome> callback) {
+            super(call.firstSlot(), call.deadlineNanos(), cache, level, callback);
+            this.call = call;
+        }
+
+        @Override
+        SyncRequest request(long requestId, ReplicaPlan replicas) {
+            return new SyncRequest.CountKeys(
+                    requestId,
+                    replicas.epoch(),
+                    call.deadlineNanos(),
+                    replicas.partition(),
+                    call.cache(),
+                    call.firstSlot(),
+                    call.lastSlot(),
+                    wallMillis);
+        }
+
+        @Override
+        SyncReply.@Nullable KeysCounted ifValid(Message.Reply reply) {
+            return reply instanceof SyncReply.KeysCounted counted ? counted : null;
+        }
+
+        @Override
+        CountOutcome failed(Failure failure) {
+            return new CountOutcome.Failed(failure);
+        }
+
+        @Override
+        void merge(Collection<SyncReply.KeysCounted> quorum) {
+            KeySetDigest agreed = quorum.iterator().next().live();
+            for (SyncReply.KeysCounted reply : quorum) {
+                if (!Objects.equals(agreed, reply.live())) {
+                    agreed = null;
+                }
+            }
+            end(agreed == null ? new CountOutcome.NeedsListing() : new CountOutcome.Counted(agreed.count()));
+        }
+    }
+
+    /**
+     * Sends a request to the replicas of a partition until their replies meet a consistency level.
+     *
+     * @param <R> the type of the replies
+     * @param <O> the type of the outcome
+     */
+    private abstract class Query<R extends SyncReply, O> implements PeerCalls.ReplyHandler {
+        private final int slot;
+        private final long deadlineNanos;
+        private final CacheSettings cache;
+        private final Level level;
+        private final Consumer<O> callback;
+        private final Timer deadline;
+
+        private long id;
+        private ReplicaPlan plan;
+        private QuorumRule rule;
+        private int contacted;
+        private int rejected;
+        private final Map<NodeId, R> replies = new HashMap<>();
+        private @Nullable Failure rejection;
+        private @Nullable Timer timer;
+        private boolean ended;
+
+        Query(int slot, long deadlineNanos, CacheSettings cache, Level level, Consumer<O> callback) {
+            this.slot = slot;
+            this.deadlineNanos = deadlineNanos;
+            this.cache = cache;
+            this.level = level;
+            this.callback = callback;
+            updatePlan();
+            long remainingNanos =
+                    Math.max(0, deadlineNanos - environment.clock().monotonicNanos());
+            this.deadline = environment.timers().after(Duration.ofNanos(remainingNanos), this::onTimeout);
+        }
+
+        abstract SyncRequest request(long requestId, ReplicaPlan replicas);
+
+        /** Returns the reply, or null if it is a rejection or invalid. */
+        abstract @Nullable R ifValid(Message.Reply reply);
+
+        /** Combines the replies of enough replicas, and eventually calls {@link #end}. */
+        abstract void merge(Collection<R> quorum);
+
+        abstract O failed(Failure failure);
+
+        private void updatePlan() {
+            plan = context.plans().plan(slot, cache);
+            rule = plan.rule(level);
+        }
+
+        void start() {
+            updatePlan();
+            id = environment.calls().open(this);
+            Failure invalidLevel = plan.rejection(level);
+            if (invalidLevel != null) {
+                end(failed(invalidLevel));
+                return;
+            }
+            replies.clear();
+            contacted = 0;
+            rejected = 0;
+            int alive = context.plans().alive(plan) & plan.list(0);
+            if (!rule.isMetInCurrentList(alive, plan)) {
+                closeRound();
+                timer = context.plans().scheduleLivenessRetry(deadlineNanos, plan, alive, this::start);
+                if (timer == null) {
+                    end(failed(new Failure.Unavailable(
+                            rule.countedInCurrentList(alive, plan), rule.requiredInCurrentList())));
+                }
+                return;
+            }
+            query(plan.isJoint() ? alive : rule.nearest(alive, context.plans().nearest(plan), plan));
+            timer = environment.timers().after(HEDGE_DELAY, this::queryRemaining);
+        }
+
+        private void queryRemaining() {
+            query(context.plans().alive(plan) & plan.list(0) & ~contacted);
+        }
+
+        private void query(int indexes) {
+            contacted |= indexes;
+            SyncRequest request = request(id, plan);
+            for (NodeId replica : nodes(indexes)) {
+                environment.network().send(replica, request);
+            }
+        }
+
+        private List<NodeId> nodes(int indexes) {
+            List<NodeId> nodes = new ArrayList<>();
+            for (int index = 0; index < plan.size(); index++) {
+                if ((indexes & (1 << index)) != 0) {
+                    nodes.add(plan.node(index));
+                }
+            }
+            return nodes;
+        }
+
+        private int replied() {
+            int replied = 0;
+            for (NodeId node : replies.keySet()) {
+                replied |= 1 << plan.indexOf(node);
+            }
+            return replied;
+        }
+
+        @Override
+        public void onReply(NodeId from, Message.Reply reply) {
+            int index = plan.indexOf(from);
+            if (index < 0 || (contacted & (1 << index)) == 0) {
+                return;
+            }
+            R valid = ifValid(reply);
+            if (valid != null) {
+                replies.put(from, valid);
+                if (rule.isMetInCurrentList(replied(), plan)) {
+                    closeRound();
+                    merge(replies.values());
+                }
+                return;
+            }
+            rejection = reply instanceof SyncReply.Refused rejected
+                    ? QuorumFailures.mostRelevant(rejection, rejected.failure())
+                    : new Failure.StorageFailed("a replica sent an invalid key listing", Failure.Effect.NONE);
+            rejected |= 1 << index;
+            queryRemaining();
+            if ((replied() | rejected) == contacted) {
+                retryOrFail();
+            }
         }
 
         private void retryOrFail() {
@@ -285,12 +438,12 @@ public final class KeyScanner {
             if (rejection instanceof Failure.StaleRing || rejection instanceof Failure.Overloaded) {
                 timer = environment.timers().after(RETRY_DELAY, this::start);
             } else if (rejection != null) {
-                end(new KeysOutcome.Failed(rejection));
+                end(failed(rejection));
             }
         }
 
         private void onTimeout() {
-            end(new KeysOutcome.Failed(
+            end(failed(
                     rejection != null
                             ? rejection
                             : new Failure.Timeout(
@@ -306,7 +459,11 @@ public final class KeyScanner {
             }
         }
 
-        private void end(KeysOutcome outcome) {
+        boolean hasEnded() {
+            return ended;
+        }
+
+        void end(O outcome) {
             if (!ended) {
                 ended = true;
                 closeRound();

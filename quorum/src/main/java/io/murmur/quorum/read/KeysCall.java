@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param deadlineNanos the deadline, on the monotonic clock
  * @param changedSinceMillis lists the keys changed since this time, or live keys if 0; see
  *     {@link io.murmur.protocol.ClientRequest.GetKeys}
+ * @param pattern the {@link io.murmur.model.Glob} that live keys must match, or null for all keys; ignored for changed
+ *     keys
  */
 public record KeysCall(
         String cache,
@@ -25,7 +27,8 @@ public record KeysCall(
         int limit,
         @Nullable Level level,
         long deadlineNanos,
-        long changedSinceMillis) {
+        long changedSinceMillis,
+        byte @Nullable [] pattern) {
 
     /** Creates a request for live keys. */
     public KeysCall(
@@ -35,7 +38,8 @@ public record KeysCall(
             @Nullable Key after,
             int limit,
             @Nullable Level level,
-            long deadlineNanos) {
-        this(cache, firstSlot, lastSlot, after, limit, level, deadlineNanos, 0);
+            long deadlineNanos,
+            byte @Nullable [] pattern) {
+        this(cache, firstSlot, lastSlot, after, limit, level, deadlineNanos, 0, pattern);
     }
 }

@@ -15,6 +15,7 @@ import io.murmur.model.Key;
 import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.ShardTestBench;
 import io.murmur.quorum.paxos.TransactionLock;
@@ -34,7 +35,8 @@ class KeyScannerTest {
 
     private void list(Level level) {
         bench.shard.keys(
-                new KeysCall("cache", SLOT, SLOT, null, 10, level, bench.nanos() + 1_000_000_000L), outcomes::add);
+                new KeysCall("cache", SLOT, SLOT, null, 10, level, bench.nanos() + 1_000_000_000L, null),
+                outcomes::add);
     }
 
     private List<NodeId> queriedNodes() {
@@ -212,7 +214,7 @@ class KeyScannerTest {
 
     private void changedSince(long millis) {
         bench.shard.keys(
-                new KeysCall("cache", SLOT, SLOT, null, 10, Level.QUORUM, bench.nanos() + 1_000_000_000L, millis),
+                new KeysCall("cache", SLOT, SLOT, null, 10, Level.QUORUM, bench.nanos() + 1_000_000_000L, millis, null),
                 outcomes::add);
     }
 
@@ -248,5 +250,20 @@ class KeyScannerTest {
         listLockedKey();
         bench.advance(Duration.ofSeconds(2));
         assertFailed(Failure.Timeout.class);
+    }
+
+    @Test
+    void matchesPatternsItselfAndDoesNotCountBeforeVersion3() {
+        bench.ring = bench.ring.withVersion(ClusterVersion.V2);
+        long deadline = bench.nanos() + 1_000_000_000L;
+        List<CountOutcome> counts = new ArrayList<>();
+        bench.shard.countKeys(new CountCall("cache", SLOT, SLOT, Level.ONE, deadline), counts::add);
+        assertThat(counts).containsExactly(new CountOutcome.NeedsListing());
+
+        bench.shard.keys(
+                new KeysCall("cache", SLOT, SLOT, null, 10, Level.ONE, deadline, new byte[] {'#'}), outcomes::add);
+        assertThat(bench.lastTo(SELF, Heads.class).pattern()).isNull();
+        replyWithPage(SELF, live(ShardTestBench.KEY, 1));
+        assertListed();
     }
 }

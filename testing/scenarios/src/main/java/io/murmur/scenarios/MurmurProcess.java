@@ -32,6 +32,7 @@ import io.murmur.gossip.GossipSettings;
 import io.murmur.handoff.HintSettings;
 import io.murmur.membership.PartitionSyncs;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.ClearMark;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.Level;
@@ -47,6 +48,8 @@ import io.murmur.protocol.Message;
 import io.murmur.protocol.Origin;
 import io.murmur.quorum.call.RequestRouter;
 import io.murmur.quorum.common.QuorumSettings;
+import io.murmur.quorum.read.CountCall;
+import io.murmur.quorum.read.CountOutcome;
 import io.murmur.quorum.read.KeysCall;
 import io.murmur.quorum.read.KeysOutcome;
 import io.murmur.quorum.replica.Replica;
@@ -577,7 +580,7 @@ final class MurmurProcess implements SimulatedProcess {
             callback.accept(null);
         } else {
             long deadlineNanos = environment.clock().monotonicNanos() + timeout.toNanos();
-            list(cache, 0, null, deadlineNanos, new ArrayList<>(), callback);
+            list(cache, 0, Slots.COUNT, null, deadlineNanos, new ArrayList<>(), callback);
         }
     }
 
@@ -585,6 +588,7 @@ final class MurmurProcess implements SimulatedProcess {
     private void list(
             String cache,
             int firstSlot,
+            int endSlot,
             @Nullable Key after,
             long deadlineNanos,
             List<Key> found,
@@ -598,20 +602,62 @@ final class MurmurProcess implements SimulatedProcess {
                 after,
                 KEYS_PER_PAGE,
                 mutant.mutateListingLevel(Level.QUORUM),
-                deadlineNanos);
+                deadlineNanos,
+                null);
         engine.keys(call, environment.shard(), outcome -> {
             switch (outcome) {
                 case KeysOutcome.Failed ignored -> callback.accept(null);
                 case KeysOutcome.Page page -> {
                     found.addAll(page.live());
                     if (page.last() != null) {
-                        list(cache, firstSlot, page.last(), deadlineNanos, found, callback);
-                    } else if (next < Slots.COUNT) {
-                        list(cache, next, null, deadlineNanos, found, callback);
+                        list(cache, firstSlot, endSlot, page.last(), deadlineNanos, found, callback);
+                    } else if (next < endSlot) {
+                        list(cache, next, endSlot, null, deadlineNanos, found, callback);
                     } else {
                         callback.accept(found);
                     }
                 }
+            }
+        });
+    }
+
+    @Override
+    public void countInCluster(String cache, Duration timeout, LongConsumer callback) {
+        if (engine.ring() == null) {
+            callback.accept(-1);
+        } else {
+            countFrom(cache, 0, environment.clock().monotonicNanos() + timeout.toNanos(), 0, callback);
+        }
+    }
+
+    private void countFrom(String cache, int firstSlot, long deadlineNanos, long total, LongConsumer callback) {
+        if (firstSlot == Slots.COUNT) {
+            callback.accept(total);
+            return;
+        }
+        int next = firstSlot + Objects.requireNonNull(engine.ring()).slotsPerPartition();
+        LongConsumer onCount = keys -> {
+            if (keys < 0) {
+                callback.accept(-1);
+            } else {
+                countFrom(cache, next, deadlineNanos, total + keys, callback);
+            }
+        };
+        CountCall call =
+                new CountCall(cache, firstSlot, next - 1, mutant.mutateListingLevel(Level.QUORUM), deadlineNanos);
+        engine.shardOf(ClearMark.key(cache, firstSlot, next - 1)).countKeys(call, environment.shard(), outcome -> {
+            switch (outcome) {
+                case CountOutcome.Counted counted -> onCount.accept(counted.keys());
+                case CountOutcome.Failed ignored -> onCount.accept(-1);
+                case CountOutcome.NeedsListing ignored ->
+                    list(
+                            cache,
+                            firstSlot,
+                            next,
+                            null,
+                            deadlineNanos,
+                            new ArrayList<>(),
+                            keys -> onCount.accept(keys == null ? -1 : keys.size()));
             }
         });
     }

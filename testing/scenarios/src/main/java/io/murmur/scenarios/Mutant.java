@@ -14,6 +14,7 @@ import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.RingMessage;
 import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.SyncReply;
+import io.murmur.cluster.message.SyncReply.KeySetDigest;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TrackingMessage.AsOf;
@@ -776,6 +777,67 @@ enum Mutant {
                     .map(head -> new SyncReply.Head(head.key(), head.version(), head.liveUntilMillis(), false))
                     .toList();
             return new SyncReply.HeadsReply(page.id(), page.epoch(), page.cleared(), heads, page.more());
+        }
+    },
+
+    /** Replicas are taken to agree if they have the same number of keys, even if the keys differ. */
+    COMPARE_ONLY_KEY_COUNTS {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return withSentMessages(
+                    environment,
+                    message -> message instanceof SyncReply.KeysCounted reply && reply.live() != null
+                            ? new SyncReply.KeysCounted(
+                                    reply.id(),
+                                    reply.epoch(),
+                                    new KeySetDigest(reply.live().count(), 0))
+                            : message);
+        }
+    },
+
+    /** Replicas keep counting values that have expired. */
+    COUNT_EXPIRED_KEYS {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return withSentMessages(
+                    environment,
+                    message -> message instanceof SyncRequest.CountKeys m
+                            ? new SyncRequest.CountKeys(
+                                    m.id(),
+                                    m.epoch(),
+                                    m.deadlineNanos(),
+                                    m.partition(),
+                                    m.cache(),
+                                    m.firstSlot(),
+                                    m.lastSlot(),
+                                    0)
+                            : message);
+        }
+    },
+
+    /** A partition with locked keys counts as empty instead of being listed. */
+    SKIP_UNCOUNTED_PARTITIONS {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return withSentMessages(
+                    environment,
+                    message -> message instanceof SyncReply.KeysCounted reply && reply.live() == null
+                            ? new SyncReply.KeysCounted(reply.id(), reply.epoch(), new KeySetDigest(0, 0))
+                            : message);
+        }
+    },
+
+    /** A page that ends at a key which does not match the pattern is reported as the last one. */
+    END_LISTING_AT_UNMATCHED_KEY {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return withSentMessages(
+                    environment,
+                    message -> message instanceof SyncReply.HeadsReply page
+                                    && page.more()
+                                    && page.heads().getLast().version().equals(Version.ZERO)
+                            ? new SyncReply.HeadsReply(page.id(), page.epoch(), page.cleared(), page.heads(), false)
+                            : message);
         }
     },
 
@@ -1909,6 +1971,10 @@ enum Mutant {
                         accept.next(),
                         accept.basis());
         };
+    }
+
+    private static NodeEnvironment withSentMessages(NodeEnvironment environment, UnaryOperator<Message> change) {
+        return environment.withNetwork((to, message) -> environment.network().send(to, change.apply(message)));
     }
 
     /** Returns an environment whose network removes clear marks from anti-entropy and catch-up messages. */

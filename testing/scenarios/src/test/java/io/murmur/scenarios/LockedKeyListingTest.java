@@ -45,7 +45,21 @@ class LockedKeyListingTest {
         assertThat(listLockedKeys(Mutant.LIST_LOCKS_AS_VALUES)).contains(ABSENT);
     }
 
-    private static List<Key> listLockedKeys(Mutant mutant) {
+    @Test
+    void countsOnlyTheKeyThatHasAValue() {
+        assertThat(countLockedKeys(Mutant.NONE)).isOne();
+        assertThat(countLockedKeys(Mutant.SKIP_UNCOUNTED_PARTITIONS)).isZero();
+    }
+
+    private static long countLockedKeys(Mutant mutant) {
+        World world = lockKeys(mutant);
+        List<Long> counts = new ArrayList<>();
+        world.runInProcess(REPLICA, process -> process.countInCluster(ABSENT.cache(), TIMEOUT, counts::add));
+        assertThat(world.runUntil(() -> !counts.isEmpty(), TIMEOUT)).isTrue();
+        return counts.getFirst();
+    }
+
+    private static World lockKeys(Mutant mutant) {
         World world = new World(
                 1, WorldSettings.DEFAULT, MurmurProcess.with(mutant, SimulationProfile.BRIEF), Transcript.NONE);
         world.addNode(REPLICA, "replica");
@@ -68,7 +82,11 @@ class LockedKeyListingTest {
         }
         world.runUntil(() -> replies.size() == 2, TIMEOUT);
         assertThat(replies).hasSize(2).hasOnlyElementsOfType(PeerReply.Accepted.class);
+        return world;
+    }
 
+    private static List<Key> listLockedKeys(Mutant mutant) {
+        World world = lockKeys(mutant);
         List<List<Key>> listings = new ArrayList<>();
         world.runInProcess(
                 REPLICA,

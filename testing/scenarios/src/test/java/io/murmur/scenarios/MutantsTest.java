@@ -101,6 +101,11 @@ class MutantsTest {
                 Mutant.SKIP_RENEWALS_WHEN_BEHIND,
                 // Killed by LockedKeyListingTest.
                 Mutant.LIST_LOCKS_AS_VALUES,
+                Mutant.SKIP_UNCOUNTED_PARTITIONS,
+                // Killed by KeyCountsAndPatternsTest.
+                Mutant.COMPARE_ONLY_KEY_COUNTS,
+                Mutant.COUNT_EXPIRED_KEYS,
+                Mutant.END_LISTING_AT_UNMATCHED_KEY,
                 // Killed by EvictionRaceTest.
                 Mutant.EVICTION_BYPASSES_ACCEPTOR,
                 // Killed by OldHintTest.

@@ -4,13 +4,18 @@ import io.murmur.cluster.Storage;
 import io.murmur.cluster.Storage.ScanOutcome;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
+import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** Checks the key count that each node reports (as for DBSIZE) against its stored cells. No writes may be in flight. */
+/**
+ * Checks the key count of each node (as for INFO) against its stored cells, and that of the cluster (as for DBSIZE)
+ * against listings. No writes may be in flight.
+ */
 final class KeyCountCheck {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -31,10 +36,36 @@ final class KeyCountCheck {
                 world.runInProcess(node, process -> count(node, process, cache.name()));
             }
         }
-        if (!world.runUntil(() -> pendingCounts == 0, TIMEOUT)) {
+        for (CacheSettings cache : ClusterScenario.CACHES.values()) {
+            pendingCounts++;
+            world.runInProcess(world.nodes().getFirst(), process -> countInCluster(process, cache.name()));
+        }
+        if (!world.runUntil(() -> pendingCounts == 0, TIMEOUT.multipliedBy(4))) {
             differences.add(pendingCounts + " key counts were not reported");
         }
         differences.forEach(difference -> world.violation(new Violation("key counts are correct", difference)));
+    }
+
+    /** Values may expire at any time, so the count must lie between the sizes of an earlier and a later listing. */
+    private void countInCluster(SimulatedProcess process, String cache) {
+        process.list(
+                cache,
+                TIMEOUT,
+                before -> process.countInCluster(
+                        cache,
+                        TIMEOUT,
+                        count -> process.list(cache, TIMEOUT, after -> compareWithListings(before, count, after))));
+    }
+
+    private void compareWithListings(@Nullable List<Key> before, long count, @Nullable List<Key> after) {
+        pendingCounts--;
+        if (before != null && after != null && count >= 0) {
+            world.count("cluster counts checked");
+            if (count > before.size() || count < after.size()) {
+                differences.add(
+                        "the cluster counts " + count + " keys between the listings " + before + " and " + after);
+            }
+        }
     }
 
     private void count(NodeId node, SimulatedProcess process, String cache) {

@@ -49,6 +49,8 @@ final class KeyListingClient {
         NodeId node = candidates.get(random.nextInt(candidates.size()));
         String cache = caches.get(random.nextInt(caches.size()));
         long invokedNanos = world.nowNanos();
+        // From now on, the replicas update their counts incrementally. KeyCountCheck verifies them at the end.
+        world.runInProcess(node, process -> process.countInCluster(cache, TIMEOUT, ignored -> {}));
         world.runInProcess(
                 node,
                 process -> process.list(cache, TIMEOUT, keys -> {

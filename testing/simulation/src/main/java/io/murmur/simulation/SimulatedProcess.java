@@ -53,6 +53,15 @@ public interface SimulatedProcess {
     }
 
     /**
+     * Counts a cache's keys in the whole cluster at QUORUM, as DBSIZE does.
+     *
+     * @param callback called at most once, with -1 if the count failed
+     */
+    default void countInCluster(String cache, Duration timeout, LongConsumer callback) {
+        callback.accept(-1);
+    }
+
+    /**
      * Reads a key at the cache's default level, and stores the result in a client-side cache until it is invalidated.
      *
      * @param timeout the time limit for the read

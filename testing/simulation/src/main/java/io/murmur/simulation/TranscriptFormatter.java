@@ -210,6 +210,7 @@ final class TranscriptFormatter {
             case SyncRequest.LeafDigests digests -> "LeafDigests of slot " + digests.slot();
             case SyncRequest.Heads heads ->
                 "Heads" + partition + (heads.after() == null ? "" : " after " + text(heads.after()));
+            case SyncRequest.CountKeys ignored -> "CountKeys" + partition;
             case SyncRequest.Push push -> "Push of " + push.entries().size() + " cells" + partition;
             case SyncRequest.Purge purge ->
                 "Purge of " + purge.partitions().size() + " partitions, before "
@@ -228,6 +229,7 @@ final class TranscriptFormatter {
             case SyncReply.RootsReply roots ->
                 roots.equal().size() + " Roots equal, " + roots.different().size() + " different";
             case SyncReply.HeadsReply heads -> heads.heads().size() + " Heads" + (heads.more() ? ", and more" : "");
+            case SyncReply.KeysCounted counted -> "KeysCounted " + counted.live();
             case SyncReply.PushAck ignored -> "Taken";
             case SyncReply.Purged purged -> "Purged " + purged.partitions().size() + " partitions";
             case SyncReply.Refused refused -> "Refused " + of(refused.failure());

@@ -7,6 +7,7 @@ import io.murmur.model.ExpiredStub;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Message;
 import java.util.List;
@@ -60,6 +61,25 @@ public sealed interface SyncReply extends PeerMessage, Message.Reply {
      */
     record HeadsReply(long id, long epoch, @Nullable Version cleared, List<Head> heads, boolean more)
             implements SyncReply {}
+
+    /**
+     * The result of counting keys.
+     *
+     * @param live null if the keys must be listed, because some are locked or have tags, or too many need a scan
+     */
+    record KeysCounted(long id, long epoch, @Nullable KeySetDigest live) implements SyncReply {
+        @Override
+        public int sinceVersion() {
+            return ClusterVersion.V3;
+        }
+    }
+
+    /**
+     * Summarizes a set of keys, regardless of their values and versions.
+     *
+     * @param sum the wrapping sum of each key's {@link io.murmur.model.KeyHash}
+     */
+    record KeySetDigest(long count, long sum) {}
 
     /** Reports that the replica rejected the request. */
     record Refused(long id, long epoch, Failure failure) implements SyncReply {}

@@ -2,6 +2,7 @@ package io.murmur.cluster.message;
 
 import io.murmur.cluster.Storage.Entry;
 import io.murmur.model.Key;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Message;
 import java.util.List;
@@ -127,6 +128,8 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
      * @param limit the maximum number of keys, at least 1
      * @param changedSinceMillis selects keys written or expired since this time, in milliseconds since the Unix epoch;
      *     0 selects all keys
+     * @param pattern the {@link io.murmur.model.Glob} that keys must match, or null for all keys. To bound its work, the
+     *     replica may end a page at a key that does not match, which it reports as a tombstone
      */
     record Heads(
             long id,
@@ -138,10 +141,60 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
             int lastSlot,
             @Nullable Key after,
             int limit,
-            long changedSinceMillis)
+            long changedSinceMillis,
+            byte @Nullable [] pattern)
             implements SyncRequest {
-        public Heads {
+        // NullAway does not see the annotation of the array in a compact constructor.
+        public Heads(
+                long id,
+                long epoch,
+                long deadlineNanos,
+                int partition,
+                String cache,
+                int firstSlot,
+                int lastSlot,
+                @Nullable Key after,
+                int limit,
+                long changedSinceMillis,
+                byte @Nullable [] pattern) {
             checkCount(limit, MAX_HEADS);
+            this.id = id;
+            this.epoch = epoch;
+            this.deadlineNanos = deadlineNanos;
+            this.partition = partition;
+            this.cache = cache;
+            this.firstSlot = firstSlot;
+            this.lastSlot = lastSlot;
+            this.after = after;
+            this.limit = limit;
+            this.changedSinceMillis = changedSinceMillis;
+            this.pattern = pattern;
+        }
+
+        @Override
+        public int sinceVersion() {
+            return pattern == null ? ClusterVersion.V1 : ClusterVersion.V3;
+        }
+    }
+
+    /**
+     * Counts the live keys of a cache in the slots {@code firstSlot..lastSlot}.
+     *
+     * @param wallMillis the coordinator's time, which determines the expired values, in epoch milliseconds
+     */
+    record CountKeys(
+            long id,
+            long epoch,
+            long deadlineNanos,
+            int partition,
+            String cache,
+            int firstSlot,
+            int lastSlot,
+            long wallMillis)
+            implements SyncRequest {
+        @Override
+        public int sinceVersion() {
+            return ClusterVersion.V3;
         }
     }
 

@@ -4,8 +4,10 @@ import io.murmur.cluster.Storage.Entry;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncReply.Head;
 import io.murmur.cluster.message.SyncReply.KeyDigest;
+import io.murmur.cluster.message.SyncReply.KeySetDigest;
 import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.cluster.message.SyncRequest;
+import io.murmur.model.Glob;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
@@ -26,6 +28,7 @@ import java.util.List;
  */
 final class SyncCodec {
 
+    private static final int MATCHING_HEADS = 68;
     private static final int PAGE = 70;
     private static final int SLOT_DIGESTS = 71;
     private static final int SLOT_VERSIONS = 72;
@@ -35,6 +38,7 @@ final class SyncCodec {
     private static final int ROOTS = 76;
     private static final int LEAF_DIGESTS = 77;
     private static final int HEADS = 78;
+    private static final int COUNT_KEYS = 79;
     private static final int ENTRIES = 80;
     private static final int SLOT_DIGESTS_REPLY = 81;
     private static final int SLOT_VERSIONS_REPLY = 82;
@@ -44,6 +48,7 @@ final class SyncCodec {
     private static final int ROOTS_REPLY = 86;
     private static final int LEAF_DIGESTS_REPLY = 87;
     private static final int HEADS_REPLY = 88;
+    private static final int KEYS_COUNTED = 89;
 
     /** Maximum number of entries in one reply. In practice, the frame size limit is reached first. */
     private static final int MAX_ENTRIES = 1 << 20;
@@ -51,11 +56,11 @@ final class SyncCodec {
     private SyncCodec() {}
 
     static boolean isRequest(int type) {
-        return type >= PAGE && type <= HEADS;
+        return type == MATCHING_HEADS || (type >= PAGE && type <= COUNT_KEYS);
     }
 
     static boolean isReply(int type) {
-        return type >= ENTRIES && type <= HEADS_REPLY;
+        return type >= ENTRIES && type <= KEYS_COUNTED;
     }
 
     static int typeOf(SyncRequest request) {
@@ -83,8 +88,11 @@ final class SyncCodec {
         if (request instanceof SyncRequest.LeafDigests) {
             return LEAF_DIGESTS;
         }
-        if (request instanceof SyncRequest.Heads) {
-            return HEADS;
+        if (request instanceof SyncRequest.Heads m) {
+            return m.pattern() == null ? HEADS : MATCHING_HEADS;
+        }
+        if (request instanceof SyncRequest.CountKeys) {
+            return COUNT_KEYS;
         }
         throw new IllegalStateException("unknown sync request type: " + request);
     }
@@ -116,6 +124,9 @@ final class SyncCodec {
         }
         if (reply instanceof SyncReply.HeadsReply) {
             return HEADS_REPLY;
+        }
+        if (reply instanceof SyncReply.KeysCounted) {
+            return KEYS_COUNTED;
         }
         throw new IllegalStateException("unknown sync reply type: " + reply);
     }
@@ -165,6 +176,15 @@ final class SyncCodec {
             CellCodec.writeOptionalKey(out, m.after());
             out.writeCount(m.limit(), SyncRequest.MAX_HEADS);
             out.writeVarint(m.changedSinceMillis());
+            if (m.pattern() != null) {
+                out.writeBytes(m.pattern(), Glob.MAX_BYTES);
+            }
+        } else if (request instanceof SyncRequest.CountKeys m) {
+            out.writeCount(m.partition(), Slots.COUNT - 1);
+            CellCodec.writeCache(out, m.cache());
+            out.writeCount(m.firstSlot(), Slots.COUNT - 1);
+            out.writeCount(m.lastSlot(), Slots.COUNT - 1);
+            out.writeLong(m.wallMillis());
         } else {
             throw new IllegalStateException("unknown sync request type: " + request);
         }
@@ -236,7 +256,7 @@ final class SyncCodec {
                 atLeastOne(partitions.size());
                 yield new SyncRequest.Purge(id, epoch, deadlineNanos, purgeBoundaryMillis, partitions);
             }
-            case HEADS ->
+            case HEADS, MATCHING_HEADS ->
                 new SyncRequest.Heads(
                         id,
                         epoch,
@@ -247,7 +267,18 @@ final class SyncCodec {
                         in.readCount(Slots.COUNT - 1),
                         CellCodec.readOptionalKey(in),
                         atLeastOne(in.readCount(SyncRequest.MAX_HEADS)),
-                        in.readVarint());
+                        in.readVarint(),
+                        type == HEADS ? null : in.readBytes(Glob.MAX_BYTES));
+            case COUNT_KEYS ->
+                new SyncRequest.CountKeys(
+                        id,
+                        epoch,
+                        deadlineNanos,
+                        in.readCount(Slots.COUNT - 1),
+                        CellCodec.readCache(in),
+                        in.readCount(Slots.COUNT - 1),
+                        in.readCount(Slots.COUNT - 1),
+                        in.readLong());
             default -> throw new MalformedException("unknown sync request type: " + type);
         };
     }
@@ -284,6 +315,12 @@ final class SyncCodec {
                 out.writeByte(head.needsRead() ? 1 : 0);
             }
             out.writeByte(m.more() ? 1 : 0);
+        } else if (reply instanceof SyncReply.KeysCounted m) {
+            out.writeByte(m.live() == null ? 0 : 1);
+            if (m.live() != null) {
+                out.writeVarint(m.live().count());
+                out.writeLong(m.live().sum());
+            }
         } else if (reply instanceof SyncReply.Refused m) {
             FailureCodec.write(out, m.failure());
         } else if (!(reply instanceof SyncReply.PushAck)) {
@@ -324,6 +361,9 @@ final class SyncCodec {
                 }
                 yield new SyncReply.HeadsReply(id, epoch, cleared, List.copyOf(heads), in.readBoolean());
             }
+            case KEYS_COUNTED ->
+                new SyncReply.KeysCounted(
+                        id, epoch, in.readBoolean() ? new KeySetDigest(in.readVarint(), in.readLong()) : null);
             case REFUSED -> new SyncReply.Refused(id, epoch, FailureCodec.read(in));
             default -> throw new MalformedException("unknown sync reply type: " + type);
         };

@@ -28,6 +28,7 @@ import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
 import io.murmur.model.Durability;
+import io.murmur.model.Glob;
 import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
 import io.murmur.model.Level;
@@ -639,7 +640,38 @@ final class Messages {
                                 Arbitraries.integers().between(1, SyncRequest.MAX_HEADS),
                                 millis())
                         .as((id, epoch, deadline, first, last, after, limit, since) -> new SyncRequest.Heads(
-                                id, epoch, deadline, first, "sessions", first, last, after, limit, since)));
+                                id,
+                                epoch,
+                                deadline,
+                                first,
+                                "sessions",
+                                first,
+                                last,
+                                after,
+                                limit,
+                                since,
+                                after != null && limit % 2 == 0 ? Glob.prefixPattern(after.bytes()) : null)));
+        kinds.put(
+                SyncRequest.CountKeys.class,
+                Combinators.combine(
+                                longs(),
+                                longs(),
+                                deadlines(),
+                                slots,
+                                Arbitraries.just("sessions"),
+                                slots,
+                                slots,
+                                millis())
+                        .as(SyncRequest.CountKeys::new));
+        kinds.put(
+                SyncReply.KeysCounted.class,
+                Combinators.combine(
+                                longs(),
+                                longs(),
+                                Combinators.combine(longs(), longs())
+                                        .as(SyncReply.KeySetDigest::new)
+                                        .injectNull(0.3))
+                        .as(SyncReply.KeysCounted::new));
         Arbitrary<Boolean> more = Arbitraries.of(true, false);
         kinds.put(
                 SyncReply.HeadsReply.class,

@@ -7,9 +7,9 @@ import io.murmur.model.Key;
 import io.murmur.model.Slots;
 import io.murmur.storage.cell.PackedCells;
 import io.murmur.storage.cell.TombstoneTimes;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.SortedMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -107,21 +107,31 @@ public final class Memtable {
     }
 
     /**
-     * Merges up to {@code limit} entries of a slot range into a page, starting after the given key if it is not null.
+     * Merges a page with this memtable's entries of a slot range, and returns the first {@code limit} entries.
+     *
+     * @param page entries of the same range, in key order
+     * @param after the exclusive start key, or null to start at the first key
      */
-    void scanInto(SortedMap<Key, Cell> page, int firstSlot, int lastSlot, @Nullable Key after, int limit) {
+    List<Entry> mergeWith(List<Entry> page, int firstSlot, int lastSlot, @Nullable Key after, int limit) {
         int first = after == null ? firstSlot : Math.max(firstSlot, after.slot());
-        int count = 0;
-        for (int number = first; number <= lastSlot; number++) {
-            Iterator<Object> rest = index.inOrder(number, after == null || after.slot() < number ? null : after);
-            while (rest.hasNext()) {
-                if (count == limit) {
-                    return;
-                }
+        List<Entry> merged = new ArrayList<>();
+        int next = 0;
+        for (int slot = first; slot <= lastSlot && merged.size() < limit; slot++) {
+            Iterator<Object> rest = index.inOrder(slot, after == null || after.slot() < slot ? null : after);
+            while (rest.hasNext() && merged.size() < limit) {
                 Object record = rest.next();
-                page.merge(records.key(record), records.cell(record), Cell::mergePresent);
-                count++;
+                Key key = records.key(record);
+                Cell cell = records.cell(record);
+                while (next < page.size() && page.get(next).key().compareTo(key) < 0) {
+                    merged.add(page.get(next++));
+                }
+                if (next < page.size() && page.get(next).key().equals(key)) {
+                    cell = Cell.mergePresent(page.get(next++).cell(), cell);
+                }
+                merged.add(new Entry(key, cell));
             }
         }
+        merged.addAll(page.subList(next, page.size()));
+        return merged.size() > limit ? merged.subList(0, limit) : merged;
     }
 }

@@ -1,12 +1,12 @@
 package io.murmur.storage.memtable;
 
+import io.murmur.cluster.Storage.Entry;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.storage.cell.PackedCells;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,10 +52,13 @@ public final class Memtables {
         return merged;
     }
 
-    /** Merges the first {@code limit} entries of the slot range from each memtable into a page. */
-    public void scanInto(SortedMap<Key, Cell> page, int firstSlot, int lastSlot, @Nullable Key after, int limit) {
-        active.scanInto(page, firstSlot, lastSlot, after, limit);
-        frozen.forEach(memtable -> memtable.scanInto(page, firstSlot, lastSlot, after, limit));
+    /** Merges a sorted page with the memtables' entries of its range, and returns the first {@code limit} entries. */
+    public List<Entry> mergeWith(List<Entry> page, int firstSlot, int lastSlot, @Nullable Key after, int limit) {
+        List<Entry> merged = active.mergeWith(page, firstSlot, lastSlot, after, limit);
+        for (Memtable memtable : frozen) {
+            merged = memtable.mergeWith(merged, firstSlot, lastSlot, after, limit);
+        }
+        return merged;
     }
 
     public long activeBytes() {

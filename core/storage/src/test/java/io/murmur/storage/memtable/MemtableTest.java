@@ -9,10 +9,10 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.storage.cell.PackedCells;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Random;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,9 +62,8 @@ class MemtableTest {
                 .map(entry -> Map.entry(entry.key(), entry.cell()))
                 .containsExactlyElementsOf(expected.entrySet());
         for (Key after : expected.keySet()) {
-            SortedMap<Key, Cell> page = new TreeMap<>();
-            table.scanInto(page, after.slot(), after.slot(), after, 3);
-            assertThat(page.entrySet())
+            assertThat(table.mergeWith(List.of(), after.slot(), after.slot(), after, 3))
+                    .map(entry -> Map.entry(entry.key(), entry.cell()))
                     .containsExactlyElementsOf(
                             Iterables.limit(expected.tailMap(after, false).entrySet(), 3));
         }

@@ -11,6 +11,7 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -62,6 +63,9 @@ public interface DataBackend {
     /** Lists one page of the keys that hold a value, in key order. Exactly one of the callbacks runs. */
     void listKeys(KeyQuery query, Executor callerLoop, Consumer<KeyPage> onPage, Consumer<Failure> onFailure);
 
+    /** Counts keys, and runs one callback on {@code callerLoop}. An empty count means that the keys must be listed. */
+    void countKeys(CountQuery query, Executor callerLoop, Consumer<OptionalLong> onCount, Consumer<Failure> onFailure);
+
     /** Counts the replicas of a key that hold this version or a later one. */
     CompletableFuture<Integer> countReplicasWithVersion(Key key, int replicas, Version version);
 
@@ -80,6 +84,7 @@ public interface DataBackend {
      * @param after the key to continue after, or null to start at the beginning
      * @param limit the approximate page size; deleted keys may count towards it, and the backend may lower it
      * @param level the consistency level, or null for the cache's read level
+     * @param pattern the glob pattern that keys must match, or null for all keys
      */
     record KeyQuery(
             String cache,
@@ -87,6 +92,15 @@ public interface DataBackend {
             int lastSlot,
             @Nullable Key after,
             int limit,
+            @Nullable Level level,
+            long deadlineNanos,
+            byte @Nullable [] pattern) {}
+
+    /** A request for the number of keys in a slot range. See {@link KeyQuery} for the components. */
+    record CountQuery(
+            String cache,
+            int firstSlot,
+            int lastSlot,
             @Nullable Level level,
             long deadlineNanos) {}
 

@@ -5,6 +5,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.redis.session.CommandCall;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -96,9 +97,20 @@ public final class CallKeyspace implements Keyspace {
     }
 
     @Override
+    public void count(CommandCall call, int firstSlot, int lastSlot, Consumer<OptionalLong> callback) {
+        run(call, keyspace -> keyspace.count(call, firstSlot, lastSlot, callback));
+    }
+
+    @Override
     public void list(
-            CommandCall call, int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<Page> callback) {
-        run(call, keyspace -> keyspace.list(call, firstSlot, lastSlot, after, limit, callback));
+            CommandCall call,
+            int firstSlot,
+            int lastSlot,
+            @Nullable Key after,
+            int limit,
+            byte @Nullable [] pattern,
+            Consumer<Page> callback) {
+        run(call, keyspace -> keyspace.list(call, firstSlot, lastSlot, after, limit, pattern, callback));
     }
 
     @Override

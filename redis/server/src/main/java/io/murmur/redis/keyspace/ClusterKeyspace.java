@@ -29,6 +29,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -523,8 +524,29 @@ public final class ClusterKeyspace implements Keyspace {
     }
 
     @Override
+    public void count(CommandCall call, int firstSlot, int lastSlot, Consumer<OptionalLong> callback) {
+        DataBackend.CountQuery query = new DataBackend.CountQuery(
+                call.cache().name(),
+                firstSlot,
+                lastSlot,
+                call.levels().read(),
+                call.nanos() + Math.max(readTimeoutNanos, MIN_BULK_TIMEOUT_NANOS));
+        data.countKeys(
+                query,
+                call.session().loop(),
+                count -> call.runStep(() -> callback.accept(count)),
+                failure -> call.runStep(() -> fail(call, failure)));
+    }
+
+    @Override
     public void list(
-            CommandCall call, int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<Page> callback) {
+            CommandCall call,
+            int firstSlot,
+            int lastSlot,
+            @Nullable Key after,
+            int limit,
+            byte @Nullable [] pattern,
+            Consumer<Page> callback) {
         DataBackend.KeyQuery query = new DataBackend.KeyQuery(
                 call.cache().name(),
                 firstSlot,
@@ -532,7 +554,8 @@ public final class ClusterKeyspace implements Keyspace {
                 after,
                 limit,
                 call.levels().read(),
-                call.nanos() + Math.max(readTimeoutNanos, MIN_BULK_TIMEOUT_NANOS));
+                call.nanos() + Math.max(readTimeoutNanos, MIN_BULK_TIMEOUT_NANOS),
+                pattern);
         data.listKeys(
                 query,
                 call.session().loop(),

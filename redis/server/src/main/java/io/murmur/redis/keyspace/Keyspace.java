@@ -10,6 +10,7 @@ import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.ResolvedCommand;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -126,8 +127,23 @@ public interface Keyspace {
      * @param lastSlot the last slot to scan, in the same {@linkplain #lastSlotOfPartition partition}
      * @param after the key in the first slot to resume after, or null to start at the beginning
      * @param limit the approximate page size, at least 1; deleted and expired keys may count towards it
+     * @param pattern the glob pattern that keys must match, or null for all keys
      */
-    void list(CommandCall call, int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<Page> callback);
+    void list(
+            CommandCall call,
+            int firstSlot,
+            int lastSlot,
+            @Nullable Key after,
+            int limit,
+            byte @Nullable [] pattern,
+            Consumer<Page> callback);
+
+    /**
+     * Counts the keys that {@link #list} would return for a slot range within one partition.
+     *
+     * @param callback receives the count, or an empty result if only a listing can determine it
+     */
+    void count(CommandCall call, int firstSlot, int lastSlot, Consumer<OptionalLong> callback);
 
     /**
      * A page of keys.

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -320,8 +321,19 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     }
 
     @Override
+    public void count(CommandCall call, int firstSlot, int lastSlot, Consumer<OptionalLong> callback) {
+        throw new CommandException(WHOLE_KEYSPACE_ERROR);
+    }
+
+    @Override
     public void list(
-            CommandCall call, int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<Page> callback) {
+            CommandCall call,
+            int firstSlot,
+            int lastSlot,
+            @Nullable Key after,
+            int limit,
+            byte @Nullable [] pattern,
+            Consumer<Page> callback) {
         throw new CommandException(WHOLE_KEYSPACE_ERROR);
     }
 

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.murmur.cluster.message.Publication;
 import io.murmur.model.Database;
 import io.murmur.redis.backend.PubSubBackend;
-import io.murmur.redis.resp.Glob;
+import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Subscriptions;
@@ -175,7 +175,7 @@ public final class Channels implements PubSubBackend.Listener {
     }
 
     private static boolean matches(String pattern, Publication message) {
-        return new Glob(pattern.getBytes(ISO_8859_1)).matches(message.channel());
+        return CommandRequest.glob(pattern.getBytes(ISO_8859_1)).matches(message.channel());
     }
 
     /** Returns the channels or patterns that have subscribers on this node. */

@@ -1,6 +1,7 @@
 package io.murmur.redis.resp;
 
 import com.google.common.base.Ascii;
+import io.murmur.model.Glob;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
@@ -173,5 +174,18 @@ public final class CommandRequest {
     @Override
     public String toString() {
         return name() + " with " + (arguments.length - 1) + " arguments";
+    }
+
+    /**
+     * Parses a glob pattern.
+     *
+     * @throws CommandException if the pattern is too long
+     */
+    public static Glob glob(byte[] pattern) {
+        try {
+            return new Glob(pattern);
+        } catch (IllegalArgumentException e) {
+            throw new CommandException("ERR " + e.getMessage());
+        }
     }
 }

@@ -10,7 +10,6 @@
  *   <li>{@link io.murmur.redis.resp.CommandException} is an error reply as an exception.
  *       {@link io.murmur.redis.resp.ClusterErrors} and {@link io.murmur.redis.resp.SessionErrors} hold the error texts
  *       that clients act on.
- *   <li>{@link io.murmur.redis.resp.Glob} matches Redis' patterns.
  * </ul>
  */
 @NullMarked

@@ -3,13 +3,13 @@ package io.murmur.redis.script;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmur.lua.ScriptTimeoutException;
+import io.murmur.model.Glob;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.StagedKeyspace;
 import io.murmur.redis.rdb.DumpException;
 import io.murmur.redis.rdb.LibraryPayload;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
-import io.murmur.redis.resp.Glob;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
@@ -259,7 +259,7 @@ final class FunctionCommands {
                 if (++index == request.size()) {
                     throw new CommandException("ERR library name argument was not given");
                 }
-                pattern = new Glob(lowerCaseBytes(request.text(index)));
+                pattern = CommandRequest.glob(lowerCaseBytes(request.text(index)));
             } else {
                 throw new CommandException("ERR Unknown argument " + request.text(index));
             }

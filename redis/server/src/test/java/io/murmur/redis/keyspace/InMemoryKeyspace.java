@@ -2,8 +2,10 @@ package io.murmur.redis.keyspace;
 
 import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.model.Cell;
+import io.murmur.model.Glob;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.Slots;
 import io.murmur.model.Version;
 import io.murmur.redis.pubsub.KeyspaceNotifier;
 import io.murmur.redis.session.CommandCall;
@@ -13,6 +15,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -187,8 +190,31 @@ public final class InMemoryKeyspace implements Keyspace {
     }
 
     @Override
+    public void count(CommandCall call, int firstSlot, int lastSlot, Consumer<OptionalLong> callback) {
+        // Half of the slots must be listed, so that tests cover both results.
+        if (firstSlot < Slots.COUNT / 2) {
+            callback.accept(OptionalLong.empty());
+        } else {
+            list(
+                    call,
+                    firstSlot,
+                    lastSlot,
+                    null,
+                    Integer.MAX_VALUE,
+                    null,
+                    page -> callback.accept(OptionalLong.of(page.keys().size())));
+        }
+    }
+
+    @Override
     public void list(
-            CommandCall call, int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<Page> callback) {
+            CommandCall call,
+            int firstSlot,
+            int lastSlot,
+            @Nullable Key after,
+            int limit,
+            byte @Nullable [] pattern,
+            Consumer<Page> callback) {
         if (listError != null) {
             call.fail(listError);
             return;
@@ -197,6 +223,7 @@ public final class InMemoryKeyspace implements Keyspace {
                 .map(name -> listedKey(call.session().cache().name(), name))
                 .filter(key -> firstSlot <= key.slot() && key.slot() <= lastSlot)
                 .filter(key -> after == null || key.compareTo(after) > 0)
+                .filter(key -> pattern == null || new Glob(pattern).matches(key.bytes()))
                 .sorted()
                 .limit(limit)
                 .toList();

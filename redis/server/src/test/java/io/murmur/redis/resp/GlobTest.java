@@ -4,9 +4,14 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.murmur.model.Glob;
 import io.murmur.redis.command.data.CommandLine;
 import java.time.Duration;
+import java.util.Random;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -72,5 +77,38 @@ final class GlobTest {
                     "(error) ERR pattern too long: 1025 bytes; at most 1024 are allowed",
                     new CommandLine().execute(line + "a".repeat(1025)));
         }
+    }
+
+    @Test
+    void agreesWithRegularExpressions() {
+        String[] elements = {"a", "b", "*", "*", "?", "[^a]", "[a-b]", "\\c"};
+        Random random = new Random(1);
+        for (int round = 0; round < 1000; round++) {
+            // The padding moves the random elements across the boundary of a 64-bit word.
+            String padding = round % 2 == 0 ? "" : "x".repeat(random.nextInt(58, 66));
+            String pattern = (padding.isEmpty() ? "" : "*" + padding) + randomText(random, elements);
+            Pattern regex =
+                    Pattern.compile(pattern.replace("?", ".").replace("*", ".*").replace("\\", ""));
+            Glob glob = new Glob(pattern.getBytes(ISO_8859_1));
+            for (int i = 0; i < 10; i++) {
+                String key = padding + randomText(random, "a", "b", "c");
+                assertEquals(regex.matcher(key).matches(), glob.matches(key.getBytes(ISO_8859_1)), pattern + " " + key);
+            }
+        }
+    }
+
+    private static String randomText(Random random, String... parts) {
+        return random.ints(random.nextInt(1, 7), 0, parts.length)
+                .mapToObj(i -> parts[i])
+                .collect(Collectors.joining());
+    }
+
+    @Test
+    void prefixPatternEscapesWildcardsAndAcceptsLongPrefixes() {
+        byte[] prefix = "*[\\?".repeat(500).getBytes(ISO_8859_1);
+        Glob glob = new Glob(Glob.prefixPattern(prefix));
+        assertTrue(glob.matches(prefix));
+        prefix[0] = 'x';
+        assertFalse(glob.matches(prefix));
     }
 }

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lettuce.core.RedisClient;
+import io.lettuce.core.api.sync.RedisCommands;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.model.ring.ClusterVersion;
@@ -55,6 +57,7 @@ class RollingUpgradeTest {
 
     private final String[] classPaths = new String[NODES + 1];
     private final Map<String, Process> workers = new LinkedHashMap<>();
+    private int listedKeys;
     private final LocalCluster cluster =
             new LocalCluster(FOLDER, 26_190, NODES, NODES + 1, FLAGS, JVM_FLAGS, new LocalCluster.Hosts() {
                 @Override
@@ -109,6 +112,9 @@ class RollingUpgradeTest {
             Nodes.await("the new version has spread", () -> clusterVersion(node) == ClusterVersion.SUPPORTED.newest());
         }
         assertThat(murmur(0, "upgrade", "status")).contains("no upgrade to finalize");
+        for (int node = 0; node < NODES; node++) {
+            assertCountsAndMatchesKeys(node);
+        }
         startWorker("late-old-client", previous);
         if (isVersionRaised) {
             assertRefusesFinalizedCluster(previous);
@@ -170,7 +176,19 @@ class RollingUpgradeTest {
     private void restart(int node, String classPath) throws Exception {
         stopNode(node);
         startAndAwaitHealthy(node, classPath);
+        assertCountsAndMatchesKeys(node);
         awaitProgress();
+    }
+
+    /** Replicas count keys and match patterns only since cluster version 3. The workers do not use this database. */
+    private void assertCountsAndMatchesKeys(int node) {
+        try (RedisClient client = RedisClient.create("redis://127.0.0.1:" + cluster.respPort(node) + "/7")) {
+            RedisCommands<String, String> redis = client.connect().sync();
+            listedKeys++;
+            redis.set("listed:" + listedKeys, "value");
+            assertThat(redis.dbsize()).isEqualTo(listedKeys);
+            assertThat(redis.keys("*:" + listedKeys)).containsExactly("listed:" + listedKeys);
+        }
     }
 
     private void startAndAwaitHealthy(int node, String classPath) throws IOException, InterruptedException {

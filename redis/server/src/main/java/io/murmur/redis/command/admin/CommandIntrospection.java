@@ -1,5 +1,6 @@
 package io.murmur.redis.command.admin;
 
+import io.murmur.model.Glob;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandSupport;
@@ -7,7 +8,6 @@ import io.murmur.redis.command.Commands;
 import io.murmur.redis.command.LevelOptions;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
-import io.murmur.redis.resp.Glob;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
@@ -205,7 +205,7 @@ public final class CommandIntrospection implements CommandGroup {
 
     private Predicate<Command> filter(CommandRequest request) {
         if (request.is(3, "pattern")) {
-            Glob pattern = new Glob(request.argument(4));
+            Glob pattern = CommandRequest.glob(request.argument(4));
             return command -> pattern.matches(command.name().getBytes(StandardCharsets.US_ASCII));
         }
         if (request.is(3, "aclcat")) {

@@ -1,6 +1,7 @@
 package io.murmur.redis.command.admin;
 
 import io.murmur.model.CacheSettings;
+import io.murmur.model.Glob;
 import io.murmur.model.KeyEvent;
 import io.murmur.redis.backend.CacheCounts;
 import io.murmur.redis.backend.ClusterBackend;
@@ -13,7 +14,6 @@ import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.pubsub.Clients;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
-import io.murmur.redis.resp.Glob;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
@@ -183,7 +183,8 @@ public final class ServerCommands implements CommandGroup {
         SortedMap<String, Reply> found = new TreeMap<>();
         SortedMap<String, String> table = table(call.session().cache());
         for (int index = 2; index < request.size(); index++) {
-            Glob pattern = new Glob(request.text(index).toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8));
+            Glob pattern = CommandRequest.glob(
+                    request.text(index).toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8));
             table.forEach((name, value) -> {
                 if (pattern.matches(name.getBytes(StandardCharsets.UTF_8))) {
                     found.put(name, CommandSupport.bulk(value));

@@ -3,13 +3,13 @@ package io.murmur.redis.command.connection;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.murmur.cluster.message.Publication;
+import io.murmur.model.Glob;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandSupport;
 import io.murmur.redis.pubsub.Channels;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
-import io.murmur.redis.resp.Glob;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
@@ -186,7 +186,7 @@ public final class PubSubCommands implements CommandGroup {
 
     private void names(CommandCall call, Kind kind) {
         CommandRequest request = call.request();
-        Glob pattern = request.size() > 2 ? new Glob(request.argument(2)) : null;
+        Glob pattern = request.size() > 2 ? CommandRequest.glob(request.argument(2)) : null;
         call.reply(new Reply.Array(channels.get().names(kind).stream()
                 .map(name -> name.getBytes(ISO_8859_1))
                 .filter(name -> pattern == null || pattern.matches(name))

@@ -1,8 +1,8 @@
 package io.murmur.redis.command.data;
 
+import io.murmur.model.Glob;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
-import io.murmur.redis.resp.Glob;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.value.BinaryString;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ final class CollectionScan {
         for (int index = 3; index < request.size(); index++) {
             boolean hasNext = index + 1 < request.size();
             if (hasNext && request.is(index, "MATCH")) {
-                glob = new Glob(request.argument(++index));
+                glob = CommandRequest.glob(request.argument(++index));
             } else if (hasNext && request.is(index, "COUNT")) {
                 count = request.integer(++index);
                 if (count < 1) {

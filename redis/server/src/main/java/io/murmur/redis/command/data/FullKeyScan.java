@@ -6,11 +6,12 @@ import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.CommandCall;
 import java.util.List;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists all keys of a cache by scanning several slot ranges concurrently. Each range fetches its next page only after
+ * Lists or counts the keys of a cache in several slot ranges concurrently. Each range fetches its next page only after
  * the previous one is consumed, which bounds memory use. The first failure ends the scan and becomes the command's
  * reply. Confined to the connection's event loop.
  */
@@ -18,69 +19,87 @@ final class FullKeyScan {
 
     private static final int RANGE_COUNT = 16;
 
+    private static final int PAGE_SIZE = 256;
+
     private final Keyspace keyspace;
     private final FirstReply firstReply;
-    private final int pageSize;
-    private final BiConsumer<List<Key>, Runnable> onPage;
-    private final Runnable callback;
     private int activeRanges = RANGE_COUNT;
+    private long count;
+
+    /** Processes slots of one partition. */
+    private interface Step {
+        void run(int first, int last, Runnable onDone);
+    }
 
     /**
-     * Creates a scan.
+     * Creates a scan, which can be run once.
      *
-     * @param call receives the error reply if the scan fails
-     * @param pageSize the approximate number of keys per page
-     * @param onPage receives each page of keys, and a callback that requests the next page
-     * @param callback runs after all pages are consumed
+     * @param firstReply receives the error if the scan fails; any reply stops the scan
      */
-    FullKeyScan(
-            Keyspace keyspace,
-            CommandCall call,
-            int pageSize,
-            BiConsumer<List<Key>, Runnable> onPage,
-            Runnable callback) {
+    FullKeyScan(Keyspace keyspace, FirstReply firstReply) {
         this.keyspace = keyspace;
-        this.firstReply = new FirstReply(call);
-        this.pageSize = pageSize;
-        this.onPage = onPage;
-        this.callback = callback;
+        this.firstReply = firstReply;
     }
 
-    void start() {
-        int slots = Slots.COUNT / RANGE_COUNT;
-        for (int first = 0; first < Slots.COUNT; first += slots) {
-            scanRange(first, first + slots - 1, null);
-        }
+    /** Passes each page of the keys that match a glob pattern to {@code onPage}, and then runs {@code onDone}. */
+    void list(byte[] pattern, Consumer<List<Key>> onPage, Runnable onDone) {
+        start((first, last, next) -> listPages(first, last, null, pattern, onPage, next), onDone);
     }
 
-    private void scanRange(int first, int last, @Nullable Key after) {
-        if (firstReply.isSent()) {
-            return;
-        }
-        if (first > last) {
-            if (--activeRanges == 0) {
-                callback.run();
-            }
-            return;
-        }
-        int end = Math.min(last, keyspace.lastSlotOfPartition(first));
-        keyspace.list(firstReply.subRequest(), first, end, after, pageSize, listed -> {
-            if (!firstReply.isSent()) {
-                Key resumeAfter = listed.last();
-                onPage.accept(listed.keys(), () -> {
-                    if (resumeAfter == null) {
-                        scanRange(end + 1, last, null);
-                    } else {
-                        scanRange(resumeAfter.slot(), last, resumeAfter);
-                    }
-                });
+    /** Counts all keys. Lists only the partitions whose replicas do not provide a count. */
+    void count(LongConsumer callback) {
+        start(this::countSlots, () -> callback.accept(count));
+    }
+
+    private void countSlots(int first, int last, Runnable onDone) {
+        keyspace.count(firstReply.subRequest(), first, last, counted -> {
+            if (counted.isPresent()) {
+                count += counted.getAsLong();
+                onDone.run();
+            } else {
+                listPages(first, last, null, null, keys -> count += keys.size(), onDone);
             }
         });
     }
 
-    /** Returns the handle for replying to the command. A reply stops the scan. */
-    FirstReply firstReply() {
-        return firstReply;
+    private void start(Step step, Runnable onDone) {
+        int slots = Slots.COUNT / RANGE_COUNT;
+        for (int first = 0; first < Slots.COUNT; first += slots) {
+            scanRange(first, first + slots - 1, step, onDone);
+        }
+    }
+
+    private void scanRange(int first, int last, Step step, Runnable onDone) {
+        if (firstReply.isSent()) {
+            return;
+        }
+        if (first <= last) {
+            int end = Math.min(last, keyspace.lastSlotOfPartition(first));
+            step.run(first, end, () -> scanRange(end + 1, last, step, onDone));
+        } else if (--activeRanges == 0) {
+            onDone.run();
+        }
+    }
+
+    private void listPages(
+            int first,
+            int last,
+            @Nullable Key after,
+            byte @Nullable [] pattern,
+            Consumer<List<Key>> onPage,
+            Runnable onDone) {
+        if (firstReply.isSent()) {
+            return;
+        }
+        keyspace.list(firstReply.subRequest(), first, last, after, PAGE_SIZE, pattern, page -> {
+            onPage.accept(page.keys());
+            Key resumeAfter = page.last();
+            if (resumeAfter == null) {
+                onDone.run();
+            } else {
+                listPages(resumeAfter.slot(), last, resumeAfter, pattern, onPage, onDone);
+            }
+        });
     }
 
     /** Sends only the first reply to a command whose concurrent sub-requests can each fail. */

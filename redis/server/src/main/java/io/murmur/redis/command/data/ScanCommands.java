@@ -11,7 +11,6 @@ import io.murmur.redis.keyspace.Databases;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
-import io.murmur.redis.resp.Glob;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
@@ -53,8 +52,6 @@ public final class ScanCommands implements CommandGroup {
 
     /** Limits concurrent reads, because values may be large. */
     private static final int READ_BATCH_SIZE = 16;
-
-    private static final int PAGE_SIZE = 256;
 
     private static final long MAX_KEYS_REPLY_BYTES = 16 << 20;
 
@@ -133,7 +130,7 @@ public final class ScanCommands implements CommandGroup {
                 }
                 scan.count = (int) Math.min(count, MAX_COUNT);
             } else if (request.is(index, "MATCH")) {
-                scan.glob = new Glob(request.argument(index + 1));
+                scan.pattern = CommandRequest.glob(request.argument(index + 1)).pattern();
             } else if (request.is(index, "TYPE")) {
                 scan.type = request.text(index + 1);
             } else {
@@ -167,7 +164,7 @@ public final class ScanCommands implements CommandGroup {
      */
     private void find(CommandCall call, KeyScanCursor cursor, @Nullable Key after, Scan scan) {
         int slot = cursor.slot();
-        keyspace.list(call, slot, slot, after, MAX_COUNT, page -> {
+        keyspace.list(call, slot, slot, after, MAX_COUNT, null, page -> {
             for (Key key : page.keys()) {
                 if (cursor.resumesAfter(key)) {
                     scan.listFrom(slot, key);
@@ -187,8 +184,7 @@ public final class ScanCommands implements CommandGroup {
         private final List<byte[]> found = new ArrayList<>();
         private int count = DEFAULT_COUNT;
         private @Nullable String type;
-        private @Nullable Glob glob;
-        private int seen;
+        private byte @Nullable [] pattern;
         private long bytes;
         private int ranges;
         private int lastSlot = Slots.COUNT - 1;
@@ -225,12 +221,11 @@ public final class ScanCommands implements CommandGroup {
          */
         private void listFrom(int slot, @Nullable Key after, int concurrency) {
             List<RangeResult> batch = new ArrayList<>();
-            for (int first = slot; first <= lastSlot && batch.size() < concurrency; ) {
+            for (int first = slot; first <= lastSlot && batch.size() < Math.min(concurrency, MAX_RANGES - ranges); ) {
                 RangeResult range = new RangeResult(Math.min(lastSlot, keyspace.lastSlotOfPartition(first)));
                 batch.add(range);
                 first = range.lastSlot + 1;
             }
-            ranges += batch.size();
             int[] pending = {batch.size()};
             int first = slot;
             Key resumeAfter = after;
@@ -241,6 +236,7 @@ public final class ScanCommands implements CommandGroup {
                         range.lastSlot,
                         resumeAfter,
                         Math.max(count, MIN_PAGE_SIZE),
+                        pattern,
                         listed -> {
                             range.listed = listed;
                             if (--pending[0] == 0 && !reply.isSent()) {
@@ -254,6 +250,7 @@ public final class ScanCommands implements CommandGroup {
 
         private void collect(List<RangeResult> batch) {
             for (RangeResult range : batch) {
+                ranges++;
                 Keyspace.Page listed = range.listed;
                 if (listed == null) {
                     throw new IllegalStateException("a slot range has no result yet");
@@ -298,15 +295,12 @@ public final class ScanCommands implements CommandGroup {
         }
 
         private void collect(Key key) {
-            seen++;
             bytes += key.bytes().length;
-            if (glob == null || glob.matches(key.bytes())) {
-                found.add(key.bytes());
-            }
+            found.add(key.bytes());
         }
 
         private boolean isPageFull() {
-            return seen >= count || bytes >= MAX_KEY_BYTES || ranges >= MAX_RANGES;
+            return found.size() >= count || bytes >= MAX_KEY_BYTES || ranges >= MAX_RANGES;
         }
 
         private void reply(KeyScanCursor cursor) {
@@ -358,44 +352,26 @@ public final class ScanCommands implements CommandGroup {
     // ---- KEYS, DBSIZE, FLUSHDB and FLUSHALL
 
     private void keys(CommandCall call) {
-        Glob glob = new Glob(call.request().argument(1));
+        byte[] pattern = CommandRequest.glob(call.request().argument(1)).pattern();
         List<Reply> found = new ArrayList<>();
         long[] bytes = {0};
-        FullKeyScan[] walk = new FullKeyScan[1];
-        walk[0] = new FullKeyScan(
-                keyspace,
-                call,
-                PAGE_SIZE,
-                (keys, next) -> {
-                    for (Key key : keys) {
-                        if (glob.matches(key.bytes())) {
-                            found.add(new Reply.Bulk(key.bytes()));
-                            bytes[0] += key.bytes().length;
-                        }
-                    }
-                    if (bytes[0] > MAX_KEYS_REPLY_BYTES) {
-                        walk[0].firstReply()
-                                .send(Reply.error("ERR KEYS matched more than " + MAX_KEYS_REPLY_BYTES
-                                        + " bytes of keys; use SCAN or a more specific pattern"));
-                    }
-                    next.run();
-                },
-                () -> walk[0].firstReply().send(new Reply.Array(found)));
-        walk[0].start();
+        FullKeyScan.FirstReply reply = new FullKeyScan.FirstReply(call);
+        Consumer<List<Key>> onPage = keys -> {
+            for (Key key : keys) {
+                found.add(new Reply.Bulk(key.bytes()));
+                bytes[0] += key.bytes().length;
+            }
+            if (bytes[0] > MAX_KEYS_REPLY_BYTES) {
+                reply.send(Reply.error("ERR KEYS matched more than " + MAX_KEYS_REPLY_BYTES
+                        + " bytes of keys; use SCAN or a more specific pattern"));
+            }
+        };
+        new FullKeyScan(keyspace, reply).list(pattern, onPage, () -> reply.send(new Reply.Array(found)));
     }
 
     private void count(CommandCall call) {
-        long[] count = {0};
-        new FullKeyScan(
-                        keyspace,
-                        call,
-                        PAGE_SIZE,
-                        (keys, next) -> {
-                            count[0] += keys.size();
-                            next.run();
-                        },
-                        () -> call.reply(Reply.number(count[0])))
-                .start();
+        FullKeyScan.FirstReply reply = new FullKeyScan.FirstReply(call);
+        new FullKeyScan(keyspace, reply).count(count -> reply.send(Reply.number(count)));
     }
 
     private void flush(CommandCall call, List<CacheSettings> caches) {
@@ -460,7 +436,7 @@ public final class ScanCommands implements CommandGroup {
 
     /** Lists pages until one contains keys or the slot range is exhausted. */
     private void nextKeys(CommandCall call, int first, int last, @Nullable Key after, Consumer<List<Key>> callback) {
-        keyspace.list(call, first, last, after, MAX_COUNT, listed -> {
+        keyspace.list(call, first, last, after, MAX_COUNT, null, listed -> {
             Key resumeAfter = listed.last();
             if (listed.keys().isEmpty() && resumeAfter != null) {
                 nextKeys(call, resumeAfter.slot(), last, resumeAfter, callback);

@@ -1,0 +1,15 @@
+package io.murmur.quorum.read;
+
+import io.murmur.protocol.Failure;
+
+/** Outcome of counting a cache's keys. */
+public sealed interface CountOutcome {
+
+    /** The number of keys that a listing would return. */
+    record Counted(long keys) implements CountOutcome {}
+
+    /** The replicas disagree or cannot count their keys, so the caller must list the keys. */
+    record NeedsListing() implements CountOutcome {}
+
+    record Failed(Failure failure) implements CountOutcome {}
+}
