@@ -8,8 +8,10 @@ import io.murmur.client.RequestOptions;
 import io.murmur.node.HttpToken;
 import io.murmur.node.Node;
 import io.murmur.node.config.ConfigurationReader;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -17,6 +19,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,11 +44,9 @@ import java.util.stream.Collectors;
  */
 public final class TrainingRun implements AutoCloseable {
 
-    /** Number of script executions: enough to profile the hot methods while keeping the run short. */
-    private static final int SCRIPTS = 100;
-
-    /** Lua script that always returns 1. */
-    private static final String SCRIPT = "redis.call('hset', KEYS[1], 'a', 1) return redis.call('hdel', KEYS[1], 'a')";
+    /** A rate limiter. */
+    private static final String SCRIPT =
+            "local n = redis.call('INCR', KEYS[1]) redis.call('PEXPIRE', KEYS[1], ARGV[1]) return n";
 
     private static final List<String> HANDSHAKE_COMMANDS = List.of(
             "HELLO 3",
@@ -55,8 +56,6 @@ public final class TrainingRun implements AutoCloseable {
             "CLUSTER NODES",
             "CLUSTER SLOTS",
             "CLUSTER SHARDS",
-            "INCR training-counter",
-            "SET training-once 1 NX",
             "QUIT");
 
     private static final int REQUESTS_PER_PHASE = 12_000;
@@ -125,6 +124,7 @@ public final class TrainingRun implements AutoCloseable {
                 call(cache, level);
             }
             runRedisLoad(node("a").respPort());
+            runAtomicRedisLoad(node("a").respPort());
             sendHandshakeCommands(node("a").respPort());
             cache.clear();
             stop("c");
@@ -279,21 +279,56 @@ public final class TrainingRun implements AutoCloseable {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             InputStream replies = socket.getInputStream();
             for (int call = 0; call < requestsPerPhase; call += 2 * PIPELINED) {
+                // The reads come last, because each waits for the write of its key and would stall the pipeline.
                 StringBuilder pipeline = new StringBuilder();
+                StringBuilder reads = new StringBuilder();
                 for (int pair = 0; pair < PIPELINED; pair++) {
                     String key = new String(key(call + pair), StandardCharsets.US_ASCII);
-                    pipeline.append(command("SET", key, text)).append(command("GET", key));
+                    pipeline.append(command("SET", key, text));
+                    reads.append(command("GET", key));
                 }
+                pipeline.append(reads);
                 socket.getOutputStream().write(pipeline.toString().getBytes(StandardCharsets.US_ASCII));
                 readAll(replies, PIPELINED * replyBytes);
             }
-            // Without this, the first Lua script in a process is slow.
-            for (int i = 0; i < SCRIPTS; i++) {
-                socket.getOutputStream()
-                        .write(command("EVAL", SCRIPT, "1", "training-hash").getBytes(StandardCharsets.US_ASCII));
-                readAll(replies, ":1\r\n".length());
+        }
+    }
+
+    /** Sends the atomic commands of counters, locks, sessions and rate limiters, on absent and existing keys. */
+    private void runAtomicRedisLoad(int port) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            BufferedReader replies =
+                    new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII));
+            String sha1 =
+                    exchange(socket, replies, command("SCRIPT", "LOAD", SCRIPT)).getLast();
+            int rounds = requestsPerPhase / 5;
+            for (int first = 0; first < rounds; first += PIPELINED) {
+                StringBuilder pipeline = new StringBuilder();
+                for (int round = first; round < first + PIPELINED; round++) {
+                    int id = round % (rounds / 2 + 1);
+                    pipeline.append(command("INCR", "counter-" + id))
+                            .append(command("SET", "lock-" + id, "owner", "NX", "PX", "60000"))
+                            .append(command("DEL", "lock-" + id / 2))
+                            .append(command("HSET", "session-" + id, "field", "value"))
+                            .append(command("EVAL", SCRIPT, "1", "limit-" + id, "60000"))
+                            .append(command("EVALSHA", sha1, "1", "quota-" + id, "60000"));
+                }
+                exchange(socket, replies, pipeline.toString());
             }
         }
+    }
+
+    /** Sends a pipeline of commands and returns the lines of their replies, none of which may be {@code ERR}. */
+    private static List<String> exchange(Socket socket, BufferedReader replies, String pipeline) throws IOException {
+        socket.getOutputStream().write((pipeline + command("PING")).getBytes(StandardCharsets.US_ASCII));
+        List<String> lines = new ArrayList<>();
+        for (String line = replies.readLine(); !"+PONG".equals(line); line = replies.readLine()) {
+            if (line == null || line.startsWith("-ERR")) {
+                throw new IOException("a Redis command has failed: " + (line == null ? "connection closed" : line));
+            }
+            lines.add(line);
+        }
+        return lines;
     }
 
     /** Sends the commands that Redis clients use when they connect or fail over. */
