@@ -5,6 +5,7 @@ import io.murmur.cluster.message.DigestsCompared;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
+import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.cluster.message.WritesStored;
 import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.model.Cell;
@@ -30,6 +31,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.zip.CRC32C;
 
@@ -120,6 +122,10 @@ final class FrameFuzzer {
                 new DigestsCompared(28, 1, 1, 2),
                 new StoreWrites(30, 1, deadline, List.of(new PeerRequest.Write(31, 1, deadline, key, live))),
                 new WritesStored(30, 1, 1),
+                new TransactionMessage.Join(32, 1, deadline, List.of(key), false),
+                new TransactionMessage.Offer(32, 1, 33, version, Map.of(key, live)),
+                new TransactionMessage.Changes(33, 1, Map.of(key, live)),
+                new TransactionMessage.Outcome(32, 1, version, TransactionMessage.Verdict.COMMITTED, 2),
                 new PeerReply.Refused(18, 1, new Failure.BadRequest("no")));
     }
 

@@ -8,6 +8,7 @@ import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
+import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.model.Cell;
 import io.murmur.model.ClearMark;
 import io.murmur.model.HybridClock;
@@ -144,6 +145,11 @@ public final class QuorumShard {
     /** Serves the digest reads of a batch whose keys belong to this shard. */
     public void receive(NodeId from, CompareDigests request) {
         DigestComparison.handle(environment, settings, replica, from, request);
+    }
+
+    /** Includes another coordinator's requests in one of this shard's next transactions. */
+    public void receive(NodeId from, TransactionMessage.Join join) {
+        transactions.host(from, join);
     }
 
     /** Notifies the storage that these keys are about to be read; see {@link Storage#prefetch}. */

@@ -10,6 +10,7 @@ import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
+import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
@@ -171,6 +172,7 @@ public abstract class FaultyNodes {
                 case PeerRequest request -> shard.receive(from, request);
                 case StoreWrites request -> shard.receive(from, request);
                 case CompareDigests request -> shard.receive(from, request);
+                case TransactionMessage.Join join -> shard.receive(from, join);
                 case Message.Reply reply -> calls.receive(from, reply);
                 default -> throw new AssertionError("unexpected message: " + message);
             }

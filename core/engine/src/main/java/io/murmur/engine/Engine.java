@@ -25,6 +25,7 @@ import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.cluster.message.VersionMessage;
 import io.murmur.cluster.message.WritesStored;
 import io.murmur.engine.EngineEnvironment.ControlEnvironment;
@@ -538,6 +539,13 @@ public final class Engine implements Receiver {
                 }
             }
             case DigestsCompared reply -> routeReply(from, reply);
+            case TransactionMessage.Join join -> {
+                if (ring() != null) {
+                    EngineShard shard = router.shardOf(join.keys().getFirst());
+                    shard.loop().run(() -> shard.quorum().receive(from, join));
+                }
+            }
+            case TransactionMessage reply -> routeReply(from, (Message.Reply) reply);
             case SyncRequest request -> {
                 if (ring() != null) {
                     EngineShard shard = shards.get(request.partition() % shards.size());

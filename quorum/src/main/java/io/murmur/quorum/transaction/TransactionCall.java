@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class TransactionCall<R> {
 
+    static final Failure TIMED_OUT = new Failure.Timeout(0, 1, Effect.NONE);
+
     private final List<Key> keys;
     private final long deadlineNanos;
     private final TransactionFunction<R> change;

@@ -3,10 +3,12 @@ package io.murmur.quorum.transaction;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.cluster.message.TransactionMessage.Join;
+import io.murmur.cluster.message.TransactionMessage.Verdict;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Level;
-import io.murmur.model.Limits;
+import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
@@ -29,7 +31,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +59,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A decision is overwritten only after all its keys have been released. So a lock that remains after its coordinator
  * has decided a later transaction belongs to a transaction that had no effect. If the coordinator dies, a node that
  * finds one of its locks follows its last decision or aborts the transaction: see {@link #resolveLock}.
+ *
+ * <p>After a lock conflict, coordinators stop competing and join the transactions of one replica ({@link HostSelector}).
+ * That {@link TransactionHost} collects the changes of its {@link TransactionGuest}s between steps 1 and 2.
  */
 public final class TransactionCoordinator {
 
@@ -75,9 +82,6 @@ public final class TransactionCoordinator {
      */
     private static final long POLL_INTERVAL_NANOS = Duration.ofMillis(50).toNanos();
 
-    /** Maximum number of requests in one transaction. */
-    private static final int MAX_CALLS = 64;
-
     /** Maximum number of keys of all requests in one transaction; a single request may have more. */
     static final int MAX_KEYS = 64;
 
@@ -87,17 +91,25 @@ public final class TransactionCoordinator {
      */
     private static final int MAX_SEQUENTIAL_KEYS = 8;
 
-    private static final Failure TIMED_OUT = new Failure.Timeout(0, 1, Failure.Effect.NONE);
+    /** The number of transactions for which a slot counts as contended after a conflict. */
+    private static final int CONTENDED_RUNS = 16;
+
+    /** A request joins a host only with this much time left, so that it can still succeed if the host fails. */
+    private static final long MIN_NANOS_TO_JOIN = 3 * TransactionGuest.TIMEOUT_NANOS;
 
     /** This coordinator's request queue and last decision for one cache, slot and level. */
     private static final class SlotState {
         private final Key key;
         private final Level level;
         private final Deque<TransactionCall<?>> waiting = new ArrayDeque<>();
+        private final TransactionHost host;
         private boolean isBusy;
 
-        /** The number of upcoming transactions that must lock sequentially because of recent contention. */
-        private int sequentialRuns;
+        /** The number of upcoming transactions that join a host or lock sequentially because of recent contention. */
+        private int contendedRuns;
+
+        /** The time from which a host may be joined, on the monotonic clock. */
+        private long nextJoinNanos;
 
         /** The encoded last decision, or null if none exists. */
         private byte @Nullable [] lastDecision;
@@ -105,9 +117,15 @@ public final class TransactionCoordinator {
         /** Whether the cached decision is believed to be current, and all its keys have been released. */
         private boolean isLastDecisionFinished;
 
-        private SlotState(Key key, Level level) {
+        private SlotState(CallContext context, Key key, Level level) {
             this.key = key;
             this.level = level;
+            this.host = new TransactionHost(context);
+            this.nextJoinNanos = context.now();
+        }
+
+        private int maxKeys() {
+            return contendedRuns > 0 ? MAX_SEQUENTIAL_KEYS : MAX_KEYS;
         }
     }
 
@@ -130,6 +148,7 @@ public final class TransactionCoordinator {
 
     private final CallContext context;
     private final CasCoordinator atomics;
+    private final HostSelector hosts;
     private final Map<Key, SlotState> slotStates = new LinkedHashMap<>();
     /** The locks that are blocking operations, by key, oldest first. */
     private final Map<Key, BlockingLock> blockingLocks = new LinkedHashMap<>();
@@ -137,6 +156,7 @@ public final class TransactionCoordinator {
     public TransactionCoordinator(CallContext context, CasCoordinator atomics) {
         this.context = context;
         this.atomics = atomics;
+        this.hosts = new HostSelector(context);
     }
 
     /**
@@ -152,19 +172,10 @@ public final class TransactionCoordinator {
             long deadlineNanos,
             TransactionFunction<R> change,
             Consumer<CasOutcome<R>> callback) {
-        Key first = keys.get(0);
-        for (int index = 1; index < keys.size(); index++) {
-            Key key = keys.get(index);
-            if (key.slot() != first.slot()
-                    || !key.cache().equals(first.cache())
-                    || key.compareTo(keys.get(index - 1)) <= 0) {
-                throw new IllegalArgumentException("keys must be sorted, distinct and in one cache and slot: " + keys);
-            }
+        if (!areValid(keys)) {
+            throw new IllegalArgumentException("keys must be sorted, distinct and in one cache and slot: " + keys);
         }
-        SlotState slotState = slotStates.computeIfAbsent(
-                TransactionDecision.key(
-                        first.cache(), first.slot(), context.environment().self(), level.equals(Level.LOCAL_SERIAL)),
-                key -> new SlotState(key, level));
+        SlotState slotState = slotState(keys.getFirst(), level);
         if (slotState.waiting.size() >= MAX_QUEUED) {
             context.counters().countOverload();
             callback.accept(new CasOutcome.Failed<>(
@@ -174,9 +185,46 @@ public final class TransactionCoordinator {
         long now = context.now();
         long remainingNanos = Math.min(deadlineNanos - now, sinceNanos + TIMEOUT_NANOS - now);
         TransactionCall<R> call = new TransactionCall<>(keys, now + remainingNanos, change, callback);
-        call.setDeadlineTimer(
-                context.timers().after(Duration.ofNanos(Math.max(0, remainingNanos)), () -> call.fail(TIMED_OUT)));
+        call.setDeadlineTimer(context.timers()
+                .after(Duration.ofNanos(Math.max(0, remainingNanos)), () -> call.fail(TransactionCall.TIMED_OUT)));
         slotState.waiting.add(call);
+        startIfIdle(slotState);
+    }
+
+    /** Queues another coordinator as a guest of this node's transactions. Ignores a request with invalid keys. */
+    public void host(NodeId guest, Join join) {
+        if (areValid(join.keys())
+                && context.settings().caches().get(join.keys().getFirst().cache()) != null) {
+            SlotState slotState = slotState(join.keys().getFirst(), join.isLocal() ? Level.LOCAL_SERIAL : Level.SERIAL);
+            slotState.host.add(guest, join);
+            startIfIdle(slotState);
+        }
+    }
+
+    private static boolean areValid(List<Key> keys) {
+        Key first = keys.getFirst();
+        for (int index = 1; index < keys.size(); index++) {
+            Key key = keys.get(index);
+            if (key.slot() != first.slot()
+                    || !key.cache().equals(first.cache())
+                    || key.compareTo(keys.get(index - 1)) <= 0) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private SlotState slotState(Key key, Level level) {
+        return slotStates.computeIfAbsent(
+                decisionKey(key, context.environment().self(), level),
+                decisionKey -> new SlotState(context, decisionKey, level));
+    }
+
+    private static Key decisionKey(Key key, NodeId coordinator, Level level) {
+        return TransactionDecision.key(key.cache(), key.slot(), coordinator, level.equals(Level.LOCAL_SERIAL));
+    }
+
+    private void startIfIdle(SlotState slotState) {
         if (!slotState.isBusy) {
             slotState.isBusy = true;
             startNext(slotState);
@@ -186,21 +234,93 @@ public final class TransactionCoordinator {
     /** Starts a transaction for the queued requests, after recovering the previous decision if necessary. */
     private void startNext(SlotState slotState) {
         slotState.waiting.removeIf(TransactionCall::isCompleted);
-        if (slotState.waiting.isEmpty()) {
+        boolean hasGuests = slotState.host.hasGuests();
+        if (!hasGuests && slotState.waiting.isEmpty()) {
             slotState.isBusy = false;
             evictIdleSlots();
-        } else if (slotState.isLastDecisionFinished) {
-            new PendingTransaction(slotState, nextBatch(slotState)).start();
-        } else {
+            return;
+        }
+        if (!hasGuests && tryJoin(slotState)) {
+            return;
+        }
+        if (!slotState.isLastDecisionFinished) {
             recoverLastDecision(slotState);
+        } else if (hasGuests && slotState.host.needsRegistration()) {
+            new PendingTransaction(slotState, new ArrayList<>()).registerGuests();
+        } else {
+            new PendingTransaction(slotState, nextBatch(slotState)).start();
         }
     }
 
+    /** Joins another node's transaction if the slot is contended and a host is available, and returns whether it did. */
+    private boolean tryJoin(SlotState slotState) {
+        if (slotState.contendedRuns == 0
+                || !hasPassed(slotState.nextJoinNanos)
+                || hasPassed(slotState.waiting.getFirst().deadlineNanos() - MIN_NANOS_TO_JOIN)) {
+            return false;
+        }
+        List<Key> keys = TransactionGuest.keysToJoin(slotState.waiting);
+        NodeId host = keys.isEmpty() ? null : hosts.select(keys, slotState.level);
+        if (host == null) {
+            return false;
+        }
+        TransactionGuest.Fence fence = (transactionId, callback) -> fence(
+                decisionKey(keys.getFirst(), host, slotState.level), slotState.level, transactionId, null, callback);
+        new TransactionGuest(context, hosts, host, slotState.waiting, fence, verdict -> onVerdict(slotState, verdict))
+                .join(keys, slotState.level, latestDeadline(slotState, slotState.waiting));
+        return true;
+    }
+
+    private void onVerdict(SlotState slotState, Verdict verdict) {
+        switch (verdict) {
+            case COMMITTED -> slotState.contendedRuns = CONTENDED_RUNS;
+            case COMMITTED_UNCONTENDED, ABORTED -> slotState.contendedRuns--;
+            case DECLINED -> slotState.nextJoinNanos = context.now() + HostSelector.BACKOFF_NANOS;
+        }
+        startNext(slotState);
+    }
+
+    /**
+     * Implements {@link TransactionGuest.Fence}.
+     *
+     * @param finished see {@link TransactionSteps.Resolve}
+     */
+    private void fence(
+            Key decisionKey,
+            Level level,
+            Version transactionId,
+            @Nullable Version finished,
+            Consumer<Map<NodeId, Version>> callback) {
+        TransactionSteps.Resolve resolve = new TransactionSteps.Resolve(transactionId, true, finished);
+        change(decisionKey, level, context.now() + TIMEOUT_NANOS, resolve, outcome -> {
+            switch (outcome instanceof CasOutcome.Done<Status> done ? done.result() : new Status.Pending()) {
+                case Status.Pending ignored -> callback.accept(Map.of());
+                case Status.Decided decided ->
+                    callback.accept(decided.decision().receipts());
+                case Status.Obsolete obsolete ->
+                    callback.accept(obsolete.later().receipts());
+                case Status.AwaitingPrevious behind ->
+                    finish(behind.previous(), level, isFinished -> {
+                        if (isFinished) {
+                            fence(
+                                    decisionKey,
+                                    level,
+                                    transactionId,
+                                    behind.previous().transactionId(),
+                                    callback);
+                        } else {
+                            callback.accept(Map.of());
+                        }
+                    });
+            }
+        });
+    }
+
     private static List<TransactionCall<?>> nextBatch(SlotState slotState) {
-        int maxKeys = slotState.sequentialRuns > 0 ? MAX_SEQUENTIAL_KEYS : MAX_KEYS;
+        int maxKeys = slotState.maxKeys();
         Set<Key> keys = new HashSet<>();
         List<TransactionCall<?>> batch = new ArrayList<>();
-        while (batch.size() < MAX_CALLS && !slotState.waiting.isEmpty()) {
+        while (batch.size() < TransactionBatch.MAX_CALLS && !slotState.waiting.isEmpty()) {
             keys.addAll(slotState.waiting.getFirst().keys());
             if (!batch.isEmpty() && keys.size() > maxKeys) {
                 break;
@@ -215,7 +335,7 @@ public final class TransactionCoordinator {
         change(
                 slotState.key,
                 slotState.level,
-                latestDeadline(slotState.waiting),
+                latestDeadline(slotState, queued),
                 (current, wallMillis) -> new ChangeFunction.Step.Keep<>(Optional.ofNullable(current)),
                 outcome -> {
                     switch (outcome) {
@@ -223,17 +343,20 @@ public final class TransactionCoordinator {
                             Cell.Live held = done.result().orElse(null);
                             TransactionDecision last = TransactionDecision.of(held);
                             slotState.lastDecision = held == null ? null : held.value();
+                            slotState.host.setReceipts(last == null ? Map.of() : last.receipts());
                             if (last == null) {
                                 slotState.isLastDecisionFinished = true;
                                 startNext(slotState);
                                 return;
                             }
+                            // Transaction ids must increase, even if the clock was set back during a restart.
+                            context.hybridClock().observe(last.transactionId());
                             finish(last, slotState.level, isFinished -> {
                                 slotState.isLastDecisionFinished = isFinished;
                                 if (isFinished) {
                                     startNext(slotState);
                                 } else {
-                                    fail(slotState, queued, TIMED_OUT);
+                                    fail(slotState, queued, TransactionCall.TIMED_OUT);
                                 }
                             });
                         }
@@ -243,6 +366,7 @@ public final class TransactionCoordinator {
     }
 
     private void fail(SlotState slotState, List<TransactionCall<?>> calls, Failure failure) {
+        slotState.host.declineAll();
         calls.forEach(call -> call.fail(failure));
         startNext(slotState);
     }
@@ -259,22 +383,14 @@ public final class TransactionCoordinator {
         startNext(slotState);
     }
 
-    private static long latestDeadline(Collection<TransactionCall<?>> calls) {
-        return calls.stream()
-                .mapToLong(call -> call.deadlineNanos())
-                .reduce((one, other) -> one - other > 0 ? one : other)
-                .orElseThrow();
+    /** Returns the latest deadline of these requests and of the waiting guests, or the current time if that is later. */
+    private long latestDeadline(SlotState slotState, Collection<TransactionCall<?>> calls) {
+        return LongStream.concat(calls.stream().mapToLong(TransactionCall::deadlineNanos), slotState.host.deadlines())
+                .reduce(context.now(), TransactionCoordinator::later);
     }
 
-    /**
-     * Fails a request whose deadline has passed, and returns whether it is complete. After a stall, this check can run
-     * before the deadline timer.
-     */
-    private boolean expireIfOverdue(TransactionCall<?> call) {
-        if (hasPassed(call.deadlineNanos())) {
-            call.fail(TIMED_OUT);
-        }
-        return call.isCompleted();
+    private static long later(long oneNanos, long otherNanos) {
+        return oneNanos - otherNanos > 0 ? oneNanos : otherNanos;
     }
 
     private void evictIdleSlots() {
@@ -336,8 +452,9 @@ public final class TransactionCoordinator {
     public void resolveLock(Key key, TransactionLock lock) {
         BlockingLock known = blockingLocks.get(key);
         if (known == null || !known.transactionId.equals(lock.transactionId())) {
+            long waitedNanos = hosts.hasJustFailed(lock.transactionId().node()) ? ABORT_AFTER_NANOS : 0;
             known = new BlockingLock(
-                    lock.transactionId(), lock.levelFrom(context.plans().localRegion()), context.now());
+                    lock.transactionId(), lock.levelFrom(context.plans().localRegion()), context.now() - waitedNanos);
             blockingLocks.remove(key);
             blockingLocks.put(key, known);
             if (blockingLocks.size() > MAX_TRACKED) {
@@ -400,28 +517,6 @@ public final class TransactionCoordinator {
         atomics.change(key, level, context.now(), deadlineNanos, change, null, callback);
     }
 
-    /** Returns why the new values exceed a limit, or null if they are allowed. */
-    private @Nullable Failure rejection(Map<Key, Cell.@Nullable Live> next, Map<Key, Cell> current) {
-        for (Map.Entry<Key, Cell.@Nullable Live> entry : next.entrySet()) {
-            Cell.Live state = entry.getValue();
-            Failure rejection = state == null
-                    ? null
-                    : context.limits()
-                            .replacementRejection(
-                                    entry.getKey(),
-                                    state.value(),
-                                    Cell.visible(current.get(entry.getKey()), context.wallMillis()));
-            if (rejection != null) {
-                return rejection;
-            }
-        }
-        long bytes = TransactionDecision.maxEncodedBytes(next);
-        return bytes <= Limits.VALUE_CEILING_BYTES
-                ? null
-                : new Failure.BadRequest("transaction too large: " + bytes + " bytes; at most "
-                        + Limits.VALUE_CEILING_BYTES + " are allowed");
-    }
-
     private boolean hasPassed(long deadlineNanos) {
         return context.now() - deadlineNanos >= 0;
     }
@@ -431,21 +526,13 @@ public final class TransactionCoordinator {
      */
     private final class PendingTransaction {
 
-        /**
-         * Time limit for applying requests, which blocks the keys and the event loop. The rest wait for the next
-         * transaction.
-         */
-        private static final long MAX_APPLY_NANOS = Duration.ofMillis(10).toNanos();
-
-        /** The number of transactions that lock sequentially after a lock conflict. */
-        private static final int SEQUENTIAL_RUNS_AFTER_CONFLICT = 16;
-
         private final SlotState slotState;
         private final List<TransactionCall<?>> calls;
         private final Map<Key, Cell> found = new HashMap<>();
         private List<Key> keys = List.of();
         private Version transactionId;
         private long deadlineNanos;
+        private TransactionHost.Round guests;
 
         private int outstanding;
         private boolean isHeldByAnother;
@@ -462,25 +549,32 @@ public final class TransactionCoordinator {
             this.slotState = slotState;
             this.calls = calls;
             this.transactionId = context.hybridClock().stamp();
+            this.guests = slotState.host.newRound(transactionId);
+        }
+
+        /** Commits receipts for the waiting guests, without locking any key. */
+        void registerGuests() {
+            deadlineNanos = latestDeadline(slotState, calls);
+            decide(slotState.host.registration(transactionId), List.of());
         }
 
         /** Starts or restarts the transaction. The slot's last decision must be known, and its keys released. */
         void start() {
             calls.removeIf(TransactionCall::isCompleted);
-            if (calls.isEmpty()) {
+            if (!slotState.host.hasGuests() && calls.isEmpty()) {
                 end();
                 return;
             }
             transactionId = context.hybridClock().stamp();
-            deadlineNanos = latestDeadline(calls);
-            keys = calls.stream()
-                    .flatMap(call -> call.keys().stream())
-                    .distinct()
-                    .sorted()
-                    .toList();
+            guests = slotState.host.newRound(transactionId);
+            deadlineNanos = latestDeadline(slotState, calls);
+            Set<Key> needed = new TreeSet<>();
+            calls.forEach(call -> needed.addAll(call.keys()));
+            slotState.host.addKeysTo(needed, slotState.maxKeys());
+            keys = List.copyOf(needed);
             found.clear();
-            if (slotState.sequentialRuns > 0) {
-                slotState.sequentialRuns--;
+            if (slotState.contendedRuns > 0) {
+                slotState.contendedRuns--;
                 acquireLocks(0, 1, true);
             } else {
                 acquireLocks(0, keys.size(), false);
@@ -540,6 +634,7 @@ public final class TransactionCoordinator {
         /** Fails the requests that use this key. The transaction restarts without them. */
         private void fail(Key key, Failure reason) {
             mustRestart = true;
+            slotState.host.declineAll();
             calls.stream().filter(call -> call.keys().contains(key)).forEach(call -> call.fail(reason));
         }
 
@@ -552,20 +647,37 @@ public final class TransactionCoordinator {
                 // To avoid deadlock, never wait for a key while holding a later one. Retry with fewer keys, locked in
                 // order.
                 release(keys.stream().filter(found::containsKey).toList());
-                slotState.sequentialRuns = SEQUENTIAL_RUNS_AFTER_CONFLICT;
+                slotState.contendedRuns = CONTENDED_RUNS;
                 end();
             } else if (tried == keys.size()) {
-                // A key that was locked last and on its own needs no validation.
-                validateLocks(wasLastLockedAlone ? tried - 1 : tried);
+                TransactionBatch batch = new TransactionBatch(context, found);
+                guests.collect(batch, () -> onGuestsCollected(batch));
             } else {
                 acquireLocks(tried, tried + 1, true);
             }
         }
 
-        private void validateLocks(int count) {
+        private void onGuestsCollected(TransactionBatch batch) {
+            if (guests.isEmpty()) {
+                // A key that was locked last and on its own needs no validation.
+                validateLocks(batch, wasLastLockedAlone ? keys.size() - 1 : keys.size());
+                return;
+            }
+            // Like a guest, this node adds the requests that arrived after the locks. They must see any plain write
+            // that has replaced a lock since, so all keys are validated.
+            int late = batch.coveredPrefix(slotState.waiting, TransactionBatch.MAX_CALLS - calls.size())
+                    .size();
+            for (int index = 0; index < late; index++) {
+                calls.add(slotState.waiting.remove());
+            }
+            deadlineNanos = later(deadlineNanos, latestDeadline(slotState, calls));
+            validateLocks(batch, keys.size());
+        }
+
+        private void validateLocks(TransactionBatch batch, int count) {
             outstanding = count;
             if (count == 0) {
-                apply();
+                apply(batch);
                 return;
             }
             for (Key key : keys.subList(0, count)) {
@@ -575,57 +687,30 @@ public final class TransactionCoordinator {
                         return;
                     }
                     if (mustRestart) {
+                        guests.aborted(Verdict.ABORTED);
                         release(keys);
                         start();
                     } else {
-                        apply();
+                        apply(batch);
                     }
                 });
             }
         }
 
-        /** Applies the requests in order, up to the time and size limits. */
-        private void apply() {
-            long wallMillis = context.wallMillis();
-            Map<Key, Cell> held = new HashMap<>(found);
-            Map<Key, Cell.@Nullable Live> next = new LinkedHashMap<>();
-            List<TransactionCall<?>> applied = new ArrayList<>();
-            long untilNanos = context.now() + MAX_APPLY_NANOS;
-            for (TransactionCall<?> call : calls) {
-                if (!applied.isEmpty() && hasPassed(untilNanos)) {
-                    break;
-                }
-                if (expireIfOverdue(call)) {
-                    continue;
-                }
-                Map<Key, Cell.@Nullable Live> changed = call.apply(held, wallMillis, context.limits());
-                Failure rejection = rejection(changed, held);
-                if (rejection != null) {
-                    call.fail(rejection);
-                    continue;
-                }
-                Map<Key, Cell.@Nullable Live> combined = new LinkedHashMap<>(next);
-                combined.putAll(changed);
-                if (!next.isEmpty() && TransactionDecision.maxEncodedBytes(combined) > Limits.VALUE_CEILING_BYTES) {
-                    break;
-                }
-                next = combined;
-                changed.forEach((key, state) -> held.put(
-                        key,
-                        state == null
-                                ? new Cell.Tombstone(context.hybridClock().stamp())
-                                : new Cell.Live(
-                                        context.hybridClock().stamp(), state.expiresAtMillis(), state.value())));
-                call.setInDoubt(!changed.isEmpty());
-                applied.add(call);
-            }
-            if (next.isEmpty()) {
+        private void apply(TransactionBatch batch) {
+            List<TransactionCall<?>> applied = batch.apply(calls);
+            if (batch.newValues().isEmpty()) {
                 release(keys);
-                applied.forEach(call -> call.complete(transactionId, 0));
+                complete(applied, 0);
                 end();
             } else {
-                decide(new TransactionDecision(transactionId, next), applied);
+                decide(guests.decision(batch.newValues()), applied);
             }
+        }
+
+        private void complete(List<TransactionCall<?>> applied, int holders) {
+            guests.committed(applied, holders);
+            applied.forEach(call -> call.complete(transactionId, holders));
         }
 
         private void decide(TransactionDecision decision, List<TransactionCall<?>> applied) {
@@ -636,18 +721,20 @@ public final class TransactionCoordinator {
                     case CasOutcome.Done<Boolean> done
                     when done.result() -> {
                         slotState.isLastDecisionFinished = false;
-                        applied.forEach(call -> call.complete(transactionId, done.holders()));
+                        complete(applied, done.holders());
                         release(keys.stream()
                                 .filter(key -> !decision.newValues().containsKey(key))
                                 .toList());
                         finish(decision, slotState.level, isFinished -> {
                             slotState.isLastDecisionFinished = isFinished;
                             slotState.lastDecision = value;
+                            slotState.host.setReceipts(decision.receipts());
                             end();
                         });
                     }
                     case CasOutcome.Done<Boolean> ignored -> {
                         // A waiter has aborted the transaction.
+                        guests.aborted(Verdict.ABORTED);
                         slotState.isLastDecisionFinished = false;
                         applied.forEach(call -> call.setInDoubt(false));
                         release(keys);
@@ -655,7 +742,9 @@ public final class TransactionCoordinator {
                     }
                     case CasOutcome.Failed<Boolean> failed -> {
                         slotState.isLastDecisionFinished = false;
+                        slotState.host.declineAll();
                         if (failed.failure().effect() == Effect.NONE) {
+                            guests.aborted(Verdict.DECLINED);
                             applied.forEach(call -> call.setInDoubt(false));
                             release(keys);
                         }

@@ -2,6 +2,7 @@ package io.murmur.quorum.transaction;
 
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.Limits;
 import io.murmur.model.NodeId;
 import io.murmur.model.ReservedKey;
 import io.murmur.model.TypedValue;
@@ -19,8 +20,14 @@ import org.jspecify.annotations.Nullable;
  * transaction takes effect when this record is accepted, although its keys still hold {@link TransactionLock}s.
  *
  * @param newValues the new value of each key, with null for a deletion; empty if the transaction was aborted
+ * @param receipts for each recent {@linkplain TransactionGuest guest}, the last committed transaction that included or
+ *     registered it. Later decisions, including aborts, copy the receipts. Empty before cluster version 3.
  */
-record TransactionDecision(Version transactionId, Map<Key, Cell.@Nullable Live> newValues) {
+record TransactionDecision(
+        Version transactionId, Map<Key, Cell.@Nullable Live> newValues, Map<NodeId, Version> receipts) {
+
+    /** Precedes a receipt. A key starts with the length of its cache's name, which is never 0. */
+    private static final int RECEIPT_TAG = 0;
 
     /** Upper bound on the bytes per key for the version, the expiry and the lengths. */
     private static final int OVERHEAD_BYTES = 64;
@@ -42,11 +49,24 @@ record TransactionDecision(Version transactionId, Map<Key, Cell.@Nullable Live> 
         WireReader in = new WireReader(cell.value(), TypedValue.HEADER_BYTES, cell.value().length);
         Version transactionId = CellCodec.readVersion(in);
         Map<Key, Cell.@Nullable Live> newValues = new LinkedHashMap<>();
+        Map<NodeId, Version> receipts = new LinkedHashMap<>();
         while (in.remaining() > 0) {
-            Key key = CellCodec.readKey(in);
-            newValues.put(key, (Cell.Live) CellCodec.readOptionalCell(in));
+            if (cell.value()[in.position()] == RECEIPT_TAG) {
+                in.readByte();
+                receipts.put(CellCodec.readNode(in), CellCodec.readVersion(in));
+            } else {
+                newValues.put(CellCodec.readKey(in), (Cell.Live) CellCodec.readOptionalCell(in));
+            }
         }
-        return new TransactionDecision(transactionId, newValues);
+        return new TransactionDecision(transactionId, newValues, receipts);
+    }
+
+    /** Returns a commit record. Omits the receipts if they do not fit, which can only make a guest's outcome unknown. */
+    static TransactionDecision commit(
+            Version transactionId, Map<Key, Cell.@Nullable Live> newValues, Map<NodeId, Version> receipts) {
+        long bytes = maxEncodedBytes(newValues) + (long) receipts.size() * OVERHEAD_BYTES;
+        return new TransactionDecision(
+                transactionId, newValues, bytes <= Limits.VALUE_CEILING_BYTES ? receipts : Map.of());
     }
 
     /** Returns an upper bound on the encoded size of a decision with these values. */
@@ -68,6 +88,11 @@ record TransactionDecision(Version transactionId, Map<Key, Cell.@Nullable Live> 
         newValues.forEach((key, state) -> {
             CellCodec.writeKey(out, key);
             CellCodec.writeCell(out, state);
+        });
+        receipts.forEach((guest, receipt) -> {
+            out.writeByte(RECEIPT_TAG);
+            CellCodec.writeNode(out, guest);
+            CellCodec.writeVersion(out, receipt);
         });
         return out.toByteArray();
     }

@@ -139,7 +139,7 @@ public final class TransactionSteps {
         record Decided(TransactionDecision decision) implements Status {}
 
         /** A later transaction has been decided, so this lock has no effect. */
-        record Obsolete() implements Status {}
+        record Obsolete(TransactionDecision later) implements Status {}
 
         /** The keys of the previous decision must be released before the transaction can be aborted. */
         record AwaitingPrevious(TransactionDecision previous) implements Status {}
@@ -167,7 +167,7 @@ public final class TransactionSteps {
             }
             if (last != null && last.transactionId().isAfter(transactionId)) {
                 // A coordinator starts its next transaction only after releasing all keys of the previous decision.
-                return new Step.Keep<>(new Status.Obsolete());
+                return new Step.Keep<>(new Status.Obsolete(last));
             }
             if (!isOverdue) {
                 return new Step.Keep<>(new Status.Pending());
@@ -177,7 +177,8 @@ public final class TransactionSteps {
                     && !last.transactionId().equals(finished)) {
                 return new Step.Keep<>(new Status.AwaitingPrevious(last));
             }
-            TransactionDecision aborted = new TransactionDecision(transactionId, Map.of());
+            TransactionDecision aborted =
+                    new TransactionDecision(transactionId, Map.of(), last == null ? Map.of() : last.receipts());
             return new Step.Put<>(aborted.value(), Cell.NEVER, new Status.Decided(aborted));
         }
     }

@@ -33,7 +33,8 @@ final class BackupValueResolverTest {
     private static Cell.@Nullable Live saved(Cell cell, long transactionId, Map<Key, Cell.@Nullable Live> decided)
             throws IOException {
         Cell decision = cell(
-                transactionId + 1, new TransactionDecision(new Version(transactionId, COORDINATOR), decided).value());
+                transactionId + 1,
+                new TransactionDecision(new Version(transactionId, COORDINATOR), decided, Map.of()).value());
         return BackupValueResolver.of(KEY, cell, key -> key.equals(DECISIONS) ? decision : null);
     }
 
@@ -59,7 +60,7 @@ final class BackupValueResolverTest {
         assertThat(BackupValueResolver.of(KEY, cell(1, (byte) 1), key -> null)).isEqualTo(cell(1, (byte) 1));
         assertThat(BackupValueResolver.of(KEY, new Cell.Tombstone(new Version(1, COORDINATOR)), key -> null))
                 .isNull();
-        Cell.Live decision = cell(1, new TransactionDecision(new Version(1, COORDINATOR), Map.of()).value());
+        Cell.Live decision = cell(1, new TransactionDecision(new Version(1, COORDINATOR), Map.of(), Map.of()).value());
         assertThat(BackupValueResolver.of(DECISIONS, decision, key -> null)).isNull();
     }
 }

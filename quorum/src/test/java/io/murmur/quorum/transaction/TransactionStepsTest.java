@@ -47,7 +47,7 @@ class TransactionStepsTest {
         Map<Key, Cell.@Nullable Live> next = new LinkedHashMap<>();
         next.put(ShardTestBench.KEY, VALUE);
         next.put(Key.of("cache", "other"), null);
-        TransactionDecision decision = new TransactionDecision(SECOND, next);
+        TransactionDecision decision = new TransactionDecision(SECOND, next, Map.of());
 
         assertThat(TransactionDecision.of(cell(decision.value()))).isEqualTo(decision);
         assertThat(TransactionDecision.of(VALUE)).isNull();
@@ -57,11 +57,11 @@ class TransactionStepsTest {
     void decisionSizeStaysWithinEstimate() {
         Map<Key, Cell.@Nullable Live> next = new LinkedHashMap<>();
         next.put(Key.of("c".repeat(64), ""), null);
-        assertThat(new TransactionDecision(SECOND, next).value())
+        assertThat(new TransactionDecision(SECOND, next, Map.of()).value())
                 .hasSizeLessThanOrEqualTo((int) TransactionDecision.maxEncodedBytes(next));
         for (int length = 0; length < 100_000; length = 1 + 3 * length) {
             next.put(Key.of("cache", "k".repeat(length % 5_000)), new Cell.Live(SECOND, -1, new byte[length]));
-            assertThat(new TransactionDecision(SECOND, next).value())
+            assertThat(new TransactionDecision(SECOND, next, Map.of()).value())
                     .hasSizeLessThanOrEqualTo((int) TransactionDecision.maxEncodedBytes(next));
         }
     }
@@ -78,26 +78,26 @@ class TransactionStepsTest {
 
     @Test
     void abortsOnlyWhenOverdueAndPreviousDecisionIsFinished() {
-        TransactionDecision before = new TransactionDecision(FIRST, Map.of(ShardTestBench.KEY, VALUE));
+        TransactionDecision before = new TransactionDecision(FIRST, Map.of(ShardTestBench.KEY, VALUE), Map.of());
 
         assertThat(status(SECOND, false, null, before)).isInstanceOf(Status.Pending.class);
         assertThat(status(SECOND, true, null, before)).isEqualTo(new Status.AwaitingPrevious(before));
         assertThat(status(SECOND, true, FIRST, before))
-                .isEqualTo(new Status.Decided(new TransactionDecision(SECOND, Map.of())));
+                .isEqualTo(new Status.Decided(new TransactionDecision(SECOND, Map.of(), Map.of())));
         assertThat(status(FIRST, true, null, before)).isEqualTo(new Status.Decided(before));
-        assertThat(status(FIRST, true, null, new TransactionDecision(SECOND, Map.of())))
+        assertThat(status(FIRST, true, null, new TransactionDecision(SECOND, Map.of(), Map.of())))
                 .isInstanceOf(Status.Obsolete.class);
     }
 
     @Test
     void doesNotOverwriteUnexpectedDecision() {
-        byte[] known = new TransactionDecision(FIRST, Map.of()).value();
-        byte[] next = new TransactionDecision(SECOND, Map.of(ShardTestBench.KEY, VALUE)).value();
+        byte[] known = new TransactionDecision(FIRST, Map.of(), Map.of()).value();
+        byte[] next = new TransactionDecision(SECOND, Map.of(ShardTestBench.KEY, VALUE), Map.of()).value();
         TransactionSteps.Decide decide = new TransactionSteps.Decide(SECOND, known, next);
 
         assertThat(decide.apply(cell(known), 0)).isInstanceOf(Step.Put.class);
         assertThat(decide.apply(cell(next), 0)).isEqualTo(new Step.Keep<>(true));
-        assertThat(decide.apply(cell(new TransactionDecision(SECOND, Map.of()).value()), 0))
+        assertThat(decide.apply(cell(new TransactionDecision(SECOND, Map.of(), Map.of()).value()), 0))
                 .isEqualTo(new Step.Keep<>(false));
         assertThat(decide.apply(null, 0)).isEqualTo(new Step.Keep<>(false));
     }

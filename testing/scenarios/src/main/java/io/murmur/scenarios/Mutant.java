@@ -18,6 +18,7 @@ import io.murmur.cluster.message.SyncReply.KeySetDigest;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TrackingMessage.AsOf;
+import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.cluster.message.VersionMessage;
 import io.murmur.cluster.message.WritesStored;
 import io.murmur.engine.CleanupSteps;
@@ -901,6 +902,40 @@ enum Mutant {
                     rings.fetchNewerFrom(node);
                 }
             };
+        }
+    },
+
+    /** A guest that gets no outcome runs its requests again, without reading its receipt. */
+    GUEST_ASSUMES_ABORT {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return withDefaultVerdict(environment, TransactionMessage.Verdict.ABORTED);
+        }
+    },
+
+    /** A guest that gets no outcome acknowledges its requests, without reading its receipt. */
+    GUEST_ASSUMES_COMMIT {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return withDefaultVerdict(environment, TransactionMessage.Verdict.COMMITTED);
+        }
+    },
+
+    /** A guest accepts the outcome of a later transaction, which a duplicate of its join request has caused. */
+    GUEST_ACCEPTS_ANY_OUTCOME {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            Map<Long, Version> firstOffers = new HashMap<>();
+            return environment.withNetwork((to, message) -> {
+                if (message instanceof TransactionMessage.Offer offer) {
+                    firstOffers.putIfAbsent(offer.id(), offer.transactionId());
+                }
+                Message sent = message instanceof TransactionMessage.Outcome it
+                        ? new TransactionMessage.Outcome(
+                                it.id(), it.epoch(), firstOffers.get(it.id()), it.verdict(), it.holders())
+                        : message;
+                environment.network().send(to, sent);
+            });
         }
     },
 
@@ -2070,6 +2105,22 @@ enum Mutant {
     /** Intercepts a replica's reply to a coordinator, and passes the reply to send to {@code callback}. */
     void mutatePeerReply(PeerRequest request, PeerReply reply, Storage storage, Consumer<PeerReply> callback) {
         callback.accept(reply);
+    }
+
+    /** Follows each offer with an outcome, which arrives just before the guest would fence the transaction. */
+    private static NodeEnvironment withDefaultVerdict(NodeEnvironment environment, TransactionMessage.Verdict verdict) {
+        return environment.withNetwork((to, message) -> {
+            environment.network().send(to, message);
+            if (message instanceof TransactionMessage.Offer it) {
+                Message outcome = new TransactionMessage.Outcome(it.id(), it.epoch(), it.transactionId(), verdict, 0);
+                environment
+                        .shard()
+                        .timers()
+                        .after(
+                                Duration.ofMillis(200),
+                                () -> environment.network().send(to, outcome));
+            }
+        });
     }
 
     private static PeerReply withEvidence(PeerReply.Promised promised, List<PeerReply.NotApplied> evidence) {

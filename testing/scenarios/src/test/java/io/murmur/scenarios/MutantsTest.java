@@ -72,6 +72,10 @@ class MutantsTest {
                 // Killed by ReplicationChangeTest.
                 Mutant.IGNORE_NEXT_FACTOR,
                 Mutant.KEEP_FACTOR_ON_REROUTE,
+                // Killed by SharedTransactionTest.
+                Mutant.GUEST_ASSUMES_ABORT,
+                Mutant.GUEST_ASSUMES_COMMIT,
+                Mutant.GUEST_ACCEPTS_ANY_OUTCOME,
                 // Killed by WatchTest.
                 Mutant.WATCH_COMPARES_VALUES,
                 Mutant.REWRITE_COUNTS_AS_CHANGE,

@@ -10,6 +10,7 @@ public sealed interface PeerMessage extends Message
                 WritesStored,
                 CompareDigests,
                 DigestsCompared,
+                TransactionMessage,
                 SyncRequest,
                 SyncReply,
                 RingMessage,

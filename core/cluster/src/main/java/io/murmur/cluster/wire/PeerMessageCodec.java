@@ -12,6 +12,7 @@ import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.cluster.message.VersionMessage;
 import io.murmur.cluster.message.WritesStored;
 import io.murmur.model.Clock;
@@ -42,6 +43,8 @@ public final class PeerMessageCodec extends MessageCodec {
             BatchCodec.write(out, m, header);
         } else if (message instanceof DigestsCompared m) {
             BatchCodec.write(out, m);
+        } else if (message instanceof TransactionMessage m) {
+            TransactionCodec.write(out, m, header);
         } else if (message instanceof RingMessage m) {
             RingMessageCodec.write(out, m);
         } else if (message instanceof SyncRequest m) {
@@ -75,6 +78,9 @@ public final class PeerMessageCodec extends MessageCodec {
         }
         if (BatchCodec.isType(type)) {
             return BatchCodec.read(type, in, header);
+        }
+        if (TransactionCodec.isType(type)) {
+            return TransactionCodec.read(type, in, header);
         }
         if (PubSubCodec.isType(type)) {
             return PubSubCodec.read(type, in);

@@ -21,6 +21,7 @@ import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.cluster.message.VersionMessage;
 import io.murmur.cluster.message.WritesStored;
 import io.murmur.model.CacheSettings;
@@ -437,6 +438,7 @@ final class Messages {
         kinds.put(
                 WritesStored.class,
                 Combinators.combine(longs(), longs(), longs()).as(WritesStored::new));
+        transactionMessages(kinds);
         Arbitrary<CompareDigests.Read> compared = Combinators.combine(
                         longs(), longs(), keys(), Arbitraries.of(false, true), cells().map(Digest::of))
                 .as(CompareDigests.Read::new);
@@ -512,6 +514,35 @@ final class Messages {
                 AtomicOperation.Increment.class,
                 Combinators.combine(Arbitraries.longs(), timesToLive()).as(AtomicOperation.Increment::new));
         return kinds;
+    }
+
+    private static void transactionMessages(Map<Class<? extends Message>, Arbitrary<? extends Message>> kinds) {
+        Arbitrary<Map<Key, Cell>> cells = Arbitraries.maps(keys(), cells()).ofMaxSize(3);
+        kinds.put(
+                TransactionMessage.Join.class,
+                Combinators.combine(
+                                longs(),
+                                longs(),
+                                deadlines(),
+                                keys().list().ofMinSize(1).ofMaxSize(3),
+                                booleans())
+                        .as(TransactionMessage.Join::new));
+        kinds.put(
+                TransactionMessage.Offer.class,
+                Combinators.combine(longs(), longs(), longs(), versions(), cells)
+                        .as(TransactionMessage.Offer::new));
+        kinds.put(
+                TransactionMessage.Changes.class,
+                Combinators.combine(longs(), longs(), cells).as(TransactionMessage.Changes::new));
+        kinds.put(
+                TransactionMessage.Outcome.class,
+                Combinators.combine(
+                                longs(),
+                                longs(),
+                                versions().injectNull(0.3),
+                                Arbitraries.of(TransactionMessage.Verdict.class),
+                                Arbitraries.integers().between(0, Ring.MAX_OWNERS))
+                        .as(TransactionMessage.Outcome::new));
     }
 
     private static void ringMessages(Map<Class<? extends Message>, Arbitrary<? extends Message>> kinds) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.sync.RedisCommands;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
@@ -28,6 +29,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -102,6 +106,7 @@ class RollingUpgradeTest {
         // The previous release must read a ring that this build has proposed and stored.
         murmur(0, "cache", "create", "added", "--ttl", "1h");
         restart(1, CURRENT);
+        assertContendedTransactionsAreExact("mixed");
         restart(2, CURRENT);
         roll(previous);
         assertThat(murmur(0, "cache", "list")).contains("added");
@@ -115,12 +120,48 @@ class RollingUpgradeTest {
         for (int node = 0; node < NODES; node++) {
             assertCountsAndMatchesKeys(node);
         }
+        assertContendedTransactionsAreExact("finalized");
         startWorker("late-old-client", previous);
         if (isVersionRaised) {
             assertRefusesFinalizedCluster(previous);
         }
         awaitProgress();
         assertNothingLost();
+    }
+
+    /** Increments the same two keys through all nodes, which share transactions only from cluster version 3. */
+    private void assertContendedTransactionsAreExact(String name) throws Exception {
+        long rounds = 20;
+        tellWorkers(Command.SLOW_DOWN);
+        try (RedisClient redis = RedisClient.create();
+                ExecutorService threads = Executors.newFixedThreadPool(NODES)) {
+            // Different slots have different hosts, so that both releases would have to act as one.
+            for (int slot = 0; slot < 4; slot++) {
+                String tag = "{" + name + slot + "}";
+                List<Future<List<Long>>> clients = new ArrayList<>();
+                for (int node = 0; node < NODES; node++) {
+                    RedisCommands<String, String> commands = redis.connect(
+                                    RedisURI.create(cluster.host(node), cluster.respPort(node)))
+                            .sync();
+                    clients.add(threads.submit(() -> Stream.generate(() -> incrementBoth(commands, tag))
+                            .limit(rounds)
+                            .toList()));
+                }
+                List<Long> counts = new ArrayList<>();
+                for (Future<List<Long>> client : clients) {
+                    counts.addAll(client.get());
+                }
+                assertThat(counts).doesNotHaveDuplicates().allMatch(count -> count <= NODES * rounds);
+            }
+        }
+        tellWorkers(Command.SPEED_UP);
+    }
+
+    private static Long incrementBoth(RedisCommands<String, String> commands, String tag) {
+        commands.multi();
+        commands.incr(tag + "first");
+        commands.incr(tag + "second");
+        return commands.exec().get(1);
     }
 
     private void assertRefusesFinalizedCluster(String previous) throws Exception {

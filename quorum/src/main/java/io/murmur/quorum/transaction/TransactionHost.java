@@ -1,0 +1,241 @@
+package io.murmur.quorum.transaction;
+
+import io.murmur.cluster.Timers;
+import io.murmur.cluster.message.TransactionMessage.Changes;
+import io.murmur.cluster.message.TransactionMessage.Join;
+import io.murmur.cluster.message.TransactionMessage.Offer;
+import io.murmur.cluster.message.TransactionMessage.Outcome;
+import io.murmur.cluster.message.TransactionMessage.Verdict;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.quorum.call.CallContext;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Includes the requests of other coordinators ({@link TransactionGuest}) in this node's transactions in one slot.
+ *
+ * <p>A guest gets an offer only if the stored decision already has a {@linkplain TransactionDecision#receipts receipt}
+ * for it, and at most one offer per transaction. An older receipt therefore proves that its changes were not committed,
+ * a receipt for the transaction proves that they were, and removing a receipt is always safe.
+ */
+final class TransactionHost {
+
+    /** Maximum number of guests in one transaction. All their changes together fit in a decision. */
+    private static final int MAX_GUESTS = 16;
+
+    /** Time after which the transaction continues without a guest that has not replied, and makes no further offers. */
+    private static final Duration OFFER_TIMEOUT = Duration.ofMillis(100);
+
+    /** Age at which a receipt is removed. From half this age, a guest must be registered again. */
+    private static final long RECEIPT_RETENTION_MILLIS = 60_000;
+
+    private record Guest(NodeId node, Join join, long sinceNanos) {}
+
+    private final CallContext context;
+    private final List<Guest> waiting = new ArrayList<>();
+
+    /** The receipts of the stored decision. */
+    private Map<NodeId, Version> receipts = Map.of();
+
+    TransactionHost(CallContext context) {
+        this.context = context;
+    }
+
+    void setReceipts(Map<NodeId, Version> stored) {
+        receipts = stored;
+    }
+
+    /** Queues a guest, replacing its previous request. */
+    void add(NodeId node, Join join) {
+        waiting.removeIf(guest -> guest.node().equals(node));
+        waiting.add(new Guest(node, join, context.now()));
+    }
+
+    /** Removes the guests that have stopped waiting, and returns whether any remain. */
+    boolean hasGuests() {
+        waiting.removeIf(guest -> context.now() - guest.sinceNanos() >= TransactionGuest.TIMEOUT_NANOS);
+        return !waiting.isEmpty();
+    }
+
+    /** Returns whether a waiting guest needs a receipt before it can get an offer. */
+    boolean needsRegistration() {
+        return !waiting.stream().allMatch(this::isRegistered);
+    }
+
+    private boolean isRegistered(Guest guest) {
+        Version receipt = receipts.get(guest.node());
+        return receipt != null && ageMillis(receipt) < RECEIPT_RETENTION_MILLIS / 2;
+    }
+
+    private long ageMillis(Version receipt) {
+        return context.wallMillis() - receipt.wallMillis();
+    }
+
+    /** Returns a decision that changes no key, and registers the waiting guests. */
+    TransactionDecision registration(Version transactionId) {
+        return decision(
+                transactionId,
+                Map.of(),
+                waiting.stream().filter(guest -> !isRegistered(guest)).toList());
+    }
+
+    private TransactionDecision decision(
+            Version transactionId, Map<Key, Cell.@Nullable Live> newValues, List<Guest> guests) {
+        Map<NodeId, Version> next = new LinkedHashMap<>(receipts);
+        next.values().removeIf(receipt -> ageMillis(receipt) >= RECEIPT_RETENTION_MILLIS);
+        guests.forEach(guest -> next.put(guest.node(), transactionId));
+        return TransactionDecision.commit(transactionId, newValues, next);
+    }
+
+    /** Adds the keys of the first waiting guest, and of further guests until there are at least {@code limit} keys. */
+    void addKeysTo(Set<Key> keys, int limit) {
+        for (Guest guest : waiting) {
+            keys.addAll(guest.join().keys());
+            if (keys.size() >= limit) {
+                break;
+            }
+        }
+    }
+
+    /** Returns the deadlines of the waiting guests, on the monotonic clock. */
+    LongStream deadlines() {
+        return waiting.stream().mapToLong(guest -> guest.join().deadlineNanos());
+    }
+
+    /** Makes the waiting guests run their own transactions, so that they do not share a failure of this node. */
+    void declineAll() {
+        waiting.forEach(guest -> reply(guest, null, Verdict.DECLINED, 0));
+        waiting.clear();
+    }
+
+    Round newRound(Version transactionId) {
+        return new Round(transactionId);
+    }
+
+    private void reply(Guest guest, @Nullable Version transactionId, Verdict verdict, int holders) {
+        context.environment()
+                .network()
+                .send(guest.node(), new Outcome(guest.join().id(), epoch(), transactionId, verdict, holders));
+    }
+
+    private long epoch() {
+        return context.environment().ring().current().epoch();
+    }
+
+    /** The guests of one transaction. */
+    final class Round {
+        private final Version transactionId;
+        private final Set<NodeId> offered = new HashSet<>();
+        private final List<Guest> included = new ArrayList<>();
+
+        private Round(Version transactionId) {
+            this.transactionId = transactionId;
+        }
+
+        boolean isEmpty() {
+            return included.isEmpty();
+        }
+
+        /** Offers the locked values to one guest after another, and adds their changes to {@code batch}. */
+        void collect(TransactionBatch batch, Runnable onDone) {
+            offerNext(batch, context.now() + OFFER_TIMEOUT.toNanos(), onDone);
+        }
+
+        private void offerNext(TransactionBatch batch, long untilNanos, Runnable onDone) {
+            Guest guest = hasGuests() && offered.size() < MAX_GUESTS && context.now() - untilNanos < 0
+                    ? nextGuest(batch)
+                    : null;
+            if (guest == null) {
+                onDone.run();
+                return;
+            }
+            waiting.remove(guest);
+            offered.add(guest.node());
+            Consumer<@Nullable Changes> onChanges = changes -> {
+                if (changes != null
+                        && guest.join().keys().containsAll(changes.cells().keySet())) {
+                    batch.merge(changes.cells());
+                    included.add(guest);
+                } else {
+                    reply(guest, transactionId, Verdict.DECLINED, 0);
+                }
+                offerNext(batch, untilNanos, onDone);
+            };
+            Map<Key, Cell> cells = batch.cellsOf(guest.join().keys());
+            if (batch.hasTags() || !TransactionGuest.fitsInMessage(cells)) {
+                onChanges.accept(null);
+            } else {
+                offer(guest, cells, onChanges);
+            }
+        }
+
+        private @Nullable Guest nextGuest(TransactionBatch batch) {
+            for (Guest guest : waiting) {
+                if (isRegistered(guest)
+                        && !offered.contains(guest.node())
+                        && batch.covers(guest.join().keys())) {
+                    return guest;
+                }
+            }
+            return null;
+        }
+
+        /** Sends an offer, and reports the reply, or null after the timeout. */
+        private void offer(Guest guest, Map<Key, Cell> cells, Consumer<@Nullable Changes> callback) {
+            long id = context.calls().nextId();
+            Consumer<@Nullable Changes> end = changes -> {
+                context.calls().close(id);
+                context.requestEnded();
+                callback.accept(changes);
+            };
+            Timers.Timer timeout = context.timers().after(OFFER_TIMEOUT, () -> end.accept(null));
+            context.requestStarted();
+            context.calls().register(id, (from, reply) -> {
+                if (from.equals(guest.node()) && reply instanceof Changes changes) {
+                    timeout.cancel();
+                    end.accept(changes);
+                }
+            });
+            context.environment()
+                    .network()
+                    .send(guest.node(), new Offer(guest.join().id(), epoch(), id, transactionId, cells));
+        }
+
+        /** Returns the commit record, with a receipt for each included guest. */
+        TransactionDecision decision(Map<Key, Cell.@Nullable Live> newValues) {
+            return TransactionHost.this.decision(transactionId, newValues, included);
+        }
+
+        /** Notifies the guests that their changes were committed together with {@code ownCalls}. */
+        void committed(List<TransactionCall<?>> ownCalls, int holders) {
+            for (Guest guest : included) {
+                boolean isContended = Stream.concat(
+                                ownCalls.stream().map(TransactionCall::keys),
+                                included.stream()
+                                        .filter(other -> !other.equals(guest))
+                                        .map(other -> other.join().keys()))
+                        .anyMatch(
+                                keys -> !Collections.disjoint(keys, guest.join().keys()));
+                reply(guest, transactionId, isContended ? Verdict.COMMITTED : Verdict.COMMITTED_UNCONTENDED, holders);
+            }
+        }
+
+        /** Notifies the guests that the transaction will never commit. */
+        void aborted(Verdict verdict) {
+            included.forEach(guest -> reply(guest, transactionId, verdict, 0));
+        }
+    }
+}
