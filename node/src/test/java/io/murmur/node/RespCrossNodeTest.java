@@ -82,6 +82,12 @@ class RespCrossNodeTest {
     }
 
     @Test
+    void rejectsSubscriptionToOversizedPattern() throws Exception {
+        assertThat(clientA.run("PSUBSCRIBE unheard " + "*".repeat(1025))).startsWith("(error) ERR pattern too long");
+        assertThat(clientA.run("PUBLISH unheard hello")).isEqualTo("0");
+    }
+
+    @Test
     void transactionPublishesAfterCommit() throws Exception {
         clientA.run("SUBSCRIBE done");
         clientB.run("MULTI");

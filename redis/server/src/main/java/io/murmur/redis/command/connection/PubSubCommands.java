@@ -120,6 +120,12 @@ public final class PubSubCommands implements CommandGroup {
 
     private void subscribe(CommandCall call, Kind kind) {
         CommandRequest request = call.request();
+        if (kind == Kind.PATTERN) {
+            // Reject invalid patterns now, or the delivery of every message would fail.
+            for (int index = 1; index < request.size(); index++) {
+                CommandRequest.glob(request.argument(index));
+            }
+        }
         List<Reply> confirmations = new ArrayList<>();
         for (int index = 1; index < request.size(); index++) {
             channels.get().add(call.session(), kind, name(request, index));
