@@ -125,6 +125,7 @@ public final class TrainingRun implements AutoCloseable {
             }
             runRedisLoad(node("a").respPort());
             runAtomicRedisLoad(node("a").respPort());
+            runKeyScans(node("a").respPort());
             sendHandshakeCommands(node("a").respPort());
             cache.clear();
             stop("c");
@@ -315,6 +316,18 @@ public final class TrainingRun implements AutoCloseable {
                 }
                 exchange(socket, replies, pipeline.toString());
             }
+        }
+    }
+
+    /** Counts and searches the keys. Each command sends requests for all partitions, so a few commands suffice. */
+    private void runKeyScans(int port) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            BufferedReader replies =
+                    new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII));
+            for (int call = 0; call < requestsPerPhase; call += REQUESTS_PER_PHASE / 8) {
+                exchange(socket, replies, command("DBSIZE"));
+            }
+            exchange(socket, replies, command("KEYS", "counter-1*"));
         }
     }
 
