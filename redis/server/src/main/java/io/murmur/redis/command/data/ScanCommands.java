@@ -46,6 +46,12 @@ public final class ScanCommands implements CommandGroup {
     /** SCAN replies after examining this many slot ranges, even if it found no keys. */
     private static final int MAX_RANGES = 256;
 
+    /**
+     * After this many sequential round trips, SCAN replies at the end of a partition, where any node can resume it.
+     * Concurrent requests reach {@link #MAX_RANGES} in the same number of round trips.
+     */
+    private static final int MAX_ROUND_TRIPS = 20;
+
     private static final int MAX_CONCURRENCY = 16;
     /** The minimum number of keys to request, so that small slots are returned whole. */
     private static final int MIN_PAGE_SIZE = 64;
@@ -187,6 +193,7 @@ public final class ScanCommands implements CommandGroup {
         private byte @Nullable [] pattern;
         private long bytes;
         private int ranges;
+        private int roundTrips;
         private int lastSlot = Slots.COUNT - 1;
         private final FullKeyScan.FirstReply reply;
         private final Function<KeyScanCursor, String> formatter;
@@ -226,6 +233,7 @@ public final class ScanCommands implements CommandGroup {
                 batch.add(range);
                 first = range.lastSlot + 1;
             }
+            roundTrips++;
             int[] pending = {batch.size()};
             int first = slot;
             Key resumeAfter = after;
@@ -269,7 +277,7 @@ public final class ScanCommands implements CommandGroup {
                 }
             }
             int seen = batch.get(batch.size() - 1).lastSlot;
-            if (seen == lastSlot || isPageFull()) {
+            if (seen == lastSlot || roundTrips >= MAX_ROUND_TRIPS) {
                 reply(resumeAfter(seen));
             } else {
                 listFrom(seen + 1, null, Math.min(MAX_CONCURRENCY, batch.size() * 2));

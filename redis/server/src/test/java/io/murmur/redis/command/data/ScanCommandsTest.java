@@ -112,6 +112,21 @@ final class ScanCommandsTest {
     }
 
     @Test
+    void repliesAtEndOfPartitionAfterManyEmptyPages() {
+        for (int i = 0; i < 1400; i++) {
+            commands.execute("SET {tag}" + i + " v PX 1");
+        }
+        commands.keyspace.advanceClock(1);
+        commands.execute("SET foo v"); // in a later partition
+
+        ScanReply first = scan("0");
+
+        assertThat(first.keys()).isEmpty();
+        commands = new CommandLine(commands.keyspace);
+        assertThat(scan(first.cursor())).isEqualTo(new ScanReply("0", List.of("foo")));
+    }
+
+    @Test
     void resumesCursorOnAnotherNode() {
         set("{tag}", 300);
         ScanReply first = scan("0", "COUNT", "100");
