@@ -1122,6 +1122,37 @@ enum Mutant {
         }
     },
 
+    /** A peer that fails the condition of a proposal appears to hold a newer cell, and so gets no hint. */
+    SKIP_HINT_AFTER_FAILED_CONDITION(Scenario.ATOMIC) {
+        @Override
+        void mutatePeerReply(PeerRequest request, PeerReply reply, Storage storage, Consumer<PeerReply> callback) {
+            if (request instanceof PeerRequest.Accept accept
+                    && accept.basis() != null
+                    && reply instanceof PeerReply.BallotRejected rejected
+                    && rejected.isBelow(accept.cell())) {
+                callback.accept(new PeerReply.BallotRejected(
+                        reply.id(), reply.epoch(), accept.cell().version().later(1)));
+            } else {
+                callback.accept(reply);
+            }
+        }
+    },
+
+    /** An acceptor ignores the operation IDs of a conditional proposal, and so accepts one that it already knows. */
+    ACCEPT_KNOWN_OPERATION(Scenario.ATOMIC) {
+        @Override
+        PeerRequest mutatePeerRequest(PeerRequest request, RingSource rings) {
+            if (!(request instanceof PeerRequest.Accept it) || it.basis() == null) {
+                return request;
+            }
+            List<PeerReply.Link> links = it.links().stream()
+                    .map(link -> new PeerReply.Link(link.version(), link.basis(), List.of()))
+                    .toList();
+            return new PeerRequest.Accept(
+                    it.id(), it.epoch(), it.deadlineNanos(), it.key(), it.cell(), links, it.next(), it.basis());
+        }
+    },
+
     /** An operation that finds no value on its coordinator completes even if the peers have one. */
     CONFIRM_EVERY_ABSENCE(Scenario.ATOMIC) {
         @Override

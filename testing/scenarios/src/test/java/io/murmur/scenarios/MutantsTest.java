@@ -118,6 +118,8 @@ class MutantsTest {
                 Mutant.IGNORE_ACCEPT_CONDITION,
                 Mutant.STORE_UNCONFIRMED_PROPOSAL,
                 Mutant.CONFIRM_EVERY_ABSENCE,
+                Mutant.SKIP_HINT_AFTER_FAILED_CONDITION,
+                Mutant.ACCEPT_KNOWN_OPERATION,
                 // Killed by DurablePromiseTest.
                 Mutant.PROMISE_BEYOND_THE_BOUND,
                 Mutant.BALLOT_NOT_DURABLE));

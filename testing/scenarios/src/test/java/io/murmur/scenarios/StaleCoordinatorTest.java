@@ -2,6 +2,7 @@ package io.murmur.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
@@ -23,13 +24,17 @@ import io.murmur.simulation.WorldSettings;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Verifies that an atomic operation sees an acknowledged write that its coordinator's replica has missed. */
+/** Verifies atomic operations whose coordinator's replica has missed a write or an operation. */
 class StaleCoordinatorTest {
 
     private static final List<Member> MEMBERS = IntStream.rangeClosed(1, 3)
@@ -44,27 +49,68 @@ class StaleCoordinatorTest {
 
     @Test
     void takenLockIsNotAcquired() {
-        assertThat(new Cluster(Mutant.NONE).isApplied(LOCK, ACQUIRE)).isFalse();
+        assertThat(withMissedLock(Mutant.NONE).isApplied(LOCK, ACQUIRE)).isFalse();
     }
 
     @ParameterizedTest
     @EnumSource(names = {"IGNORE_ACCEPT_CONDITION", "STORE_UNCONFIRMED_PROPOSAL"})
     void mutantAcquiresTakenLock(Mutant mutant) {
-        assertThat(new Cluster(mutant).isApplied(LOCK, ACQUIRE)).isTrue();
+        assertThat(withMissedLock(mutant).isApplied(LOCK, ACQUIRE)).isTrue();
     }
 
     @Test
     void presentKeyIsReplaced() {
-        assertThat(new Cluster(Mutant.NONE).isApplied(LOCK, REPLACE)).isTrue();
+        assertThat(withMissedLock(Mutant.NONE).isApplied(LOCK, REPLACE)).isTrue();
     }
 
     @Test
     void mutantReportsPresentKeyAsAbsent() {
-        assertThat(new Cluster(Mutant.CONFIRM_EVERY_ABSENCE).isApplied(LOCK, REPLACE))
+        assertThat(withMissedLock(Mutant.CONFIRM_EVERY_ABSENCE).isApplied(LOCK, REPLACE))
                 .isFalse();
     }
 
-    /** Three replicas, of which only the first, which coordinates, lacks the lock. */
+    @ParameterizedTest
+    @CsvSource({"NONE, 2", "SKIP_HINT_AFTER_FAILED_CONDITION, 1"})
+    void peerThatFailedTheConditionGetsAHint(Mutant mutant, byte expectedOwner) {
+        Cluster cluster = new Cluster(mutant);
+        cluster.storeLock(List.of(MEMBERS.getLast()));
+        cluster.enableFastPath();
+
+        assertThat(cluster.isApplied(LOCK, ACQUIRE)).isTrue();
+        cluster.awaitHints();
+
+        assertThat(cluster.storedCell(MEMBERS.getLast(), LOCK).value()).containsExactly(expectedOwner);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NONE, 1", "ACCEPT_KNOWN_OPERATION, 2"})
+    void firstAttemptAfterItsRetryIsNotAppliedAgain(Mutant mutant, String expectedCount) {
+        Cluster cluster = new Cluster(mutant);
+        Key counter = Key.of(LOCK.cache(), "{lock}counter");
+        AtomicOperation increment = new AtomicOperation.Increment(1, 0);
+        // The client's clock is ahead. Otherwise the coordinator would treat the late attempt as a retry.
+        Origin now = cluster.newOrigin();
+        Origin first = new Origin(now.version().later(300), now.sinceNanos(), false);
+        Origin retry = new Origin(first.version(), first.sinceNanos(), true);
+        cluster.withoutCoordinator(() -> cluster.change(MEMBERS.getLast(), counter, increment, retry));
+        // A repair carries the cell but not the operation's ID, so only the peers can detect the duplicate.
+        cluster.repairCoordinator(counter);
+        cluster.enableFastPath();
+
+        ClientReply.Changed result = cluster.change(MEMBERS.getFirst(), counter, increment, first);
+
+        assertThat(result.value()).asString().isEqualTo(expectedCount);
+    }
+
+    /** Returns a cluster in which only the coordinator lacks the lock. */
+    private static Cluster withMissedLock(Mutant mutant) {
+        Cluster cluster = new Cluster(mutant);
+        cluster.storeLock(MEMBERS.subList(1, 3));
+        cluster.enableFastPath();
+        return cluster;
+    }
+
+    /** Three replicas without anti-entropy. The first one coordinates by default. */
     private static final class Cluster {
         private final Queue<Message> replies = new ArrayDeque<>();
         private final World world;
@@ -73,31 +119,65 @@ class StaleCoordinatorTest {
 
         Cluster(Mutant mutant) {
             world = new World(
-                    1, WorldSettings.DEFAULT, MurmurProcess.with(mutant, SimulationProfile.BRIEF), Transcript.NONE);
+                    1,
+                    WorldSettings.DEFAULT,
+                    MurmurProcess.with(mutant, SimulationProfile.HINTS_ALONE),
+                    Transcript.NONE);
             MEMBERS.forEach(member -> world.addNode(member.id(), member.name()));
             world.publish(RING);
             client = world.addClient(CLIENT, "client", (from, reply) -> replies.add(reply));
             world.startAll();
             world.run(Duration.ofSeconds(3));
-            Version version =
-                    new Version(Version.before(client.clock().wallMillis()).timestamp(), CLIENT);
-            Cell taken = new Cell.Live(version, Cell.NEVER, new byte[] {1});
-            Origin origin = new Origin(version, client.clock().monotonicNanos(), false);
-            for (Member replica : MEMBERS.subList(1, 3)) {
+        }
+
+        void storeLock(List<Member> replicas) {
+            Origin origin = newOrigin();
+            Cell taken = new Cell.Live(origin.version(), Cell.NEVER, new byte[] {1});
+            for (Member replica : replicas) {
                 send(replica, new PeerRequest.Write(++lastId, RING.epoch(), deadline(), LOCK, taken, origin));
             }
-            // Raises the promise bound, which the fast path needs.
-            assertThat(isApplied(Key.of(LOCK.cache(), "other"), ACQUIRE)).isTrue();
+        }
+
+        /** Raises the promise bound of the lock's shard, which the fast path needs. */
+        void enableFastPath() {
+            assertThat(isApplied(Key.of(LOCK.cache(), "{lock}other"), ACQUIRE)).isTrue();
+        }
+
+        void withoutCoordinator(Runnable action) {
+            Runnable heal = world.cut(
+                    Set.of(MEMBERS.getLast().id()), Set.of(MEMBERS.getFirst().id()));
+            action.run();
+            heal.run();
+        }
+
+        void repairCoordinator(Key key) {
+            Cell cell = storedCell(MEMBERS.getLast(), key);
+            send(MEMBERS.getFirst(), new PeerRequest.Write(++lastId, RING.epoch(), deadline(), key, cell));
+        }
+
+        void awaitHints() {
+            world.run(TIMEOUT.multipliedBy(3));
+        }
+
+        Origin newOrigin() {
+            Version id = new Version(Version.before(client.clock().wallMillis()).timestamp(), CLIENT);
+            return new Origin(id, client.clock().monotonicNanos(), false);
         }
 
         boolean isApplied(Key key, AtomicOperation operation) {
-            Version id = new Version(Version.before(client.clock().wallMillis()).timestamp(), CLIENT);
-            Origin origin =
-                    operation.equals(ACQUIRE) ? new Origin(id, client.clock().monotonicNanos(), false) : null;
-            Message reply = send(
-                    MEMBERS.getFirst(),
-                    new ClientRequest.Change(++lastId, 0, deadline(), key, operation, false, origin));
-            return ((ClientReply.Changed) ((ClientReply.One) reply).result()).applied();
+            return change(MEMBERS.getFirst(), key, operation, operation.equals(ACQUIRE) ? newOrigin() : null)
+                    .applied();
+        }
+
+        ClientReply.Changed change(Member node, Key key, AtomicOperation operation, @Nullable Origin origin) {
+            Message reply =
+                    send(node, new ClientRequest.Change(++lastId, 0, deadline(), key, operation, false, origin));
+            return (ClientReply.Changed) ((ClientReply.One) reply).result();
+        }
+
+        Cell.Live storedCell(Member replica, Key key) {
+            Message reply = send(replica, new PeerRequest.Read(++lastId, RING.epoch(), deadline(), key));
+            return (Cell.Live) Objects.requireNonNull(((PeerReply.ReadReply) reply).cell());
         }
 
         private long deadline() {
