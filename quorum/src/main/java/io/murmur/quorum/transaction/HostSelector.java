@@ -49,14 +49,14 @@ final class HostSelector {
         silences.values().removeIf(silence -> !isRecent(silence));
         int candidates = context.plans().alive(plan) & ~plan.remoteReplicas();
         for (int index = 0; index < plan.size() && index != plan.self(); index++) {
-            if ((candidates & (1 << index)) != 0 && !silences.containsKey(plan.node(index))) {
+            if ((candidates & (1 << index)) != 0 && !hasJustFailed(plan.node(index))) {
                 return plan.node(index);
             }
         }
         return null;
     }
 
-    /** Avoids a host until the backoff has passed. */
+    /** Avoids a host until it replies to any request, or the backoff has passed. */
     void recordSilence(NodeId host) {
         silences.put(host, new Silence(context.now(), context.calls().replyCount(host)));
     }

@@ -94,8 +94,11 @@ public final class TransactionCoordinator {
     /** The number of transactions for which a slot counts as contended after a conflict. */
     private static final int CONTENDED_RUNS = 16;
 
-    /** A request joins a host only with this much time left, so that it can still succeed if the host fails. */
-    private static final long MIN_NANOS_TO_JOIN = 3 * TransactionGuest.TIMEOUT_NANOS;
+    /**
+     * A request with a shorter timeout joins no host, because it could not outlast the host's failure. The time that a
+     * request has left does not matter: competing for the locks would make a slow cluster even slower.
+     */
+    private static final long MIN_TIMEOUT_TO_JOIN_NANOS = 3 * TransactionGuest.TIMEOUT_NANOS;
 
     /** This coordinator's request queue and last decision for one cache, slot and level. */
     private static final class SlotState {
@@ -187,6 +190,9 @@ public final class TransactionCoordinator {
         TransactionCall<R> call = new TransactionCall<>(keys, now + remainingNanos, change, callback);
         call.setDeadlineTimer(context.timers()
                 .after(Duration.ofNanos(Math.max(0, remainingNanos)), () -> call.fail(TransactionCall.TIMED_OUT)));
+        if (deadlineNanos - sinceNanos < MIN_TIMEOUT_TO_JOIN_NANOS) {
+            slotState.nextJoinNanos = later(slotState.nextJoinNanos, deadlineNanos);
+        }
         slotState.waiting.add(call);
         startIfIdle(slotState);
     }
@@ -254,9 +260,7 @@ public final class TransactionCoordinator {
 
     /** Joins another node's transaction if the slot is contended and a host is available, and returns whether it did. */
     private boolean tryJoin(SlotState slotState) {
-        if (slotState.contendedRuns == 0
-                || !hasPassed(slotState.nextJoinNanos)
-                || hasPassed(slotState.waiting.getFirst().deadlineNanos() - MIN_NANOS_TO_JOIN)) {
+        if (slotState.contendedRuns == 0 || !hasPassed(slotState.nextJoinNanos)) {
             return false;
         }
         List<Key> keys = TransactionGuest.keysToJoin(slotState.waiting);
@@ -276,6 +280,7 @@ public final class TransactionCoordinator {
             case COMMITTED -> slotState.contendedRuns = CONTENDED_RUNS;
             case COMMITTED_UNCONTENDED, ABORTED -> slotState.contendedRuns--;
             case DECLINED -> slotState.nextJoinNanos = context.now() + HostSelector.BACKOFF_NANOS;
+            case PENDING -> throw new IllegalArgumentException("the verdict is not final");
         }
         startNext(slotState);
     }
@@ -747,6 +752,8 @@ public final class TransactionCoordinator {
                             guests.aborted(Verdict.DECLINED);
                             applied.forEach(call -> call.setInDoubt(false));
                             release(keys);
+                        } else {
+                            guests.abandon();
                         }
                         applied.forEach(call -> call.fail(failed.failure()));
                         end();

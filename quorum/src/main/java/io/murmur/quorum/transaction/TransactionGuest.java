@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TransactionGuest {
 
-    /** Time to wait for each reply. It is shorter than the time for which a failed coordinator's locks block a key. */
+    /** Time to wait for a silent host. It is shorter than the time for which a failed coordinator's locks block a key. */
     static final long TIMEOUT_NANOS = Duration.ofMillis(250).toNanos();
 
     /** Maximum size of the cells in one message. Larger values take too long to send while the keys are locked. */
@@ -59,7 +59,11 @@ final class TransactionGuest {
 
     private List<TransactionCall<?>> applied = List.of();
     private @Nullable Version transactionId;
-    private long waitingSinceNanos;
+    private long silentNanos;
+
+    /** Whether the requests ran for half the host's timeout or more, and may miss the next offer. */
+    private boolean isTooSlow;
+
     private Timers.@Nullable Timer timer;
 
     /**
@@ -115,10 +119,12 @@ final class TransactionGuest {
         if (!from.equals(host)) {
             return;
         }
+        silentNanos = 0;
         // A duplicated join request can cause an offer and an outcome of a second transaction.
         if (reply instanceof Offer offer && transactionId == null) {
             apply(offer);
         } else if (reply instanceof Outcome outcome
+                && outcome.verdict() != Verdict.PENDING
                 && (transactionId == null || transactionId.equals(outcome.transactionId()))) {
             end(outcome.verdict(), outcome.holders());
         }
@@ -127,7 +133,9 @@ final class TransactionGuest {
     private void apply(Offer offer) {
         transactionId = offer.transactionId();
         TransactionBatch batch = new TransactionBatch(context, offer.cells());
+        long startNanos = context.now();
         applied = batch.apply(batch.coveredPrefix(queue, TransactionBatch.MAX_CALLS));
+        isTooSlow = context.now() - startNanos >= TransactionHost.OFFER_TIMEOUT.toNanos() / 2;
         Map<Key, Cell> changed = batch.cellsOf(batch.newValues().keySet());
         if (fitsInMessage(changed)) {
             send(new Changes(offer.changesId(), epoch(), changed));
@@ -138,7 +146,9 @@ final class TransactionGuest {
     }
 
     private void checkHost() {
-        if (context.now() - waitingSinceNanos < TIMEOUT_NANOS && context.plans().isAlive(host)) {
+        // Count polls instead of elapsed time: after a stall of this node, the host's replies may still be unread.
+        silentNanos += LIVENESS_POLL_INTERVAL.toNanos();
+        if (silentNanos < TIMEOUT_NANOS && context.plans().isAlive(host)) {
             timer = context.timers().after(LIVENESS_POLL_INTERVAL, this::checkHost);
             return;
         }
@@ -167,13 +177,13 @@ final class TransactionGuest {
             switch (verdict) {
                 case COMMITTED, COMMITTED_UNCONTENDED -> call.complete(Objects.requireNonNull(transactionId), holders);
                 case ABORTED, DECLINED -> call.setInDoubt(false);
+                case PENDING -> throw new IllegalArgumentException("the verdict is not final");
             }
         }
-        onDone.accept(verdict);
+        onDone.accept(verdict == Verdict.ABORTED && isTooSlow ? Verdict.DECLINED : verdict);
     }
 
     private void send(Message message) {
-        waitingSinceNanos = context.now();
         context.environment().network().send(host, message);
     }
 

@@ -37,12 +37,59 @@ final class TransactionHost {
     private static final int MAX_GUESTS = 16;
 
     /** Time after which the transaction continues without a guest that has not replied, and makes no further offers. */
-    private static final Duration OFFER_TIMEOUT = Duration.ofMillis(100);
+    static final Duration OFFER_TIMEOUT = Duration.ofMillis(250);
 
     /** Age at which a receipt is removed. From half this age, a guest must be registered again. */
     private static final long RECEIPT_RETENTION_MILLIS = 60_000;
 
-    private record Guest(NodeId node, Join join, long sinceNanos) {}
+    /** Interval between the heartbeats with which a guest distinguishes a slow host from a failed one. */
+    private static final Duration HEARTBEAT_INTERVAL = Duration.ofMillis(50);
+
+    /** Time for which a guest gets heartbeats. The limit frees the guests of a host that can send but not receive. */
+    private static final long MAX_HEARTBEAT_NANOS = Duration.ofMillis(750).toNanos();
+
+    /** A join request. Its sender gets heartbeats until it has a verdict or expires. */
+    private final class Guest {
+        private final NodeId node;
+        private final Join join;
+        private final long sinceNanos = context.now();
+        private long lastHeartbeatNanos = context.now();
+        private Timers.Timer timer = context.timers().after(HEARTBEAT_INTERVAL, this::sendHeartbeat);
+
+        Guest(NodeId node, Join join) {
+            this.node = node;
+            this.join = join;
+        }
+
+        NodeId node() {
+            return node;
+        }
+
+        Join join() {
+            return join;
+        }
+
+        /** Returns whether the request is too old, or this node has stalled for longer than a guest waits. */
+        boolean isExpired() {
+            return context.now() - join.deadlineNanos() >= 0
+                    || context.now() - sinceNanos >= MAX_HEARTBEAT_NANOS
+                    || context.now() - lastHeartbeatNanos >= TransactionGuest.TIMEOUT_NANOS;
+        }
+
+        private void sendHeartbeat() {
+            if (!isExpired()) {
+                reply(this, null, Verdict.PENDING, 0);
+                lastHeartbeatNanos = context.now();
+                timer = context.timers().after(HEARTBEAT_INTERVAL, this::sendHeartbeat);
+            } else if (waiting.remove(this)) {
+                reply(this, null, Verdict.ABORTED, 0);
+            }
+        }
+
+        void stopHeartbeats() {
+            timer.cancel();
+        }
+    }
 
     private final CallContext context;
     private final List<Guest> waiting = new ArrayList<>();
@@ -60,13 +107,17 @@ final class TransactionHost {
 
     /** Queues a guest, replacing its previous request. */
     void add(NodeId node, Join join) {
+        waiting.stream().filter(guest -> guest.node().equals(node)).forEach(Guest::stopHeartbeats);
         waiting.removeIf(guest -> guest.node().equals(node));
-        waiting.add(new Guest(node, join, context.now()));
+        waiting.add(new Guest(node, join));
     }
 
-    /** Removes the guests that have stopped waiting, and returns whether any remain. */
+    /** Removes the expired guests, and returns whether any remain. */
     boolean hasGuests() {
-        waiting.removeIf(guest -> context.now() - guest.sinceNanos() >= TransactionGuest.TIMEOUT_NANOS);
+        for (Guest guest : waiting.stream().filter(Guest::isExpired).toList()) {
+            waiting.remove(guest);
+            reply(guest, null, Verdict.ABORTED, 0);
+        }
         return !waiting.isEmpty();
     }
 
@@ -126,6 +177,7 @@ final class TransactionHost {
     }
 
     private void reply(Guest guest, @Nullable Version transactionId, Verdict verdict, int holders) {
+        guest.stopHeartbeats();
         context.environment()
                 .network()
                 .send(guest.node(), new Outcome(guest.join().id(), epoch(), transactionId, verdict, holders));
@@ -170,13 +222,14 @@ final class TransactionHost {
                     batch.merge(changes.cells());
                     included.add(guest);
                 } else {
-                    reply(guest, transactionId, Verdict.DECLINED, 0);
+                    reply(guest, transactionId, Verdict.ABORTED, 0);
                 }
                 offerNext(batch, untilNanos, onDone);
             };
             Map<Key, Cell> cells = batch.cellsOf(guest.join().keys());
             if (batch.hasTags() || !TransactionGuest.fitsInMessage(cells)) {
-                onChanges.accept(null);
+                reply(guest, transactionId, Verdict.DECLINED, 0);
+                offerNext(batch, untilNanos, onDone);
             } else {
                 offer(guest, cells, onChanges);
             }
@@ -231,6 +284,11 @@ final class TransactionHost {
                                 keys -> !Collections.disjoint(keys, guest.join().keys()));
                 reply(guest, transactionId, isContended ? Verdict.COMMITTED : Verdict.COMMITTED_UNCONTENDED, holders);
             }
+        }
+
+        /** Leaves the guests to find out the outcome, which this node does not know. */
+        void abandon() {
+            included.forEach(Guest::stopHeartbeats);
         }
 
         /** Notifies the guests that the transaction will never commit. */

@@ -37,6 +37,7 @@ import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.TagRecord;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.ClusterId;
@@ -55,6 +56,9 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.Origin;
 import io.murmur.protocol.permit.Permits;
+import io.murmur.protocol.wire.CellCodec;
+import io.murmur.protocol.wire.WireReader;
+import io.murmur.protocol.wire.WireWriter;
 import io.murmur.quorum.call.RequestRouter;
 import io.murmur.quorum.paxos.TransactionLock;
 import io.murmur.simulation.ClusterScenario;
@@ -70,6 +74,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
@@ -935,6 +940,71 @@ enum Mutant {
                                 it.id(), it.epoch(), firstOffers.get(it.id()), it.verdict(), it.holders())
                         : message;
                 environment.network().send(to, sent);
+            });
+        }
+    },
+
+    /** A host confirms its guests' requests although a plain write has replaced a lock since the keys were read. */
+    HOST_IGNORES_LOST_LOCK {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return withSentMessages(
+                    environment,
+                    message -> message instanceof TransactionMessage.Outcome it
+                                    && it.verdict() == TransactionMessage.Verdict.ABORTED
+                            ? new TransactionMessage.Outcome(
+                                    it.id(), it.epoch(), it.transactionId(), TransactionMessage.Verdict.COMMITTED, 0)
+                            : message);
+        }
+    },
+
+    /** An offer names a transaction that has already included the guest, so one receipt covers two offers. */
+    HOST_OFFERS_TRANSACTION_TWICE {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            Map<NodeId, Version> latest = new HashMap<>();
+            Map<NodeId, Version> named = new HashMap<>();
+            return environment.withNetwork((to, message) -> {
+                Message sent = message;
+                if (message instanceof TransactionMessage.Offer it) {
+                    Version previous = latest.getOrDefault(to, it.transactionId());
+                    latest.put(to, it.transactionId());
+                    named.put(to, previous);
+                    sent = new TransactionMessage.Offer(it.id(), it.epoch(), it.changesId(), previous, it.cells());
+                } else if (message instanceof TransactionMessage.Outcome it) {
+                    sent = new TransactionMessage.Outcome(
+                            it.id(), it.epoch(), named.get(to), it.verdict(), it.holders());
+                }
+                environment.network().send(to, sent);
+            });
+        }
+    },
+
+    /** The receipts of a removed decision record appear old instead of missing, which a guest takes for an abort. */
+    TREAT_MISSING_RECEIPT_AS_OLD {
+        @Override
+        Storage mutateStorage(Storage storage, IntToLongFunction purgeBoundary) {
+            return withReplacedDecisions(storage, (stored, next) -> {
+                if (decidedTransaction(next) != null) {
+                    return next.value();
+                }
+                WireWriter out = TransactionLock.typedWriter(TypedValue.Kind.DECISION);
+                CellCodec.writeVersion(out, Version.ZERO);
+                out.writeByte(0); // A receipt for the node that removes the record.
+                CellCodec.writeNode(out, next.version().node());
+                CellCodec.writeVersion(out, Version.ZERO);
+                return out.toByteArray();
+            });
+        }
+    },
+
+    /** A node that gives up on another node's transaction leaves the decision unchanged, so it can still commit. */
+    SKIP_TRANSACTION_FENCE {
+        @Override
+        Storage mutateStorage(Storage storage, IntToLongFunction purgeBoundary) {
+            return withReplacedDecisions(storage, (stored, next) -> {
+                Version id = decidedTransaction(next);
+                return id == null || id.node().equals(next.version().node()) ? next.value() : stored.value();
             });
         }
     },
@@ -2152,6 +2222,32 @@ enum Mutant {
                                 () -> environment.network().send(to, outcome));
             }
         });
+    }
+
+    /** Returns the transaction of a decision record, or null for any other cell. */
+    static @Nullable Version decidedTransaction(Cell cell) {
+        return cell instanceof Cell.Live live && TypedValue.kindOf(live.value()) == TypedValue.Kind.DECISION
+                ? CellCodec.readVersion(new WireReader(live.value(), TypedValue.HEADER_BYTES, live.value().length))
+                : null;
+    }
+
+    /** Returns a storage that overwrites a decision record with a value computed from the stored and the new cell. */
+    private static Storage withReplacedDecisions(Storage storage, BiFunction<Cell.Live, Cell.Live, byte[]> value) {
+        Map<Key, Cell.Live> decisions = new HashMap<>();
+        return new AlteredStorage(storage) {
+            @Override
+            public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
+                Cell.Live stored = decisions.get(key);
+                Cell altered = stored != null && cell instanceof Cell.Live next
+                        ? new Cell.Live(
+                                next.version(), next.expiresAtMillis(), value.apply(stored, next), next.lastChange())
+                        : cell;
+                if (decidedTransaction(altered) != null) {
+                    decisions.put(key, (Cell.Live) altered);
+                }
+                storage.write(key, altered, durability, callback);
+            }
+        };
     }
 
     private static PeerReply withEvidence(PeerReply.Promised promised, List<PeerReply.NotApplied> evidence) {

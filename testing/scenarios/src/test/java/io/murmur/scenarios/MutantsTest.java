@@ -76,6 +76,10 @@ class MutantsTest {
                 Mutant.GUEST_ASSUMES_ABORT,
                 Mutant.GUEST_ASSUMES_COMMIT,
                 Mutant.GUEST_ACCEPTS_ANY_OUTCOME,
+                Mutant.HOST_IGNORES_LOST_LOCK,
+                Mutant.HOST_OFFERS_TRANSACTION_TWICE,
+                Mutant.TREAT_MISSING_RECEIPT_AS_OLD,
+                Mutant.SKIP_TRANSACTION_FENCE,
                 // Killed by WatchTest.
                 Mutant.WATCH_COMPARES_VALUES,
                 Mutant.REWRITE_COUNTS_AS_CHANGE,

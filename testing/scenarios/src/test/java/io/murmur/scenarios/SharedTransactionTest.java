@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage.Changes;
 import io.murmur.cluster.message.TransactionMessage.Join;
 import io.murmur.cluster.message.TransactionMessage.Offer;
@@ -74,6 +75,7 @@ class SharedTransactionTest {
         HOST_KILLED_AFTER_COMMIT,
         HOST_FROZEN,
         HOST_ISOLATED,
+        HOST_RECEIVES_NOTHING,
         GUEST_FROZEN
     }
 
@@ -124,6 +126,7 @@ class SharedTransactionTest {
     @CsvSource({
         "GUEST_ASSUMES_ABORT, LOST_OUTCOME",
         "GUEST_ASSUMES_COMMIT, LOST_CHANGES",
+        "HOST_OFFERS_TRANSACTION_TWICE, LOST_CHANGES",
         "GUEST_ACCEPTS_ANY_OUTCOME, DUPLICATE_JOIN"
     })
     void mutantMiscounts(Mutant mutant, Fault fault) {
@@ -142,28 +145,62 @@ class SharedTransactionTest {
         assertThat(cluster.transactions.values()).anyMatch(nodes -> nodes.size() == 3);
     }
 
-    @Test
-    void outcomeIsUnknownWithoutReceipt() {
-        Cluster cluster = new Cluster(Mutant.NONE);
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "TREAT_MISSING_RECEIPT_AS_OLD"})
+    void outcomeIsUnknownWithoutReceipt(Mutant mutant) {
+        Cluster cluster = new Cluster(mutant);
         cluster.inject(Fault.LOST_OUTCOME);
         cluster.loaded.clear();
         cluster.world.run(Duration.ofMillis(100));
         cluster.overwrite(ReservedKey.of(CACHE, KEYS.getFirst().slot(), "group of " + HOST), 0);
         cluster.finish();
-        assertThat(cluster.failures).isNotEmpty().allMatch(failure -> failure.effect() == Failure.Effect.UNKNOWN);
+        if (mutant == Mutant.NONE) {
+            assertThat(cluster.failures).isNotEmpty().allMatch(failure -> failure.effect() == Failure.Effect.UNKNOWN);
+        } else {
+            assertThat(cluster.failures).isEmpty();
+            assertThat(cluster.isExact()).isFalse();
+        }
     }
 
-    @Test
-    void requestSeesPlainWriteThatReplacedTheLock() {
-        Cluster cluster = new Cluster(Mutant.NONE);
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "HOST_IGNORES_LOST_LOCK"})
+    void requestSeesPlainWriteThatReplacedTheLock(Mutant mutant) {
+        Cluster cluster = new Cluster(mutant);
         Offer delayed = cluster.intercept(Offer.class);
-        cluster.overwrite(KEYS.getLast(), 1_000_000);
+        assertThat(cluster.overwrite(KEYS.getLast(), 1_000_000)).isInstanceOf(ClientReply.Written.class);
         List<Integer> seen = new ArrayList<>();
         cluster.increment(GUEST, seen::add);
         cluster.increment(HOST, seen::add);
         cluster.deliver(HOST, GUEST, delayed);
         cluster.finish();
-        assertThat(seen).hasSize(2).allMatch(count -> count >= 1_000_000);
+        assertThat(seen).hasSize(2);
+        assertThat(seen.stream().allMatch(count -> count >= 1_000_000)).isEqualTo(mutant == Mutant.NONE);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "SKIP_TRANSACTION_FENCE"})
+    void fencedHostCannotCommit(Mutant mutant) {
+        Cluster cluster = new Cluster(mutant);
+        Predicate<Message> isCommit = message ->
+                message instanceof PeerRequest.Accept accept && Mutant.decidedTransaction(accept.cell()) != null;
+        cluster.deliver(GUEST, HOST, cluster.intercept(Changes.class));
+        Runnable heal = cluster.world.cut(Set.of(HOST), Set.of(REPLICAS.get(1)));
+        cluster.intercept(isCommit);
+        cluster.world.stall(HOST, Duration.ofMillis(600));
+        cluster.world.after(Duration.ofMillis(100), heal);
+        assertThat(cluster.isExact()).isEqualTo(mutant == Mutant.NONE);
+    }
+
+    /** A transaction takes longer than a guest waits for a silent host. A disk factor of 1 means up to 2 ms. */
+    @ParameterizedTest
+    @CsvSource({"70, 10", "1, 60"})
+    void slowClusterFailsNoRequest(int maxDelayMillis, int diskFactor) {
+        Cluster cluster = new Cluster(Mutant.NONE);
+        cluster.slowDown(maxDelayMillis, diskFactor);
+        cluster.addClients(4);
+        cluster.world.run(Duration.ofSeconds(4));
+        assertThat(cluster.failures).isEmpty();
+        assertThat(cluster.isExact()).isTrue();
     }
 
     @Test
@@ -201,6 +238,10 @@ class SharedTransactionTest {
         private final Map<Version, Set<NodeId>> transactions = new HashMap<>();
 
         private Predicate<Message> isDropped = message -> false;
+
+        /** Whether messages to the host are lost. Unlike a cut, this is invisible to the failure detector. */
+        private boolean isHostDeaf;
+
         private int valueBytes = Integer.BYTES;
 
         Cluster(Mutant mutant) {
@@ -209,12 +250,26 @@ class SharedTransactionTest {
             world.publish(RING);
             world.startAll();
             world.run(Duration.ofSeconds(1));
-            REPLICAS.forEach(this::runClient);
+            addClients(1);
             await(() -> transactions.values().stream().anyMatch(nodes -> nodes.size() == 3));
+        }
+
+        void addClients(int perNode) {
+            for (int client = 0; client < perNode; client++) {
+                REPLICAS.forEach(this::runClient);
+            }
+        }
+
+        void slowDown(int maxDelayMillis, int diskFactor) {
+            world.conditions(world.conditions().withDelays(maxDelayMillis * 1_000L, 0, 1_000_000));
+            REPLICAS.forEach(node -> world.slowDisk(node, diskFactor));
         }
 
         private MurmurProcess start(NodeEnvironment environment, Mutant mutant) throws IOException {
             NodeEnvironment lossy = environment.withNetwork((to, message) -> {
+                if (isHostDeaf && to.equals(HOST)) {
+                    return;
+                }
                 boolean isOfGuest = to.equals(GUEST) || environment.id().equals(GUEST);
                 if (!isOfGuest || !isDropped.test(message)) {
                     environment.network().send(to, message);
@@ -233,7 +288,7 @@ class SharedTransactionTest {
                 case LOST_OFFER -> intercept(Offer.class);
                 case LOST_CHANGES -> {
                     intercept(Changes.class);
-                    interceptOutcome(Verdict.DECLINED);
+                    interceptOutcome(Verdict.ABORTED);
                 }
                 case LOST_OUTCOME -> interceptOutcome(Verdict.COMMITTED);
                 case DUPLICATE_JOIN -> {
@@ -259,6 +314,10 @@ class SharedTransactionTest {
                 case HOST_ISOLATED -> {
                     deliver(GUEST, HOST, intercept(Changes.class));
                     world.after(Duration.ofMillis(600), world.cut(Set.of(HOST), Set.copyOf(REPLICAS.subList(1, 3))));
+                }
+                case HOST_RECEIVES_NOTHING -> {
+                    deliver(GUEST, HOST, intercept(Changes.class));
+                    isHostDeaf = true;
                 }
                 case GUEST_FROZEN -> {
                     Offer offer = intercept(Offer.class);
@@ -322,7 +381,7 @@ class SharedTransactionTest {
                     }));
         }
 
-        void overwrite(Key key, int count) {
+        ClientReply.Result overwrite(Key key, int count) {
             List<ClientReply> replies = new ArrayList<>();
             byte[] value = encode(count, Integer.BYTES);
             onShard(
@@ -331,7 +390,7 @@ class SharedTransactionTest {
                             new ClientRequest.Put(1, RING.epoch(), deadline, key, value, 0, Level.QUORUM),
                             replies::add));
             await(() -> !replies.isEmpty());
-            assertThat(((ClientReply.One) replies.getFirst()).result()).isInstanceOf(ClientReply.Written.class);
+            return ((ClientReply.One) replies.getFirst()).result();
         }
 
         private static byte[] encode(int count, int bytes) {

@@ -44,7 +44,7 @@ public sealed interface TransactionMessage extends PeerMessage {
     record Changes(long id, long epoch, Map<Key, Cell> cells) implements TransactionMessage, Message.Reply {}
 
     /**
-     * Reports whether a guest's changes took effect. A host that does not know sends nothing.
+     * Reports whether a guest's changes took effect. A host that cannot find out stops replying.
      *
      * @param transactionId the transaction of the {@link Offer}, or null if the host made none
      * @param holders the number of replicas that have acknowledged the commit
@@ -61,6 +61,8 @@ public sealed interface TransactionMessage extends PeerMessage {
         /** The changes will never take effect. The guest may join again. */
         ABORTED,
         /** The changes will never take effect. The guest should run its own transactions for a while. */
-        DECLINED
+        DECLINED,
+        /** The host is still working on the request, and the guest should keep waiting. */
+        PENDING
     }
 }
