@@ -187,7 +187,7 @@ public abstract class FaultyNodes {
 
     public final ManualShardTime time = new ManualShardTime();
     private final Ring ring;
-    private final double faultRate;
+    private double faultRate;
     private final Map<NodeId, Disk> disks = new HashMap<>();
     private final Map<NodeId, Long> skews = new HashMap<>();
     private final List<Runnable> inFlight = new ArrayList<>();
@@ -242,6 +242,11 @@ public abstract class FaultyNodes {
         onCrash(node);
         // The delay moves the clock past every version that the node issued, which a non-replica does not persist.
         time.after(RESTART, () -> nodes.put(node.id, new Node(node.id)));
+    }
+
+    /** Stops losing and duplicating messages. */
+    public void healNetwork() {
+        faultRate = 0;
     }
 
     public void quiesce() {

@@ -132,6 +132,9 @@ public final class TransactionCoordinator {
         }
     }
 
+    /** Identifies a lock. A waiter alternates between two locks of one key if its local replica is stale. */
+    private record LockId(Key key, Version transactionId) {}
+
     /** A lock that is blocking an operation. */
     private static final class BlockingLock {
         private final Version transactionId;
@@ -153,8 +156,8 @@ public final class TransactionCoordinator {
     private final CasCoordinator atomics;
     private final HostSelector hosts;
     private final Map<Key, SlotState> slotStates = new LinkedHashMap<>();
-    /** The locks that are blocking operations, by key, oldest first. */
-    private final Map<Key, BlockingLock> blockingLocks = new LinkedHashMap<>();
+    /** The locks that have recently blocked operations, oldest first. */
+    private final Map<LockId, BlockingLock> blockingLocks = new LinkedHashMap<>();
 
     public TransactionCoordinator(CallContext context, CasCoordinator atomics) {
         this.context = context;
@@ -455,13 +458,13 @@ public final class TransactionCoordinator {
      * aborts the transaction if it stays undecided for too long. Call it repeatedly while the key is locked.
      */
     public void resolveLock(Key key, TransactionLock lock) {
-        BlockingLock known = blockingLocks.get(key);
-        if (known == null || !known.transactionId.equals(lock.transactionId())) {
+        LockId id = new LockId(key, lock.transactionId());
+        BlockingLock known = blockingLocks.get(id);
+        if (known == null) {
             long waitedNanos = hosts.hasJustFailed(lock.transactionId().node()) ? ABORT_AFTER_NANOS : 0;
             known = new BlockingLock(
                     lock.transactionId(), lock.levelFrom(context.plans().localRegion()), context.now() - waitedNanos);
-            blockingLocks.remove(key);
-            blockingLocks.put(key, known);
+            blockingLocks.put(id, known);
             if (blockingLocks.size() > MAX_TRACKED) {
                 blockingLocks.remove(blockingLocks.keySet().iterator().next());
             }
@@ -506,7 +509,7 @@ public final class TransactionCoordinator {
     }
 
     private void releaseResolved(Key key, BlockingLock blocking, @Nullable TransactionDecision decision) {
-        blockingLocks.remove(key, blocking);
+        blockingLocks.remove(new LockId(key, blocking.transactionId), blocking);
         Cell.Live next = decision == null ? null : decision.newValues().get(key);
         release(
                 key,

@@ -180,6 +180,7 @@ final class LedgerWorkload extends FaultyNodes {
      * operations.
      */
     int check() {
+        healNetwork();
         Node node = randomNode();
         Call last = new Call("read" + calls.size(), KEYS, logicalTime++);
         calls.add(last);

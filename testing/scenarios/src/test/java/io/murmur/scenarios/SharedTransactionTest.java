@@ -3,6 +3,7 @@ package io.murmur.scenarios;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage.Changes;
@@ -25,6 +26,7 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Message;
 import io.murmur.quorum.QuorumShard;
+import io.murmur.quorum.paxos.TransactionLock;
 import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.Transcript;
@@ -201,6 +203,29 @@ class SharedTransactionTest {
         cluster.world.run(Duration.ofSeconds(4));
         assertThat(cluster.failures).isEmpty();
         assertThat(cluster.isExact()).isTrue();
+    }
+
+    @Test
+    void abandonedLockIsRemovedAlthoughLocalReplicaHasOlderLock() {
+        Cluster cluster = new Cluster(Mutant.NONE);
+        cluster.finish();
+        Key key = Key.of(CACHE, "{a}3");
+        long timestamp = cluster.transactions.keySet().iterator().next().timestamp();
+        for (NodeId node : REPLICAS) {
+            Version id = new Version(node.equals(GUEST) ? timestamp : timestamp + 1, new NodeId(9, 9));
+            Cell lock = new Cell.Live(id, Cell.NEVER, new TransactionLock(id, null, null).value());
+            cluster.onShard(
+                    node,
+                    (shard, deadline) -> shard.receive(
+                            node.equals(HOST) ? GUEST : HOST,
+                            new PeerRequest.Write(0, RING.epoch(), deadline, key, lock)));
+        }
+        cluster.world.run(Duration.ofMillis(20));
+        List<CasOutcome<Boolean>> outcomes = new ArrayList<>();
+        ChangeFunction<Boolean> delete = (current, now) -> new ChangeFunction.Step.Remove<>(true);
+        cluster.onShard(GUEST, (shard, deadline) -> shard.change(key, deadline, delete, outcomes::add));
+        cluster.world.run(Duration.ofSeconds(1));
+        assertThat(outcomes).singleElement().isInstanceOf(CasOutcome.Done.class);
     }
 
     @Test
