@@ -25,7 +25,7 @@ final class CasQueue {
     static final int MAX_OPERATIONS = 1024;
 
     private final CallContext context;
-    private final Deque<CasCall<?>> waiting = new ArrayDeque<>();
+    private final Deque<CasCall<?>> waiting = new ArrayDeque<>(1);
     /** Operations that arrived after the current prepare request was sent. */
     private final Set<CasCall<?>> lateArrivals = new HashSet<>();
     /** Operations that the current prepare request checks for duplicates. */

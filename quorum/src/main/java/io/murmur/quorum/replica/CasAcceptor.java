@@ -15,13 +15,11 @@ import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
 import io.murmur.protocol.Origin;
-import io.murmur.quorum.replica.Lineages.Proposal;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +46,9 @@ public final class CasAcceptor implements PaxosPromises {
 
     /** Number of ancestor links sent with a proposal whose parent cell some replicas may not know. */
     public static final int MAX_ANCESTOR_LINKS = 4;
+
+    /** Maximum number of a key's proposals searched for a retry; enough for the time in which a client retries. */
+    private static final int MAX_SEARCHED_LINKS = 1 << 11;
 
     /** Maximum time by which a ballot that was promised in advance may precede the id of an operation that uses it. */
     static final long MAX_BALLOT_LAG_MILLIS = 50;
@@ -358,14 +359,12 @@ public final class CasAcceptor implements PaxosPromises {
     /** Returns the link from a cell to its parent, or null if it is unknown. */
     @Nullable
     Link linkOf(Key key, Version version) {
-        Proposal known = lineages.of(key).get(version);
-        return known == null ? null : known.link();
+        return lineages.get(key, version);
     }
 
     /** Returns whether this replica recently accepted the proposal with this version. */
     boolean wasAccepted(Key key, Version version) {
-        Proposal known = lineages.of(key).get(version);
-        return known != null && known.isAccepted();
+        return lineages.isAccepted(key, version);
     }
 
     /**
@@ -374,16 +373,10 @@ public final class CasAcceptor implements PaxosPromises {
      * @param after the exclusive lower bound of the versions, or null for only the last few links
      */
     List<Link> links(Key key, @Nullable Version after) {
-        NavigableMap<Version, Proposal> known = lineages.of(key);
-        return after == null
-                ? known.values().stream()
-                        .limit(MAX_ANCESTOR_LINKS)
-                        .map(Proposal::link)
-                        .toList()
-                : known.headMap(after).values().stream()
-                        .limit(PeerReply.MAX_LINKS)
-                        .map(Proposal::link)
-                        .toList();
+        Map<Version, Link> known = after == null
+                ? lineages.since(key, 0, MAX_ANCESTOR_LINKS)
+                : lineages.since(key, after.timestamp(), PeerReply.MAX_LINKS).headMap(after);
+        return List.copyOf(known.values());
     }
 
     private void recordOperation(OperationKey operation, Version cell) {
@@ -450,30 +443,27 @@ public final class CasAcceptor implements PaxosPromises {
      * {@code timestamp}.
      */
     List<Link> linksSince(Key key, long timestamp) {
-        return lineages.of(key).values().stream()
-                .map(Proposal::link)
-                .takeWhile(link -> link.version().timestamp() >= timestamp)
-                .toList();
+        return List.copyOf(lineages.since(key, timestamp, MAX_SEARCHED_LINKS).values());
     }
 
     private void findOperations(
             Key key, Version cell, Origin operation, List<PeerReply.AppliedOperation> done, List<Version> forgotten) {
-        Map<Version, Proposal> lineage = lineages.of(key);
         Version operationId = operation.version();
+        Map<Version, Link> lineage = lineages.since(key, lowestBallot(operationId), MAX_SEARCHED_LINKS);
         Version at = cell;
         while (at != null && canInclude(operationId, at)) {
-            Proposal known = lineage.get(at);
+            Link known = lineage.get(at);
             if (known == null) {
                 forgotten.add(operationId);
                 return;
             }
-            for (PeerReply.AppliedOperation applied : known.link().operations()) {
+            for (PeerReply.AppliedOperation applied : known.operations()) {
                 if (applied.name().equals(operationId)) {
                     done.add(largeResults.restore(key, at, applied));
                     return;
                 }
             }
-            at = known.link().basis();
+            at = known.basis();
         }
     }
 

@@ -10,14 +10,17 @@ import io.murmur.cluster.message.PeerReply.AppliedOperation;
 import io.murmur.cluster.message.PeerReply.Link;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests which proposals a replica discards at its memory limits. */
 class LineagesTest {
 
-    private static final byte[] RESULT = new byte[256];
+    private static final byte[] RESULT = new byte[1024];
 
     /** More proposals than fit in the memory limit. */
     private static final int PROPOSALS = 2 * Lineages.MAX_BYTES / RESULT.length;
@@ -33,13 +36,29 @@ class LineagesTest {
     }
 
     @Test
-    void limitsTheProposalsOfOneKey() {
-        assertThat(addProposals(1).size()).isEqualTo(Lineages.MAX_LENGTH);
+    void retainsFewerProposalsWithoutOperationIds() {
+        for (int i = 0; i < PROPOSALS; i++) {
+            lineages.add(key(0), new Link(link(i).version(), null), true);
+        }
+        assertThat(lineages.since(key(0), 0, PROPOSALS).size()).isEqualTo(Lineages.CAPACITY_WITHOUT_IDS);
     }
 
     @Test
-    void limitsTheNumberOfKeys() {
-        assertThat(addProposals(PROPOSALS).size()).isEqualTo(Lineages.MAX_KEYS);
+    void findsProposalsThatArrivedInAnyOrder() {
+        List<Integer> numbers = new ArrayList<>(IntStream.range(0, 1000).boxed().toList());
+        Collections.shuffle(numbers, new Random(1));
+        numbers.forEach(i -> lineages.add(key(i % 100), link(i), i % 3 == 0));
+
+        for (int i : numbers) {
+            assertThat(lineages.get(key(i % 100), link(i).version())).isEqualTo(link(i));
+            assertThat(lineages.isAccepted(key(i % 100), link(i).version())).isEqualTo(i % 3 == 0);
+            assertThat(lineages.get(key((i + 1) % 100), link(i).version())).isNull();
+        }
+        for (int i = 0; i < 100; i++) {
+            assertThat(lineages.since(key(i), 0, 2).values()).containsExactly(link(900 + i), link(800 + i));
+            assertThat(lineages.since(key(i), link(700 + i).version().timestamp(), 10))
+                    .hasSize(3);
+        }
     }
 
     @Test
@@ -47,7 +66,8 @@ class LineagesTest {
         for (int i = 0; i < PROPOSALS; i++) {
             lineages.add(key(0), link(0), i == 0);
         }
-        assertThat(lineages.of(key(0)).values()).singleElement().matches(Lineages.Proposal::isAccepted);
+        assertThat(lineages.since(key(0), 0, 2)).hasSize(1);
+        assertThat(lineages.isAccepted(key(0), link(0).version())).isTrue();
     }
 
     /** Adds proposals to the keys in turn, and returns the versions that were kept, oldest first. */
@@ -57,7 +77,7 @@ class LineagesTest {
         }
         return IntStream.range(0, keys)
                 .boxed()
-                .flatMap(i -> lineages.of(key(i)).keySet().stream())
+                .flatMap(i -> lineages.since(key(i), 0, PROPOSALS).keySet().stream())
                 .sorted()
                 .toList();
     }
@@ -68,6 +88,9 @@ class LineagesTest {
 
     private static Link link(int number) {
         Version version = version(WALL_MILLIS + number, SECOND);
-        return new Link(version, null, List.of(new AppliedOperation(version, true, RESULT)));
+        return new Link(
+                version,
+                number % 2 == 0 ? null : version(number, SECOND),
+                List.of(new AppliedOperation(version, true, RESULT)));
     }
 }
