@@ -26,6 +26,12 @@ public final class RowCache {
     /** Maximum reinsertions per eviction pass, which bounds it to 0.2 ms even if all rows have been used. */
     private static final int MAX_REINSERTIONS = 1000;
 
+    /** The size of a queue's superseded rows below which they are not worth reclaiming early. */
+    private static final long MIN_SUPERSEDED_BYTES = 1 << 20;
+
+    /** Rows that one write may reclaim or move. More than three, because a third of a queue may be superseded. */
+    private static final int COMPACTION_STEPS = 8;
+
     private final long maxBytes;
     private final PackedCells records;
     private final RowCacheIndex index;
@@ -113,6 +119,9 @@ public final class RowCache {
             } else {
                 index.replace(previous, row, hash);
             }
+            Rows.Queue queue = queueOf(previous);
+            queue.markSuperseded(previous);
+            compact(queue);
         }
         evictToFit();
     }
@@ -122,6 +131,30 @@ public final class RowCache {
         return inMain ? main.add(key, cell, flags | Rows.IN_MAIN, largest) : small.add(key, cell, flags, largest);
     }
 
+    private Rows.Queue queueOf(int row) {
+        return rows.hasFlag(row, Rows.IN_MAIN) ? main : small;
+    }
+
+    /**
+     * Rotates a queue to reclaim its superseded rows. Otherwise, a few values that keep changing their size would fill the
+     * whole cache. A nearly full cache leaves this to eviction, which preserves the order of the rows.
+     */
+    private void compact(Rows.Queue queue) {
+        for (int step = 0;
+                step < COMPACTION_STEPS
+                        && queue.supersededBytes() > Math.max(MIN_SUPERSEDED_BYTES, queue.bytes() / 3)
+                        && bytes() < maxBytes * (1 - SMALL_QUEUE_SHARE);
+                step++) {
+            int oldest = queue.first();
+            int hash = rows.hash(oldest);
+            boolean isCurrent = index.contains(oldest, hash);
+            if (isCurrent) {
+                index.replace(oldest, queue.addCopy(oldest, rows.flags(oldest)), hash);
+            }
+            queue.removeFirst(!isCurrent);
+        }
+    }
+
     private void evictToFit() {
         int reinsertions = 0;
         while (bytes() > maxBytes) {
@@ -129,7 +162,8 @@ public final class RowCache {
             Rows.Queue queue = fromSmall ? small : main;
             int oldest = queue.first();
             int hash = rows.hash(oldest);
-            if (rows.uses(oldest) > 0 && reinsertions < MAX_REINSERTIONS && index.contains(oldest, hash)) {
+            boolean isCurrent = index.contains(oldest, hash);
+            if (isCurrent && rows.uses(oldest) > 0 && reinsertions < MAX_REINSERTIONS) {
                 reinsertions++;
                 int reinserted = main.addCopy(oldest, Rows.IN_MAIN);
                 // A saturated counter keeps one use on promotion: with none, a bounded cache could evict the hot value.
@@ -139,7 +173,7 @@ public final class RowCache {
             } else if (index.remove(oldest, hash) && fromSmall) {
                 addGhost(hash);
             }
-            queue.removeFirst();
+            queue.removeFirst(!isCurrent);
         }
     }
 
@@ -187,6 +221,7 @@ public final class RowCache {
         return index.visitSegment(from, row -> {
             if (filter.test(records.key(rows.record(row)))) {
                 index.remove(row, rows.hash(row));
+                queueOf(row).markSuperseded(row);
             }
         });
     }

@@ -21,6 +21,7 @@ final class Rows implements RowCacheIndex.Keys {
     static final int PROMOTED = 1 << 4;
 
     private static final int USES_MASK = 7;
+
     private static final int ON_HEAP = 1 << 5;
 
     /** Approximate index overhead per row. */
@@ -48,6 +49,7 @@ final class Rows implements RowCacheIndex.Keys {
 
         private final Slabs.Fifo fifo = slabs.new Fifo();
         private long bytes;
+        private long supersededBytes;
 
         /** Appends a row and returns its address, or {@link Slabs#NONE} if it would exceed {@code maxBytes}. */
         int add(Key key, Cell cell, int flags, long maxBytes) {
@@ -80,9 +82,10 @@ final class Rows implements RowCacheIndex.Keys {
             return fifo.first();
         }
 
-        void removeFirst() {
+        void removeFirst(boolean isSuperseded) {
             int row = first();
             bytes -= weight(row);
+            supersededBytes -= isSuperseded ? weight(row) : 0;
             if (hasFlag(row, ON_HEAP)) {
                 onHeap.remove(row);
             }
@@ -91,6 +94,16 @@ final class Rows implements RowCacheIndex.Keys {
 
         long bytes() {
             return bytes;
+        }
+
+        /** Records that a row of this queue has left the index. */
+        void markSuperseded(int row) {
+
+            supersededBytes += weight(row);
+        }
+
+        long supersededBytes() {
+            return supersededBytes;
         }
     }
 
@@ -159,6 +172,10 @@ final class Rows implements RowCacheIndex.Keys {
         slabs.read(row, buffer, PackedCells.BODY_AT);
         slabs.read(row, buffer, PackedCells.keyEnd(buffer));
         return records.hash(buffer);
+    }
+
+    int flags(int row) {
+        return slabs.flags(row);
     }
 
     boolean hasFlag(int row, int flag) {

@@ -95,6 +95,28 @@ class RowCacheTest {
         assertThat(cache.bytes()).isGreaterThanOrEqualTo(held);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1_000, 20_000})
+    void reclaimsSupersededRowsLongBeforeItIsFull(int maxValueBytes) {
+        RowCache cache = new RowCache(LARGE_CAPACITY, new PackedCells());
+        Random random = new Random(1);
+        Map<Key, Cell> last = new HashMap<>();
+        cache.put(number(-1), live(10));
+        for (int use = 0; use < AccessCounters.MAX_USES; use++) {
+            cache.get(number(-1));
+        }
+        for (int step = 0; step < 20_000; step++) {
+            Key key = number(random.nextInt(100));
+            Cell cell = live(random.nextInt(maxValueBytes));
+            last.put(key, cell);
+            cache.put(key, cell);
+        }
+
+        assertThat(cache.bytes()).isLessThan(3 << 20);
+        assertThat(cache.uses(number(-1)).uses()).isEqualTo(AccessCounters.MAX_USES);
+        last.forEach((key, cell) -> assertThat(cache.get(key)).isEqualTo(cell));
+    }
+
     @Test
     void hotValueStillCountsAsUsedAfterPromotion() {
         RowCache cache = new RowCache(100_000, new PackedCells());
