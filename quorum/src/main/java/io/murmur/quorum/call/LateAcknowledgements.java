@@ -126,6 +126,9 @@ public final class LateAcknowledgements {
         } else {
             next.previous = previous;
         }
+        // A dead node in the old generation would otherwise keep all later ones alive.
+        late.previous = null;
+        late.next = null;
         size--;
         bytes -= late.bytes();
     }

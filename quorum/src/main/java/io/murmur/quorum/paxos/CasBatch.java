@@ -44,7 +44,7 @@ final class CasBatch {
     /** Operations that an earlier attempt applied. They complete when this proposal is accepted. */
     private final List<Applied<?>> alreadyApplied = new ArrayList<>();
 
-    private final List<Applied<?>> applied = new ArrayList<>();
+    private final List<Applied<?>> applied = new ArrayList<>(1);
     private Cell state;
     private List<TagGeneration> validTags = List.of();
     private boolean isSpeculative;
@@ -274,8 +274,9 @@ final class CasBatch {
                 records.add(done);
             }
         }
-        List<PeerReply.AppliedOperation> done = PeerReply.AppliedOperation.fitInMessage(records.iterator(), result);
-        List<Link> lineage = new ArrayList<>();
+        List<PeerReply.AppliedOperation> done =
+                records.isEmpty() ? List.of() : PeerReply.AppliedOperation.fitInMessage(records.iterator(), result);
+        List<Link> lineage = new ArrayList<>(1);
         Link link = new Link(result.version(), current == null ? null : current.version(), done);
         while (link != null && lineage.size() <= CasAcceptor.MAX_ANCESTOR_LINKS) {
             lineage.add(link);

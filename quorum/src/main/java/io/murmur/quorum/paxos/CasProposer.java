@@ -240,6 +240,8 @@ final class CasProposer implements PendingOperation {
         if (local != null && canUseFastPath(plan) && tryFastPath(local.cell(), plan)) {
             return;
         }
+        // The local replica may still be storing the result of the previous operation.
+        isFollowUp |= local == null && context.replica().hasPromise(key);
         ballot = context.hybridClock().stamp();
         if (nextRound(Phase.PREPARING, plan)) {
             List<Origin> origins = queue.originsToCheck(doubts.calls());
@@ -616,7 +618,8 @@ final class CasProposer implements PendingOperation {
             context.counters().countChangeInOneTrip();
         }
         boolean hadConflict = timer.recordSuccess();
-        if (!hadConflict) {
+        // After a conditional accept, the next operation can take the fast path again.
+        if (!hadConflict && (accepted.next() != null || !round.isConditional())) {
             shared.preparedBallots()
                     .put(
                             key,

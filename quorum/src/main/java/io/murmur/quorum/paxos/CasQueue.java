@@ -27,9 +27,9 @@ final class CasQueue {
     private final CallContext context;
     private final Deque<CasCall<?>> waiting = new ArrayDeque<>(1);
     /** Operations that arrived after the current prepare request was sent. */
-    private final Set<CasCall<?>> lateArrivals = new HashSet<>();
+    private Set<CasCall<?>> lateArrivals = Set.of();
     /** Operations that the current prepare request checks for duplicates. */
-    private final Set<CasCall<?>> checkedForDuplicates = new HashSet<>();
+    private Set<CasCall<?>> checkedForDuplicates = Set.of();
 
     CasQueue(CallContext context) {
         this.context = context;
@@ -46,7 +46,7 @@ final class CasQueue {
     }
 
     List<CasCall<?>> all() {
-        return List.copyOf(waiting);
+        return waiting.size() == 1 ? List.of(waiting.getFirst()) : List.copyOf(waiting);
     }
 
     /** Returns whether any operation may run while a transaction holds {@code lock}. */
@@ -71,6 +71,7 @@ final class CasQueue {
     void add(CasCall<?> call, boolean isAfterPrepare) {
         waiting.add(call);
         if (isAfterPrepare) {
+            lateArrivals = lateArrivals.isEmpty() ? new HashSet<>() : lateArrivals;
             lateArrivals.add(call);
         }
     }
@@ -89,7 +90,7 @@ final class CasQueue {
 
     /** Marks all queued operations as having arrived before the next prepare request. */
     void onRoundStart() {
-        lateArrivals.clear();
+        lateArrivals = Set.of();
     }
 
     /** Returns whether an operation was queued before the current prepare request was sent. */
@@ -173,7 +174,7 @@ final class CasQueue {
      */
     List<Origin> originsToCheck(Set<CasCall<?>> inDoubt) {
         inDoubt.forEach(CasCall::markPossibleRetry);
-        checkedForDuplicates.clear();
+        checkedForDuplicates = new HashSet<>();
         List<Origin> originsToCheck = new ArrayList<>();
         for (CasCall<?> call : waiting) {
             Origin origin = call.origin();

@@ -28,7 +28,7 @@ final class CasRound {
     private final ResponseTracker responses;
     private final long startedNanos;
     /** The promises received; empty in the accept phase. */
-    private final PrepareResponses promised;
+    private @Nullable PrepareResponses promised;
 
     private final CallContext context;
     private final QuorumRule rule;
@@ -64,7 +64,6 @@ final class CasRound {
         this.learners = level.equals(Level.LOCAL_SERIAL) ? plan.remoteReplicas() : 0;
         this.responses = new ResponseTracker(plan, rule, alive);
         this.startedNanos = context.now();
-        this.promised = new PrepareResponses(plan.size());
 
         this.alive = alive & ~learners;
     }
@@ -82,6 +81,9 @@ final class CasRound {
     }
 
     PrepareResponses promised() {
+        if (promised == null) {
+            promised = new PrepareResponses(plan.size());
+        }
         return promised;
     }
 
@@ -123,6 +125,11 @@ final class CasRound {
                 && (plan.localMask() & ~contacted) != 0;
     }
 
+    /** Returns whether this round has sent a conditional accept request. */
+    boolean isConditional() {
+        return request instanceof PeerRequest.Accept accept && accept.basis() != null;
+    }
+
     /** Asks the peers whether they hold the same settled cell as the local replica. */
     void confirm(TraceRecorder trace, PeerRequest.ReadDigest read, @Nullable Cell local) {
         expected = local == null ? null : Digest.of(local);
@@ -141,7 +148,7 @@ final class CasRound {
                 if (!(request instanceof PeerRequest.Prepare)) {
                     return false;
                 }
-                promised.add(index, promise);
+                promised().add(index, promise);
                 responses.acknowledge(index);
             }
             case PeerReply.Accepted ignored -> {
@@ -262,12 +269,12 @@ final class CasRound {
 
     /** Returns the replicas whose promise reported exactly this cell. */
     int holdersOf(@Nullable Cell current) {
-        return promised.holdersOf(current) & responses.acknowledged();
+        return promised().holdersOf(current) & responses.acknowledged();
     }
 
     /** Returns whether every operation with a higher ballot is certain to see the cell. */
     boolean isSettled(Cell current) {
-        return rule.isMetBy(promised.settled() & holdersOf(current), plan);
+        return rule.isMetBy(promised().settled() & holdersOf(current), plan);
     }
 
     /**

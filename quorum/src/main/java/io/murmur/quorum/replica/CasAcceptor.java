@@ -20,6 +20,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -73,7 +74,7 @@ public final class CasAcceptor implements PaxosPromises {
 
     private long highestPromise;
     /** The current promise of each key, oldest first. */
-    private final Map<Key, Promise> promises = new LinkedHashMap<>();
+    private final SequencedMap<Key, Promise> promises = new LinkedHashMap<>();
     /** Total size of the keys that have a promise. */
     private long bytes;
 
@@ -240,10 +241,8 @@ public final class CasAcceptor implements PaxosPromises {
         Promise promise = previous == null
                 ? new Promise(ballot, requestId, null, isPromisedAhead, evictions[key.slot()])
                 : new Promise(ballot, requestId, previous.unsettled, isPromisedAhead, previous.evictionsBefore);
-        // Remove first, so that the key moves to the end of the eviction order.
-        remove(key);
-        promises.put(key, promise);
-        bytes += key.bytes().length;
+        promises.putLast(key, promise);
+        bytes += previous == null ? key.bytes().length : 0;
         updateHighestPromise(promise.ballot.timestamp());
         while (promises.size() > MAX_KEYS || bytes > MAX_BYTES) {
             Map.Entry<Key, Promise> oldest = promises.entrySet().iterator().next();
@@ -465,6 +464,10 @@ public final class CasAcceptor implements PaxosPromises {
             }
             at = known.basis();
         }
+    }
+
+    boolean hasPromise(Key key) {
+        return promises.containsKey(key);
     }
 
     /** Returns the number of promises in memory. */

@@ -348,6 +348,11 @@ public final class Replica {
         return acceptor.linkOf(key, version);
     }
 
+    /** Returns whether a ballot is promised for the key, and no cell with that ballot has been stored yet. */
+    public boolean hasPromise(Key key) {
+        return acceptor.hasPromise(key);
+    }
+
     /**
      * Promises the ballot of this shard's own proposal, which must be based on a {@link #readFromMemory} in the same
      * task. Returns false if the promise would not be durable yet, is preempted, or is for a duplicate operation.
