@@ -13,7 +13,7 @@ final class HeapPolicy {
     private static final int MIN_HEADROOM_REGIONS = 16;
 
     /** The headroom holds the promotions of about this period, which spaces out marking cycles in a bulk load. */
-    private static final long PROMOTION_MILLIS = 10_000;
+    private static final long PROMOTION_MILLIS = 3_000;
 
     /** A node is idle after this time without a collection. G1's periodic collection then releases the headroom. */
     private static final long IDLE_MILLIS = 30_000;

@@ -45,7 +45,7 @@ class HeapPolicyTest {
             collections++;
             sample(live + i % 2 * 20L);
         }
-        assertThat(heap).isGreaterThan(250);
+        assertThat(heap).isGreaterThan(150);
 
         runBusy(60);
         assertThat(heap).isLessThan(135);
