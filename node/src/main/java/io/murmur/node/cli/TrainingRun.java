@@ -12,6 +12,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -28,6 +29,8 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -47,6 +50,9 @@ public final class TrainingRun implements AutoCloseable {
     /** A rate limiter. */
     private static final String SCRIPT =
             "local n = redis.call('INCR', KEYS[1]) redis.call('PEXPIRE', KEYS[1], ARGV[1]) return n";
+
+    /** Moves a unit between two counters, which needs a multi-key transaction. */
+    private static final String TRANSFER_SCRIPT = "redis.call('DECR', KEYS[1]) return redis.call('INCR', KEYS[2])";
 
     private static final List<String> HANDSHAKE_COMMANDS = List.of(
             "HELLO 3",
@@ -125,6 +131,7 @@ public final class TrainingRun implements AutoCloseable {
             }
             runRedisLoad(node("a").respPort());
             runAtomicRedisLoad(node("a").respPort());
+            runTransactions();
             runKeyScans(node("a").respPort());
             sendHandshakeCommands(node("a").respPort());
             cache.clear();
@@ -316,6 +323,31 @@ public final class TrainingRun implements AutoCloseable {
                 }
                 exchange(socket, replies, pipeline.toString());
             }
+        }
+    }
+
+    /** Changes the same two keys through all founders at once, so that they share transactions. */
+    private void runTransactions() {
+        int clients = 2 * FOUNDERS;
+        try (ExecutorService threads = Executors.newFixedThreadPool(clients)) {
+            List<CompletableFuture<Void>> loads = new ArrayList<>();
+            for (int client = 0; client < clients; client++) {
+                int port = node(founders().get(client % FOUNDERS)).respPort();
+                loads.add(CompletableFuture.runAsync(() -> sendTransfers(port), threads));
+            }
+            loads.forEach(CompletableFuture::join);
+        }
+    }
+
+    private void sendTransfers(int port) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            BufferedReader replies =
+                    new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII));
+            for (int call = 0; call < requestsPerPhase / 40; call++) {
+                exchange(socket, replies, command("EVAL", TRANSFER_SCRIPT, "2", "{stock}:free", "{stock}:sold"));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
