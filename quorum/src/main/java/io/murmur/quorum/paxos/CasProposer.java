@@ -238,6 +238,10 @@ final class CasProposer implements PendingOperation {
             return;
         }
         if (local != null && canUseFastPath(plan) && tryFastPath(local.cell(), plan)) {
+            if (prepared != null && phase == Phase.CONFIRMING) {
+                // A confirmation sends no ballot, so the next change can still use the prepared one.
+                shared.preparedBallots().put(key, prepared);
+            }
             return;
         }
         // The local replica may still be storing the result of the previous operation.
