@@ -113,14 +113,15 @@ class SharedTransactionTest {
 
     @ParameterizedTest
     @EnumSource(names = {"HOST_KILLED_BEFORE_COMMIT", "HOST_KILLED_AFTER_COMMIT"})
-    void failedHostBlocksKeysNoLongerThanAnyLockHolder(Fault fault) {
+    void guestsDoNotWaitAgainForTheLocksOfFailedHost(Fault fault) {
         Cluster cluster = new Cluster(Mutant.NONE);
         cluster.inject(fault);
         cluster.transactions.clear();
+        // The timeouts for the host (250 ms) and for its locks (400 ms) must not add up.
         assertThat(cluster.world.runUntil(
                         () -> cluster.transactions.keySet().stream()
                                 .anyMatch(id -> !id.node().equals(HOST)),
-                        Duration.ofMillis(400)))
+                        Duration.ofMillis(600)))
                 .isTrue();
     }
 
@@ -182,7 +183,12 @@ class SharedTransactionTest {
     @ParameterizedTest
     @EnumSource(names = {"NONE", "SKIP_TRANSACTION_FENCE"})
     void fencedHostCannotCommit(Mutant mutant) {
-        Cluster cluster = new Cluster(mutant);
+        // The host's commit races with the guests, so only about half of the schedules need the fence.
+        assertThat(IntStream.rangeClosed(1, 8).allMatch(seed -> isExactAfterLateCommit(new Cluster(mutant, seed))))
+                .isEqualTo(mutant == Mutant.NONE);
+    }
+
+    private static boolean isExactAfterLateCommit(Cluster cluster) {
         Predicate<Message> isCommit = message ->
                 message instanceof PeerRequest.Accept accept && Mutant.decidedTransaction(accept.cell()) != null;
         cluster.deliver(GUEST, HOST, cluster.intercept(Changes.class));
@@ -190,7 +196,7 @@ class SharedTransactionTest {
         cluster.intercept(isCommit);
         cluster.world.stall(HOST, Duration.ofMillis(600));
         cluster.world.after(Duration.ofMillis(100), heal);
-        assertThat(cluster.isExact()).isEqualTo(mutant == Mutant.NONE);
+        return cluster.isExact();
     }
 
     /** A transaction takes longer than a guest waits for a silent host. A disk factor of 1 means up to 2 ms. */
@@ -270,7 +276,11 @@ class SharedTransactionTest {
         private int valueBytes = Integer.BYTES;
 
         Cluster(Mutant mutant) {
-            world = new World(1, WorldSettings.DEFAULT, environment -> start(environment, mutant), Transcript.NONE);
+            this(mutant, 1);
+        }
+
+        Cluster(Mutant mutant, long seed) {
+            world = new World(seed, WorldSettings.DEFAULT, environment -> start(environment, mutant), Transcript.NONE);
             MEMBERS.forEach(member -> world.addNode(member.id(), member.name()));
             world.publish(RING);
             world.startAll();
