@@ -64,7 +64,8 @@ final class Handover {
 
     void start() {
         Ring ring = context.environment().ring().current();
-        boolean isDropped = ring.isClosed(cache) || !(ring.caches().containsKey(cache) || Caches.isInternal(cache));
+        String base = Key.baseCache(cache);
+        boolean isDropped = ring.isClosed(base) || !(ring.caches().containsKey(base) || Caches.isInternal(base));
         if (isDropped) {
             callback.accept(true);
         } else {

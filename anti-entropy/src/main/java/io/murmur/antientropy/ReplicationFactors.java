@@ -1,6 +1,6 @@
 package io.murmur.antientropy;
 
-import io.murmur.model.ClearMark;
+import io.murmur.model.Key;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -64,7 +64,7 @@ final class ReplicationFactors {
     }
 
     int of(String cache) {
-        Integer known = byName.get(ClearMark.cacheOf(cache));
+        Integer known = byName.get(Key.baseCache(cache));
         return known == null ? counts.get(counts.size() - 1) : known;
     }
 

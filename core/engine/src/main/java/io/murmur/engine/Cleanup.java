@@ -3,7 +3,7 @@ package io.murmur.engine;
 import io.murmur.cluster.Loop;
 import io.murmur.model.CacheRange;
 import io.murmur.model.CacheSettings;
-import io.murmur.model.ClearMark;
+import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
 import java.time.Duration;
@@ -88,7 +88,7 @@ public final class Cleanup {
 
     /** Returns a cache's replication factor. Internal, dropped and future caches count as stored on all owners. */
     private static int replicasOf(Ring ring, String cache) {
-        CacheSettings settings = ring.caches().get(ClearMark.cacheOf(cache));
+        CacheSettings settings = ring.caches().get(Key.baseCache(cache));
         return settings == null ? ring.replicas() : settings.replicas();
     }
 

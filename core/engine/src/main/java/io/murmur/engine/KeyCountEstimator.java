@@ -3,6 +3,7 @@ package io.murmur.engine;
 import io.murmur.cache.eviction.ShardSample;
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
+import io.murmur.model.CompanionCache;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
 import java.util.HashMap;
@@ -85,7 +86,7 @@ final class KeyCountEstimator {
                         ring,
                         partition -> partition % shards.size() == shard.index()
                                 && ring.isOwner(self, partition, ring.replicas()),
-                        name -> true,
+                        name -> !CompanionCache.is(name),
                         SAMPLE_SIZE,
                         found -> counts.complete(found == null ? Map.of() : count(found))));
         return counts;

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The definition of a named cache (a keyspace in Cassandra), with the defaults for its requests.
  *
- * @param name 1 to 64 characters from {@code a-z A-Z 0-9 . _ -}
+ * @param name 1 to 64 characters from {@code a-z A-Z 0-9 . _ -}, or the name of a {@link CompanionCache}
  * @param replicas the replication factor per region, from 1 to that of the ring
  * @param readLevel the default consistency level for reads
  * @param writeLevel the default consistency level for writes
@@ -49,7 +49,7 @@ public record CacheSettings(
         // Every request compares its cache name several times, which is fastest for the same instance.
         name = name.intern();
         events = Set.copyOf(events);
-        if (!isValidName(name)) {
+        if (!isValidName(CompanionCache.parentOf(name))) {
             throw new IllegalArgumentException(
                     "cache name must be 1 to 64 characters from a-z A-Z 0-9 . _ - but was '" + name + "'");
         }
@@ -89,6 +89,7 @@ public record CacheSettings(
         return new CacheSettings(name, replicas, readLevel, writeLevel, durability, timeToLive, other, events);
     }
 
+    /** Returns whether users may give a cache this name. */
     public static boolean isValidName(String name) {
         int length = name.length();
         if (length == 0 || length > MAX_NAME_LENGTH) {

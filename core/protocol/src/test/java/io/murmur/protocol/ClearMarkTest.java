@@ -3,6 +3,7 @@ package io.murmur.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.ClearMark;
+import io.murmur.model.CompanionCache;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
 import io.murmur.protocol.wire.CellCodec;
@@ -27,7 +28,7 @@ class ClearMarkTest {
 
     @Test
     void roundTripsKeyWithLongestCacheName() {
-        Key key = ClearMark.key("c".repeat(64), 7, 15);
+        Key key = ClearMark.key(CompanionCache.of("c".repeat(64)), 7, 15);
         WireWriter out = new WireWriter();
         CellCodec.writeKey(out, key);
 

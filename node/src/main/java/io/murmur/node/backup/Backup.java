@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
 import io.murmur.storage.sstable.SavedFile;
 import java.time.Duration;
@@ -72,7 +71,7 @@ public record Backup(
     /** Returns whether a file came from a replica of {@code key}. A restore ignores the key in other files. */
     boolean isFromReplica(SavedFile file, Key key) {
         Matcher name = FILE.matcher(file.name());
-        return name.matches() && owners.isOwner(name.group(1), key.slot(), replicasOf(ClearMark.cacheOf(key.cache())));
+        return name.matches() && owners.isOwner(name.group(1), key.slot(), replicasOf(Key.baseCache(key.cache())));
     }
 
     private int replicasOf(String cache) {

@@ -4,6 +4,7 @@ import io.murmur.engine.ClusterView;
 import io.murmur.engine.Engine;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Clock;
+import io.murmur.model.CompanionCache;
 import io.murmur.model.Database;
 import io.murmur.model.Level;
 import io.murmur.model.NodeId;
@@ -120,7 +121,7 @@ public final class CacheAdmin {
     public CompletableFuture<CacheSettings> set(String name, List<String> assignments) {
         return withRing(ring -> {
             CacheSettings previous = caches.get(name);
-            if (previous == null || name.equals(Caches.FUNCTIONS)) {
+            if (previous == null || Caches.isInternal(name)) {
                 return unknown(name);
             }
             CacheSettings requested = CacheSettingsParser.override(previous, assignments, Ring.MAX_CONFIGURED_REPLICAS);
@@ -143,7 +144,7 @@ public final class CacheAdmin {
 
     /** Removes all entries that were written to a cache before this call. Waits for the regions of its write level. */
     public CompletableFuture<Void> clear(String name) {
-        return clear(name, null);
+        return Caches.isInternal(name) ? unknown(name) : clear(name, null);
     }
 
     private CompletableFuture<Void> clear(String name, @Nullable Level level) {
@@ -156,7 +157,7 @@ public final class CacheAdmin {
         engine.call(clear, now, loop, reply -> {
             if (((ClientReply.One) reply).result() instanceof ClientReply.Failed failed) {
                 cleared.completeExceptionally(new Refused(
-                        "cache '" + name + "' may still contain old values ("
+                        "cache '" + CompanionCache.parentOf(name) + "' may still contain old values ("
                                 + failed.failure().message() + "); retry when enough nodes are reachable",
                         false));
             } else {
@@ -179,9 +180,17 @@ public final class CacheAdmin {
                     : propose(new CacheChange.Close(name))
                             .thenCompose(ignored -> dropDatabases(name))
                             .thenCompose(ignored -> clear(name, Level.QUORUM))
+                            .thenCompose(ignored -> clearCompanion(name))
                             .thenCompose(ignored -> propose(new CacheChange.Drop(name)))
                             .thenApply(ignored -> null);
         });
+    }
+
+    private CompletableFuture<Void> clearCompanion(String parent) {
+        String name = CompanionCache.of(parent);
+        return caches.getIncludingClosed(name) == null
+                ? CompletableFuture.completedFuture(null)
+                : clear(name, Level.QUORUM);
     }
 
     private CompletableFuture<Void> dropDatabases(String parent) {

@@ -3,7 +3,9 @@ package io.murmur.quorum.call;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit.Eviction;
 import io.murmur.model.Cell;
+import io.murmur.model.CompanionCache;
 import io.murmur.model.Key;
+import io.murmur.model.Limits;
 import io.murmur.model.Marker;
 import io.murmur.model.ReservedKey;
 import io.murmur.model.TagRecord;
@@ -71,13 +73,18 @@ public final class CallLimits {
     public @Nullable Failure replacementRejection(Key key, byte[] value, Cell.@Nullable Live current) {
         // A full cache still accepts a change that does not grow the value, such as a new TTL.
         boolean isNoLarger = current != null && value.length <= current.value().length;
-        if (isNoLarger) {
+        if (isNoLarger || isExempt(key.cache(), value)) {
             return null;
         }
         // Change-feed consumers must be able to commit their position, or they could not free capacity.
         return fullCaches.contains(key.cache()) && (!ReservedKey.isReserved(key) || TagRecord.isKey(key))
                 ? new Failure.CacheFull(key.cache())
                 : rejection(value);
+    }
+
+    /** Returns whether a value is internal data, to which the configured limits do not apply. */
+    private static boolean isExempt(String cache, byte[] value) {
+        return CompanionCache.is(cache) && value.length <= Limits.VALUE_CEILING_BYTES;
     }
 
     /** Returns a failure if a value in its stored form exceeds the size limit, otherwise null. */
@@ -131,6 +138,9 @@ public final class CallLimits {
 
     /** Returns why a client's put must be rejected, or null if it is allowed. */
     public @Nullable Failure rejection(String cache, byte[] value, long timeToLiveMillis) {
+        if (isExempt(cache, value)) {
+            return rejection(timeToLiveMillis);
+        }
         return fullCaches.contains(cache) ? new Failure.CacheFull(cache) : rejection(value, timeToLiveMillis);
     }
 
@@ -159,7 +169,7 @@ public final class CallLimits {
         if (cache == null) {
             return QuorumFailures.unknownCache(key.cache());
         }
-        if (key.bytes().length > settings.limits().maxKeyBytes()) {
+        if (key.bytes().length > settings.limits().maxKeyBytes() && !CompanionCache.is(key.cache())) {
             return new Failure.BadRequest("key too large: " + key.bytes().length + " bytes; at most "
                     + settings.limits().maxKeyBytes() + " are allowed (limits.max-key-bytes)");
         }

@@ -350,7 +350,7 @@ public final class RespPort implements RespServer.Host {
     private @Nullable CacheSettings byPrefix(byte[] key) {
         for (int end = 0; end < key.length && end <= CacheSettings.MAX_NAME_LENGTH; end++) {
             if (key[end] == ':') {
-                return node.caches().get(new String(key, 0, end, US_ASCII));
+                return node.caches().getForClient(new String(key, 0, end, US_ASCII));
             }
         }
         return null;

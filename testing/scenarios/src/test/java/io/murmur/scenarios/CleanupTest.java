@@ -13,6 +13,7 @@ import io.murmur.cluster.message.SyncRequest;
 import io.murmur.engine.Engine;
 import io.murmur.model.CacheRange;
 import io.murmur.model.Cell;
+import io.murmur.model.CompanionCache;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.Level;
@@ -42,6 +43,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -168,6 +170,42 @@ class CleanupTest {
                 .forEach(expected::add);
         assertThat(cluster.storedValues()).containsExactlyInAnyOrderElementsOf(expected);
         assertThat(cluster.values(keys)).containsOnly(2);
+    }
+
+    @Test
+    void companionFollowsTheFactorOfItsParent() {
+        Cluster cluster = new Cluster(Mutant.NONE, SimulationProfile.LONG);
+        String parent = ClusterScenario.SMALL.name();
+        List<Key> keys = cluster.putInCompanion(SEED, parent, Level.ALL);
+
+        cluster.request(new RingChange.SetReplicas(parent, 3));
+        cluster.world.run(Duration.ofSeconds(30));
+        assertThat(cluster.storedValues()).containsAll(keys);
+
+        cluster.request(new RingChange.SetReplicas(parent, 1));
+        cluster.await(() -> cluster.former().cleanup().pendingPartitions() > 0);
+        cluster.world.run(Duration.ofSeconds(5));
+        Ring ring = Objects.requireNonNull(cluster.world.newestRing());
+        List<Key> stored = cluster.storedValues();
+        assertThat(keys).allMatch(key -> stored.contains(key) == ring.isOwner(FORMER, ring.partitionOf(key.slot()), 1));
+    }
+
+    @Test
+    void handsOverCompanionWrites() {
+        Cluster cluster = new Cluster(Mutant.NONE, SimulationProfile.ROUNDS_ALONE);
+        cluster.canShareCells = false;
+        List<Key> keys = cluster.putInCompanion(FORMER, ClusterScenario.CACHE.name(), Level.ONE);
+        cluster.join();
+        cluster.world.crash(FORMER);
+        cluster.canShareCells = true;
+        cluster.world.start(FORMER);
+
+        cluster.awaitCleanup();
+
+        assertThat(cluster.moved(keys))
+                .isNotEmpty()
+                .map(key -> cluster.call(SEED, deadline -> new ClientRequest.Get(0, 0, deadline, key, Level.ALL)))
+                .allMatch(result -> result instanceof ClientReply.Value value && value.cell() != null);
     }
 
     @Test
@@ -370,6 +408,29 @@ class CleanupTest {
                         return cell == null ? 0 : (int) cell.value()[0];
                     })
                     .toList();
+        }
+
+        List<Key> putInCompanion(NodeId node, String parent, Level level) {
+            List<Key> keys = KEYS.stream()
+                    .map(key -> new Key(CompanionCache.of(parent), key.bytes()))
+                    .toList();
+            for (Key key : keys) {
+                assertThat(call(node, deadline -> new ClientRequest.Put(0, 0, deadline, key, new byte[1], 0, level)))
+                        .isInstanceOf(ClientReply.Written.class);
+            }
+            return keys;
+        }
+
+        /** Runs a request inside a node, where it may name a companion cache. */
+        ClientReply.Result call(NodeId node, LongFunction<ClientRequest> withDeadline) {
+            world.runInProcess(node, process -> {
+                Engine engine = ((MurmurProcess) process).engine();
+                long now = engine.clock().monotonicNanos();
+                ClientRequest request = withDeadline.apply(now + TIMEOUT.toNanos());
+                engine.call(request, now, Runnable::run, reply -> replies.add((ClientReply.One) reply));
+            });
+            await(() -> !replies.isEmpty());
+            return replies.remove().result();
         }
 
         private long deadline() {

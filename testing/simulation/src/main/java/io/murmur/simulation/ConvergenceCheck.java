@@ -87,7 +87,7 @@ final class ConvergenceCheck {
     private @Nullable String unownedCell(Ring ring, Map<NodeId, ReplicaContents> all) {
         for (Map.Entry<NodeId, ReplicaContents> node : all.entrySet()) {
             for (Key key : node.getValue().cells().keySet()) {
-                CacheSettings cache = ring.caches().get(key.cache());
+                CacheSettings cache = ring.caches().get(Key.baseCache(key.cache()));
                 int replicas = cache == null ? ring.replicas() : cache.replicas();
                 if (!ClearMark.isKey(key) && !ring.isOwner(node.getKey(), ring.partitionOf(key.slot()), replicas)) {
                     return world.formatter().of(node.getKey()) + " holds " + key;
@@ -170,7 +170,7 @@ final class ConvergenceCheck {
             Objects.requireNonNull(all.get(owner)).cells().forEach((key, cell) -> {
                 boolean isWithin = key.slot() >= first
                         && key.slot() <= last
-                        && ClearMark.cacheOf(key.cache()).equals(cache.name());
+                        && Key.baseCache(key.cache()).equals(cache.name());
                 if (isWithin && !PurgeBoundaries.isPurgeable(cell, maxPurgeBoundary(all, owners, key.slot()))) {
                     served.put(key, cell);
                 }

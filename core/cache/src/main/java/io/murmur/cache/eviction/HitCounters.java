@@ -1,6 +1,7 @@
 package io.murmur.cache.eviction;
 
 import io.murmur.model.Cell;
+import io.murmur.model.CompanionCache;
 import io.murmur.model.Key;
 import io.murmur.model.ReservedKey;
 import java.util.HashMap;
@@ -113,6 +114,7 @@ final class HitCounters {
     /** Returns the hit and miss counts by cache name. */
     Map<String, CacheUsage> hits() {
         return hits.values().stream()
+                .filter(stats -> !CompanionCache.is(stats.cache))
                 .collect(Collectors.toMap(
                         stats -> stats.cache,
                         stats -> new CacheUsage(

@@ -2,6 +2,7 @@ package io.murmur.model.ring;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit;
+import io.murmur.model.CompanionCache;
 import io.murmur.model.Database;
 import io.murmur.model.Durability;
 import io.murmur.model.Level;
@@ -14,7 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,8 +48,10 @@ public final class Caches {
      * The cache definitions of one ring.
      *
      * @param closed the caches that are being dropped
+     * @param companions the companions of all caches, open or closed; empty below cluster version 3
      */
-    private record Definitions(Map<String, CacheSettings> open, Map<String, CacheSettings> closed) {
+    private record Definitions(
+            Map<String, CacheSettings> open, Map<String, CacheSettings> closed, Map<String, CacheSettings> companions) {
 
         @Nullable
         CacheSettings inherited(String name) {
@@ -60,7 +65,11 @@ public final class Caches {
     private Caches(Map<String, CacheSettings> configured, long maxBytes) {
         this.maxBytes = maxBytes;
         this.configured = new LinkedHashMap<>(configured);
-        this.definitions = new Definitions(this.configured, Map.of());
+        this.definitions = new Definitions(this.configured, Map.of(), companionsOf(configured.values().stream()));
+    }
+
+    private static Map<String, CacheSettings> companionsOf(Stream<CacheSettings> parents) {
+        return parents.map(CompanionCache::settings).collect(Collectors.toMap(CacheSettings::name, cache -> cache));
     }
 
     /** Creates an instance from the configured caches, without a node-wide size limit. */
@@ -93,8 +102,11 @@ public final class Caches {
         }
         functions = new CacheSettings(FUNCTIONS, ring.replicas(), Level.QUORUM, Level.QUORUM, Durability.FSYNC, null);
         Definitions previous = definitions;
-        definitions = new Definitions(open, closed);
-        if (!definitions.equals(previous)) {
+        Map<String, CacheSettings> companions = ring.version() < ClusterVersion.V3
+                ? Map.of()
+                : companionsOf(Stream.concat(ring.caches().values().stream(), Stream.of(functions)));
+        definitions = new Definitions(open, closed, companions);
+        if (!open.equals(previous.open) || !closed.equals(previous.closed)) {
             listeners.forEach(Runnable::run);
         }
     }
@@ -109,7 +121,7 @@ public final class Caches {
 
     /** Returns whether the name is reserved for an internal cache. */
     public static boolean isInternal(String name) {
-        return name.equals(FUNCTIONS) || name.equals(LOCKS);
+        return name.equals(FUNCTIONS) || name.equals(LOCKS) || CompanionCache.is(name);
     }
 
     /** Returns the settings of {@link #LOCKS}, which has as many replicas as the ring allows. */
@@ -117,10 +129,22 @@ public final class Caches {
         return new CacheSettings(LOCKS, ring.replicas(), Level.SERIAL, Level.SERIAL, Durability.FSYNC, null);
     }
 
-    /** Returns a cache's settings, or null if no such cache is open. */
+    /** Returns a cache's settings, or null if no such cache is open. A {@link CompanionCache} is open with its parent. */
     public @Nullable CacheSettings get(String name) {
-        CacheSettings open = definitions.open.get(name);
-        return open == null && name.equals(FUNCTIONS) ? functions : open;
+        Definitions current = definitions;
+        CacheSettings open = current.open.get(name);
+        if (open != null) {
+            return open;
+        }
+        if (name.equals(FUNCTIONS)) {
+            return functions;
+        }
+        return current.closed.containsKey(CompanionCache.parentOf(name)) ? null : current.companions.get(name);
+    }
+
+    /** Like {@link #get}, but returns null for a {@link CompanionCache}. Use it for a name that a client has sent. */
+    public @Nullable CacheSettings getForClient(String name) {
+        return CompanionCache.is(name) ? null : get(name);
     }
 
     /**
@@ -134,10 +158,15 @@ public final class Caches {
 
     /**
      * Returns the settings of an open cache, or of a Redis database that
-     * {@linkplain #unusedDatabase has not been created yet}. Returns null for any other name.
+     * {@linkplain #unusedDatabase has not been created yet}, or of the companion of either. Returns null for any other
+     * name. Ignores the cluster version, because a coordinator may have a newer ring than its replica.
      */
     public @Nullable CacheSettings getOrUnusedDatabase(String name) {
         CacheSettings cache = get(name);
+        if (cache == null && CompanionCache.is(name)) {
+            CacheSettings parent = getOrUnusedDatabase(CompanionCache.parentOf(name));
+            return parent == null ? null : CompanionCache.settings(parent);
+        }
         return cache == null ? definitions.inherited(name) : cache;
     }
 
@@ -160,10 +189,10 @@ public final class Caches {
     public @Nullable CacheSettings getIncludingClosed(String name) {
         Definitions current = definitions;
         CacheSettings open = current.open.get(name);
-        return open == null ? current.closed.get(name) : open;
+        return open != null ? open : (CompanionCache.is(name) ? current.companions : current.closed).get(name);
     }
 
-    /** Returns all open caches, with the configured ones first. */
+    /** Returns all open caches except internal ones, with the configured ones first. */
     public Collection<CacheSettings> all() {
         return Collections.unmodifiableCollection(definitions.open.values());
     }
@@ -183,7 +212,7 @@ public final class Caches {
         return Collections.unmodifiableSet(definitions.open.keySet());
     }
 
-    /** Returns each cache's replication factor by name, including caches that are being dropped. */
+    /** Returns each cache's replication factor by name, including caches that are being dropped. Omits companions. */
     public Map<String, Integer> replicas() {
         Definitions current = definitions;
         Map<String, Integer> replicas = new HashMap<>();

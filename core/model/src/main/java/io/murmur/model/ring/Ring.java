@@ -1,6 +1,7 @@
 package io.murmur.model.ring;
 
 import io.murmur.model.CacheSettings;
+import io.murmur.model.CompanionCache;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import java.util.ArrayList;
@@ -366,6 +367,9 @@ public final class Ring {
      */
     public Replication replication(String cache, int defaultReplicas) {
         Replication defined = replications.get(cache);
+        if (defined == null) {
+            defined = replications.get(CompanionCache.parentOf(cache));
+        }
         return defined == null ? replication(defaultReplicas) : defined;
     }
 

@@ -1,5 +1,6 @@
 package io.murmur.protocol.wire;
 
+import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
@@ -19,7 +20,9 @@ public final class CellCodec {
     /** Tag that precedes an internally rewritten cell. The version of the key's last change follows the tag. */
     private static final int REWRITE = 4;
 
-    private static final int MAX_CACHE_BYTES = 65;
+    /** Includes the suffixes of a companion cache and a clear mark. */
+    private static final int MAX_CACHE_BYTES = CacheSettings.MAX_NAME_LENGTH + 2;
+
     private static final @Nullable String[] RECENT_NAMES = new String[256];
     private static final @Nullable NodeId[] RECENT_NODES = new NodeId[256];
 

@@ -1,6 +1,7 @@
 package io.murmur.protocol.wire;
 
 import io.murmur.model.Cell;
+import io.murmur.model.CompanionCache;
 import io.murmur.model.Key;
 import io.murmur.model.Level;
 import io.murmur.model.Limits;
@@ -213,13 +214,13 @@ final class ClientCodec {
         return switch (type) {
             case GET ->
                 new ClientRequest.Get(
-                        id, epoch, deadline, CellCodec.readKey(in), FieldCodec.readLevel(in), in.readBoolean());
+                        id, epoch, deadline, readRequestKey(in), FieldCodec.readLevel(in), in.readBoolean());
             case PUT ->
                 new ClientRequest.Put(
                         id,
                         epoch,
                         deadline,
-                        CellCodec.readKey(in),
+                        readRequestKey(in),
                         FieldCodec.readValue(in),
                         in.readVarint(),
                         FieldCodec.readLevel(in),
@@ -232,7 +233,7 @@ final class ClientCodec {
                         id,
                         epoch,
                         deadline,
-                        CellCodec.readKey(in),
+                        readRequestKey(in),
                         FieldCodec.readLevel(in),
                         in.readBoolean(),
                         in.readBoolean(),
@@ -241,7 +242,7 @@ final class ClientCodec {
                 int count = in.readCount(ClientRequest.MAX_BATCH);
                 List<Key> keys = new ArrayList<>();
                 for (int i = 0; i < count; i++) {
-                    keys.add(CellCodec.readKey(in));
+                    keys.add(readRequestKey(in));
                 }
                 yield new ClientRequest.GetAll(
                         id, epoch, deadline, List.copyOf(keys), FieldCodec.readLevel(in), in.readBoolean());
@@ -250,7 +251,7 @@ final class ClientCodec {
                 int count = in.readCount(ClientRequest.MAX_BATCH);
                 List<ClientRequest.Entry> entries = new ArrayList<>();
                 for (int i = 0; i < count; i++) {
-                    entries.add(new ClientRequest.Entry(CellCodec.readKey(in), FieldCodec.readValue(in)));
+                    entries.add(new ClientRequest.Entry(readRequestKey(in), FieldCodec.readValue(in)));
                 }
                 yield new ClientRequest.PutAll(
                         id,
@@ -268,7 +269,7 @@ final class ClientCodec {
                         id,
                         epoch,
                         deadline,
-                        FieldCodec.readList(in, ClientRequest.MAX_BATCH, CellCodec::readKey),
+                        FieldCodec.readList(in, ClientRequest.MAX_BATCH, ClientCodec::readRequestKey),
                         FieldCodec.readLevel(in),
                         in.readBoolean(),
                         header.readOrigin(in, null));
@@ -278,7 +279,7 @@ final class ClientCodec {
                         id,
                         epoch,
                         deadline,
-                        CellCodec.readCache(in),
+                        readRequestCache(in),
                         TagCodec.readTag(in),
                         in.readVarint(),
                         type == ACQUIRE_TAG ? Level.QUORUM : FieldCodec.readLevel(in));
@@ -287,7 +288,7 @@ final class ClientCodec {
                         id,
                         epoch,
                         deadline,
-                        CellCodec.readCache(in),
+                        readRequestCache(in),
                         header.readOrigin(in, null),
                         type == CLEAR ? Level.QUORUM : FieldCodec.readLevel(in));
             case MANAGE_CACHE ->
@@ -296,7 +297,7 @@ final class ClientCodec {
                         epoch,
                         deadline,
                         readAction(in),
-                        CellCodec.readCache(in),
+                        readRequestCache(in),
                         FieldCodec.readList(
                                 in, ClientRequest.MAX_SETTINGS, reader -> reader.readText(FieldCodec.MAX_NAME_BYTES)));
             case GET_KEYS ->
@@ -304,7 +305,7 @@ final class ClientCodec {
                         id,
                         epoch,
                         deadline,
-                        CellCodec.readCache(in),
+                        readRequestCache(in),
                         in.readCount(Slots.COUNT),
                         CellCodec.readOptionalKey(in),
                         in.readCount(ClientRequest.MAX_LISTED_KEYS),
@@ -316,7 +317,7 @@ final class ClientCodec {
                         id,
                         epoch,
                         deadline,
-                        CellCodec.readCache(in),
+                        readRequestCache(in),
                         in.readLong(),
                         in.readVarint(),
                         in.readCount(ClientRequest.GetInvalidations.MAX_WAIT_MILLIS));
@@ -325,7 +326,7 @@ final class ClientCodec {
                         id,
                         epoch,
                         deadline,
-                        CellCodec.readCache(in),
+                        readRequestCache(in),
                         in.readLong(),
                         in.readVarint(),
                         in.readCount(ClientRequest.MAX_BATCH),
@@ -336,7 +337,7 @@ final class ClientCodec {
                         id,
                         epoch,
                         deadline,
-                        CellCodec.readKey(in),
+                        readRequestKey(in),
                         OperationCodec.read(in),
                         in.readBoolean(),
                         header.readOrigin(in, null),
@@ -344,6 +345,19 @@ final class ClientCodec {
                         type == CHANGE ? Level.SERIAL : Level.LOCAL_SERIAL);
             default -> throw new MalformedException("unknown request type: " + type);
         };
+    }
+
+    private static Key readRequestKey(WireReader in) {
+        return new Key(readRequestCache(in), in.readBytes(Limits.KEY_CEILING_BYTES));
+    }
+
+    /** Reads a cache name, and rejects that of a {@link CompanionCache}, which only nodes may use. */
+    private static String readRequestCache(WireReader in) {
+        String cache = CellCodec.readCache(in);
+        if (CompanionCache.is(cache)) {
+            throw new MalformedException("invalid cache name");
+        }
+        return cache;
     }
 
     static ClientReply readReply(int type, long id, long epoch, WireReader in) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.client.MurmurClient;
 import io.murmur.model.Cell;
+import io.murmur.model.CompanionCache;
 import io.murmur.model.Database;
 import io.murmur.model.Key;
 import io.murmur.model.ReservedKey;
@@ -153,6 +154,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
     private boolean isRestored(Key key, Set<String> startedOver) {
         return isWanted(key.cache())
                 && !key.cache().equals(Caches.LOCKS)
+                && !CompanionCache.is(key.cache())
                 && (ReservedKey.isReserved(key)
                         ? !ConsumerStateEntry.isKey(key) && !TagRecord.isKey(key)
                         : !startedOver.contains(key.cache()));

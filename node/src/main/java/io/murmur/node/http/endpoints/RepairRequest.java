@@ -82,7 +82,7 @@ final class RepairRequest {
 
     /** Returns the named cache, or throws a 404 error. */
     static CacheSettings cache(Caches caches, String name) throws HttpStatusException {
-        CacheSettings cache = caches.get(name);
+        CacheSettings cache = caches.getForClient(name);
         if (cache == null) {
             throw HttpStatusException.notFound(unknownCache(name, caches.names()));
         }

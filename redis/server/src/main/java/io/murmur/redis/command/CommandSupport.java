@@ -16,7 +16,7 @@ public final class CommandSupport {
     private CommandSupport() {}
 
     public static CacheSettings cache(String name, Caches caches) {
-        CacheSettings cache = caches.get(name);
+        CacheSettings cache = caches.getForClient(name);
         if (cache == null) {
             throw new CommandException(
                     "ERR unknown cache '" + name + "'; available caches: " + String.join(", ", caches.names()));

@@ -1,0 +1,92 @@
+package io.murmur.quorum;
+
+import static io.murmur.quorum.ShardTestBench.SECOND;
+import static io.murmur.quorum.ShardTestBench.WALL_MILLIS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.CompanionCache;
+import io.murmur.model.Durability;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.ring.Caches;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.wire.MalformedException;
+import io.murmur.protocol.wire.MessageCodec;
+import io.murmur.protocol.wire.WireWriter;
+import io.murmur.quorum.common.QuorumSettings;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class CompanionCacheTest {
+
+    private static final CacheSettings PARENT =
+            new CacheSettings("made", 3, Level.ONE, Level.ONE, Durability.INTERVAL, Duration.ofMinutes(1));
+    private static final String NAME = CompanionCache.of("made");
+
+    private final Caches caches = Caches.of(Map.of());
+    private final ShardTestBench bench =
+            new ShardTestBench(Layouts.ring(3), settings -> QuorumSettings.of(caches, ShardTestBench.SHARD));
+
+    private void adopt(int version, String... closed) {
+        caches.adopt(bench.ring.withCaches(List.of(PARENT), List.of(closed)).withVersion(version));
+    }
+
+    private boolean isAccepted(String cache) {
+        Key key = Key.of(cache, "key");
+        bench.receive(
+                SECOND,
+                new PeerRequest.Write(256, 1, bench.inFiveSeconds(), key, ShardTestBench.live(WALL_MILLIS, "")));
+        return bench.sent.getLast().message() instanceof PeerReply.WriteReply;
+    }
+
+    @Test
+    void inheritsOnlyTheReplicationFactor() {
+        adopt(ClusterVersion.V3);
+
+        assertThat(caches.get(NAME))
+                .isEqualTo(new CacheSettings(NAME, 3, Level.QUORUM, Level.QUORUM, Durability.FSYNC, null));
+        assertThat(caches.names()).containsExactly("made");
+    }
+
+    @Test
+    void nodeWithOlderRingAcceptsWritesButDoesNotCoordinateThem() {
+        adopt(ClusterVersion.V2);
+
+        assertThat(caches.get(NAME)).isNull();
+        assertThat(caches.getIncludingClosed(NAME)).isNull();
+        assertThat(isAccepted(NAME)).isTrue();
+        assertThat(isAccepted(CompanionCache.of("made.db1"))).isTrue();
+        assertThat(bench.storage.lastDurability).isEqualTo(Durability.FSYNC);
+        assertThat(isAccepted(CompanionCache.of("unknown"))).isFalse();
+    }
+
+    @Test
+    void closesWithItsParent() {
+        adopt(ClusterVersion.V3, "made");
+
+        assertThat(caches.get(NAME)).isNull();
+        assertThat(isAccepted(NAME)).isFalse();
+    }
+
+    @Test
+    void clientRequestsCannotNameIt() {
+        MessageCodec codec = MessageCodec.forClient(bench.clock());
+        for (ClientRequest request : List.of(
+                new ClientRequest.Get(1, 1, bench.inFiveSeconds(), Key.of(NAME, "key"), null),
+                new ClientRequest.Clear(1, 1, bench.inFiveSeconds(), NAME, null, null))) {
+            WireWriter out = new WireWriter();
+            codec.write(request, out);
+
+            assertThatThrownBy(() -> codec.read(out.toByteArray()))
+                    .isInstanceOf(MalformedException.class)
+                    .hasMessageContaining("invalid cache name");
+        }
+    }
+}
