@@ -122,9 +122,10 @@ final class FrameFuzzer {
                 new DigestsCompared(28, 1, 1, 2),
                 new StoreWrites(30, 1, deadline, List.of(new PeerRequest.Write(31, 1, deadline, key, live))),
                 new WritesStored(30, 1, 1),
-                new TransactionMessage.Join(32, 1, deadline, List.of(key), false),
-                new TransactionMessage.Offer(32, 1, 33, version, Map.of(key, live)),
-                new TransactionMessage.Changes(33, 1, Map.of(key, live)),
+                new TransactionMessage.Join(32, 1, deadline, List.of(key), false, false),
+                new TransactionMessage.Join(32, 1, deadline, List.of(key), false, true),
+                new TransactionMessage.Offer(32, 1, 33, version, key, Map.of(key, live)),
+                new TransactionMessage.Changes(33, 1, Map.of(key, live), List.of(key)),
                 new TransactionMessage.Outcome(32, 1, version, TransactionMessage.Verdict.COMMITTED, 2),
                 new PeerReply.Refused(18, 1, new Failure.BadRequest("no")));
     }

@@ -46,6 +46,7 @@ import io.murmur.quorum.replica.DigestComparison;
 import io.murmur.quorum.replica.Replica;
 import io.murmur.quorum.replica.WriteAcknowledgements;
 import io.murmur.quorum.transaction.TransactionCoordinator;
+import io.murmur.quorum.transaction.TransactionRouter;
 import io.murmur.quorum.write.WriteCoordinator;
 import java.util.List;
 import java.util.function.Consumer;
@@ -64,6 +65,8 @@ public final class QuorumShard {
     private final Coordinator coordinator;
     private final KeyScanner keyScanner;
     private RequestRouter router = (key, request, callback) -> coordinate(request, callback);
+    private final TransactionRouter localRouter = new LocalRouter();
+    private TransactionRouter transactionRouter = localRouter;
     private int backgroundChanges;
 
     /**
@@ -90,7 +93,7 @@ public final class QuorumShard {
                 (key, request, callback) -> router.route(key, request, callback));
         this.clockGate = context.clockGate();
         this.atomics = new CasCoordinator(context, this::sendBatches, this::resolveLock);
-        this.transactions = new TransactionCoordinator(context, atomics);
+        this.transactions = new TransactionCoordinator(context, () -> transactionRouter);
         ReadCoordinator reads = new ReadCoordinator(context, replica, atomics, this::sendWritesOf);
         this.writes = new WriteCoordinator(context, replica, atomics, reads::sendBatches);
         this.coordinator = new Coordinator(context, reads, writes, atomics);
@@ -100,6 +103,38 @@ public final class QuorumShard {
     /** Sets the route to the tag records of other shards. A node with a single shard does not need one. */
     public void setRouter(RequestRouter router) {
         this.router = router;
+    }
+
+    /** Sets the route of transactions to other shards. A node with a single shard does not need one. */
+    public void setTransactionRouter(TransactionRouter router) {
+        transactionRouter = router;
+    }
+
+    /** Returns the router that runs everything on this shard, to which the routers of other shards delegate. */
+    public TransactionRouter localRouter() {
+        return localRouter;
+    }
+
+    private final class LocalRouter implements TransactionRouter {
+        @Override
+        public <R> void change(
+                Key key, Level level, long deadlineNanos, ChangeFunction<R> step, Consumer<CasOutcome<R>> callback) {
+            QuorumShard.this.change(key, level, context.now(), deadlineNanos, step, callback);
+        }
+
+        @Override
+        public <R> void changeAcrossSlots(
+                List<Key> keys,
+                Level level,
+                long deadlineNanos,
+                TransactionFunction<R> change,
+                Consumer<CasOutcome<R>> callback) {
+            if (clockGate.mustDelay()) {
+                clockGate.delay(() -> changeAcrossSlots(keys, level, deadlineNanos, change, callback));
+                return;
+            }
+            transactions.changeAcrossSlots(keys, level, deadlineNanos, change, callback);
+        }
     }
 
     private void sendBatches() {
@@ -224,10 +259,10 @@ public final class QuorumShard {
     }
 
     /**
-     * Runs a transaction on several keys of one cache and slot. Calls {@code callback} exactly once, possibly before
+     * Runs a transaction whose first key belongs to this shard. Calls {@code callback} exactly once, possibly before
      * returning.
      *
-     * @param keys the keys, sorted and distinct
+     * @param keys the keys, sorted and distinct; of one cache and slot before cluster version 3
      * @param deadlineNanos the deadline, on the monotonic clock
      */
     public <R> void changeAll(

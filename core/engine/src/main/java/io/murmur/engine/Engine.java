@@ -163,7 +163,10 @@ public final class Engine implements Receiver {
         for (int index = 0; index < environment.shards().size(); index++) {
             shards.add(new EngineShard(index, settings, environment, testHooks, rings, clocks, shares, store));
         }
-        shards.forEach(shard -> shard.quorum().setRouter(testHooks.tagRouter(router.from(shard))));
+        for (EngineShard shard : shards) {
+            shard.quorum().setRouter(testHooks.tagRouter(router.from(shard)));
+            shard.quorum().setTransactionRouter(testHooks.transactionRouter(router.transactionsFrom(shard)));
+        }
         this.membership = environment.control().ring() == null ? membership(environment, testHooks, ringStore) : null;
 
         if (storedRing != null) {
@@ -541,7 +544,9 @@ public final class Engine implements Receiver {
             case DigestsCompared reply -> routeReply(from, reply);
             case TransactionMessage.Join join -> {
                 if (ring() != null) {
-                    EngineShard shard = router.shardOf(join.keys().getFirst());
+                    EngineShard shard = join.isCrossSlot()
+                            ? router.crossSlotShard()
+                            : router.shardOf(join.keys().getFirst());
                     shard.loop().run(() -> shard.quorum().receive(from, join));
                 }
             }

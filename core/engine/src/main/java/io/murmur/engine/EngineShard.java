@@ -169,7 +169,7 @@ public final class EngineShard {
     }
 
     /**
-     * Runs a transaction on keys of this shard; see {@link QuorumShard#changeAll}. Thread-safe.
+     * Runs a transaction whose first key belongs to this shard; see {@link QuorumShard#changeAll}. Thread-safe.
      *
      * @param callerLoop the caller's event loop, which runs the callback
      */

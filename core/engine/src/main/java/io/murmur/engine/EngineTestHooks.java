@@ -7,6 +7,7 @@ import io.murmur.cluster.Storage;
 import io.murmur.membership.PartitionSyncs;
 import io.murmur.model.Clock;
 import io.murmur.quorum.call.RequestRouter;
+import io.murmur.quorum.transaction.TransactionRouter;
 
 /**
  * Test hooks that wrap the components of an {@link Engine}, to observe them or to inject mutants. The default methods
@@ -34,6 +35,11 @@ public interface EngineTestHooks {
 
     /** Wraps the router through which a shard reads and extends tag records. */
     default RequestRouter tagRouter(RequestRouter router) {
+        return router;
+    }
+
+    /** Wraps the router through which a shard runs the steps of transactions. */
+    default TransactionRouter transactionRouter(TransactionRouter router) {
         return router;
     }
 

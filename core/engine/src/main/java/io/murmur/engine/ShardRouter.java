@@ -1,10 +1,14 @@
 package io.murmur.engine;
 
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
 import io.murmur.model.Glob;
 import io.murmur.model.Key;
+import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.Ring;
@@ -16,6 +20,7 @@ import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.quorum.call.RequestRouter;
 import io.murmur.quorum.read.KeysCall;
 import io.murmur.quorum.read.KeysOutcome;
+import io.murmur.quorum.transaction.TransactionRouter;
 import io.murmur.quorum.write.ClearResult;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -85,6 +90,48 @@ final class ShardRouter {
             shard.loop()
                     .run(() -> shard.quorum()
                             .coordinate(request, reply -> caller.loop().run(() -> callback.accept(reply))));
+        };
+    }
+
+    /** Returns the shard that coordinates cross-slot transactions, so that all overlapping requests meet in one queue. */
+    EngineShard crossSlotShard() {
+        return shards.getFirst();
+    }
+
+    /** Returns the router for a shard's transactions. */
+    TransactionRouter transactionsFrom(EngineShard caller) {
+        return new TransactionRouter() {
+            @Override
+            public <R> void change(
+                    Key key,
+                    Level level,
+                    long deadlineNanos,
+                    ChangeFunction<R> step,
+                    Consumer<CasOutcome<R>> callback) {
+                EngineShard shard = shardOf(key);
+                shard.loop()
+                        .run(() -> shard.quorum()
+                                .localRouter()
+                                .change(key, level, deadlineNanos, step, onCaller(callback)));
+            }
+
+            @Override
+            public <R> void changeAcrossSlots(
+                    List<Key> keys,
+                    Level level,
+                    long deadlineNanos,
+                    TransactionFunction<R> change,
+                    Consumer<CasOutcome<R>> callback) {
+                EngineShard shard = crossSlotShard();
+                shard.loop()
+                        .run(() -> shard.quorum()
+                                .localRouter()
+                                .changeAcrossSlots(keys, level, deadlineNanos, change, onCaller(callback)));
+            }
+
+            private <T> Consumer<T> onCaller(Consumer<T> callback) {
+                return outcome -> caller.loop().run(() -> callback.accept(outcome));
+            }
         };
     }
 

@@ -1,6 +1,7 @@
 package io.murmur.quorum.paxos;
 
 import io.murmur.model.Cell;
+import io.murmur.model.Key;
 import io.murmur.model.Level;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
@@ -17,14 +18,36 @@ import org.jspecify.annotations.Nullable;
  * @param transactionId the version that identifies the transaction
  * @param previous the value before the lock, or null if the key was absent
  * @param region the region of a LOCAL_SERIAL transaction, or null for a SERIAL one
+ * @param crossSlot null for a transaction within one slot, and before cluster version 3
  */
 public record TransactionLock(
         Version transactionId,
         Cell.@Nullable Live previous,
-        @Nullable String region) {
+        @Nullable String region,
+        @Nullable CrossSlot crossSlot) {
 
-    /** Upper bound on the bytes that a lock adds to the previous value. */
-    public static final int MAX_OVERHEAD_BYTES = 128 + Member.MAX_TEXT_BYTES;
+    /**
+     * The additional fields of a cross-slot transaction's lock.
+     *
+     * @param decisionKey the key under which the transaction is decided
+     * @param finished the previous transaction under that key, whose locks are all released, or {@link Version#ZERO}
+     * @param priority the arrival time of the oldest request; a transaction waits only for younger ones
+     * @param keyCount the number of the transaction's keys, which extends the time until waiters abort it
+     */
+    public record CrossSlot(Key decisionKey, Version finished, Version priority, int keyCount) {}
+
+    /** Precedes the cross-slot fields. Older locks have a 0 here only as their last byte, for an empty region. */
+    private static final int CROSS_SLOT_TAG = 0;
+
+    /** Creates the lock of a transaction within one slot. */
+    public TransactionLock(Version transactionId, Cell.@Nullable Live previous, @Nullable String region) {
+        this(transactionId, previous, region, null);
+    }
+
+    /** Returns an upper bound on the bytes that this lock adds to the previous value. */
+    public int maxOverheadBytes() {
+        return (crossSlot == null ? 128 : 512) + Member.MAX_TEXT_BYTES;
+    }
 
     /** Returns the level at which a node of {@code localRegion} sees all steps of the transaction. */
     public Level levelFrom(String localRegion) {
@@ -40,16 +63,29 @@ public record TransactionLock(
             return null;
         }
         WireReader in = new WireReader(live.value(), TypedValue.HEADER_BYTES, live.value().length);
+        Version transactionId = CellCodec.readVersion(in);
+        Cell.Live previous = (Cell.Live) CellCodec.readOptionalCell(in);
+        CrossSlot crossSlot = null;
+        if (in.remaining() > 1 && live.value()[in.position()] == CROSS_SLOT_TAG) {
+            in.readByte();
+            crossSlot = new CrossSlot(
+                    CellCodec.readKey(in), CellCodec.readVersion(in), CellCodec.readVersion(in), (int) in.readVarint());
+        }
         return new TransactionLock(
-                CellCodec.readVersion(in),
-                (Cell.Live) CellCodec.readOptionalCell(in),
-                in.remaining() == 0 ? null : in.readText(Member.MAX_TEXT_BYTES));
+                transactionId, previous, in.remaining() == 0 ? null : in.readText(Member.MAX_TEXT_BYTES), crossSlot);
     }
 
     public byte[] value() {
         WireWriter out = typedWriter(TypedValue.Kind.LOCK);
         CellCodec.writeVersion(out, transactionId);
         CellCodec.writeCell(out, previous);
+        if (crossSlot != null) {
+            out.writeByte(CROSS_SLOT_TAG);
+            CellCodec.writeKey(out, crossSlot.decisionKey());
+            CellCodec.writeVersion(out, crossSlot.finished());
+            CellCodec.writeVersion(out, crossSlot.priority());
+            out.writeVarint(crossSlot.keyCount());
+        }
         if (region != null) {
             out.writeText(region, Member.MAX_TEXT_BYTES);
         }

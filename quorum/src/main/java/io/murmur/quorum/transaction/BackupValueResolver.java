@@ -26,8 +26,7 @@ public final class BackupValueResolver {
                     cell instanceof Cell.Live live && TypedValue.kindOf(live.value()) != TypedValue.Kind.DECISION;
             return isClientValue ? (Cell.Live) cell : null;
         }
-        Cell decided = others.get(TransactionDecision.key(
-                key.cache(), key.slot(), lock.transactionId().node(), lock.region() != null));
+        Cell decided = others.get(TransactionDecision.keyOf(key, lock));
         TransactionDecision decision = decided instanceof Cell.Live live ? TransactionDecision.of(live) : null;
         if (decision != null
                 && decision.transactionId().equals(lock.transactionId())

@@ -11,12 +11,19 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Applies requests in order to the values of locked keys, and collects the uncommitted changes. */
+/**
+ * Applies requests in order to the values of a transaction's keys, and collects the uncommitted changes.
+ *
+ * <p>A key that a request adds is guessed to be absent, so that the added keys of all requests can be read in one round
+ * trip. If a guess is wrong, the caller discards the batch and applies the requests again.
+ */
 final class TransactionBatch {
 
     /** Maximum number of one node's requests in a transaction. */
@@ -25,7 +32,11 @@ final class TransactionBatch {
     /** Time limit for applying requests, which blocks the keys and the event loop. */
     private static final long MAX_APPLY_NANOS = Duration.ofMillis(10).toNanos();
 
+    /** Number of guessed keys from which no further requests are applied. */
+    private static final int MAX_GUESSES = 256;
+
     private final CallContext context;
+    private final Set<Key> guessed = new LinkedHashSet<>();
     private final Map<Key, Cell> cells;
     private Map<Key, Cell.@Nullable Live> newValues = new LinkedHashMap<>();
 
@@ -37,6 +48,33 @@ final class TransactionBatch {
     /** Returns the new value of each changed key, with null for a deletion. */
     Map<Key, Cell.@Nullable Live> newValues() {
         return newValues;
+    }
+
+    /** Returns a batch with the same cells and changes, and no guesses. */
+    TransactionBatch copy() {
+        TransactionBatch copy = new TransactionBatch(context, cells);
+        copy.newValues.putAll(newValues);
+        return copy;
+    }
+
+    /** Returns the keys that were assumed to be absent without being read. */
+    List<Key> guessed() {
+        return List.copyOf(guessed);
+    }
+
+    /** Adds the cells of keys that this batch does not have yet. */
+    void addRead(Map<Key, Cell> read) {
+        read.forEach(cells::putIfAbsent);
+    }
+
+    /** Returns whether all these keys are known to be absent. */
+    boolean areAbsent(List<Key> keys) {
+        return keys.stream().allMatch(key -> cells.get(key) instanceof Cell.Tombstone);
+    }
+
+    /** Returns how many requests to apply in a pass, counted from 0. Requests that keep guessing wrong get fewer. */
+    static int maxCalls(int pass) {
+        return MAX_CALLS >> Math.clamp(pass - 2, 0, Integer.numberOfTrailingZeros(MAX_CALLS));
     }
 
     boolean covers(List<Key> keys) {
@@ -79,7 +117,7 @@ final class TransactionBatch {
         long untilNanos = context.now() + MAX_APPLY_NANOS;
         for (TransactionCall<?> call : calls) {
             long now = context.now();
-            if (!applied.isEmpty() && now - untilNanos >= 0) {
+            if (!applied.isEmpty() && (now - untilNanos >= 0 || guessed.size() >= MAX_GUESSES)) {
                 break;
             }
             // After a stall, this check can run before the deadline timer.
@@ -90,7 +128,19 @@ final class TransactionBatch {
                 continue;
             }
             Map<Key, Cell.@Nullable Live> changed = call.apply(cells, wallMillis, context.limits());
+            if (call.isCompleted()) {
+                continue;
+            }
+            for (Key key : call.keys()) {
+                if (!cells.containsKey(key)) {
+                    guessed.add(key);
+                }
+            }
             Failure rejection = rejection(changed);
+            if (rejection != null && !guessed.isEmpty()) {
+                // The next transaction reads the request's keys first.
+                break;
+            }
             if (rejection != null) {
                 call.fail(rejection);
                 continue;

@@ -8,9 +8,11 @@ import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
+import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.CallLimits;
 import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.quorum.common.QuorumFailures;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,38 +33,86 @@ final class TransactionCall<R> {
 
     static final Failure TIMED_OUT = new Failure.Timeout(0, 1, Effect.NONE);
 
-    private final List<Key> keys;
+    /** Transaction timeout. It ends before a Redis client would resend its command. */
+    static final long TIMEOUT_NANOS = Duration.ofMillis(1500).toNanos();
+
+    /** Maximum number of queued requests per slot or lane. */
+    static final int MAX_QUEUED = 1024;
+
+    /** Limits the moves between lanes, because every lane of a slow cluster looks stalled. */
+    private static final int MAX_MOVES = 3;
+
+    private final List<Key> declaredKeys;
+    private final @Nullable Runnable transfer;
+    private final Version priority;
     private final long deadlineNanos;
     private final TransactionFunction<R> change;
     private final Consumer<CasOutcome<R>> callback;
     private TransactionFunction.@Nullable Changed<R> applied;
     private boolean isInDoubt;
     private boolean isCompleted;
-    private @Nullable Timer deadline;
+    private List<Key> usedKeys;
+    private int moves;
+    private final Timer deadline;
 
     /**
-     * Creates a request that applies {@code change} to several keys.
+     * Creates a request that applies {@code change} to several keys, and starts its deadline timer.
      *
      * @param keys the keys, sorted and distinct
+     * @param transfer submits the request again as a cross-slot request; null if it is one already
      */
     TransactionCall(
-            List<Key> keys, long deadlineNanos, TransactionFunction<R> change, Consumer<CasOutcome<R>> callback) {
-        this.keys = keys;
+            CallContext context,
+            List<Key> keys,
+            long deadlineNanos,
+            TransactionFunction<R> change,
+            Consumer<CasOutcome<R>> callback,
+            @Nullable Runnable transfer) {
+        this.declaredKeys = keys;
+        this.usedKeys = keys;
+        this.transfer = transfer;
         this.deadlineNanos = deadlineNanos;
         this.change = change;
         this.callback = callback;
+        this.priority = context.hybridClock().stamp();
+        this.deadline = context.timers()
+                .after(Duration.ofNanos(Math.max(0, deadlineNanos - context.now())), () -> fail(TIMED_OUT));
     }
 
+    /** Returns the declared keys, and the keys that the last run has added. */
     List<Key> keys() {
-        return keys;
+        return usedKeys;
     }
 
     long deadlineNanos() {
         return deadlineNanos;
     }
 
-    void setDeadlineTimer(Timer timer) {
-        deadline = timer;
+    /** Returns the arrival time on the hybrid clock. Older requests win conflicts between cross-slot transactions. */
+    Version priority() {
+        return priority;
+    }
+
+    /** Counts a move out of a stalled {@link Lane}, or returns false if the request has moved too often. */
+    boolean tryMove() {
+        return moves++ < MAX_MOVES;
+    }
+
+    /** Continues a single-slot request as a cross-slot request. It must not be in doubt. Ignores other requests. */
+    void transferToCrossSlot() {
+        if (transfer != null && markCompleted()) {
+            transfer.run();
+        }
+    }
+
+    static Failure tooManyKeys(int count) {
+        return new Failure.BadRequest("transaction too large: " + count + " keys; at most "
+                + TransactionFunction.MAX_KEYS + " are allowed across slots");
+    }
+
+    /** Returns the later of two times on the monotonic clock. */
+    static long later(long oneNanos, long otherNanos) {
+        return oneNanos - otherNanos > 0 ? oneNanos : otherNanos;
     }
 
     boolean isCompleted() {
@@ -69,14 +120,32 @@ final class TransactionCall<R> {
     }
 
     /**
-     * Runs the function, and returns the new value of each changed key, with null for a deletion.
+     * Runs the function and its extensions, and returns the new value of each changed key, with null for a deletion. The
+     * request may instead complete on this shard, if it needs too many keys or has to be transferred.
      *
-     * @param cells the current cells; may include other keys
+     * @param cells the current cells; keys that an extension adds count as absent if they are missing
      */
     Map<Key, Cell.@Nullable Live> apply(Map<Key, Cell> cells, long wallMillis, CallLimits limits) {
+        usedKeys = declaredKeys;
+        return apply(declaredKeys, change, cells, wallMillis, limits);
+    }
+
+    private Map<Key, Cell.@Nullable Live> apply(
+            List<Key> keys, TransactionFunction<R> function, Map<Key, Cell> cells, long wallMillis, CallLimits limits) {
         List<Cell> current = new ArrayList<>();
         keys.forEach(key -> current.add(TagEnvelope.unwrap(Cell.valueOrTombstone(cells.get(key), wallMillis))));
-        TransactionFunction.Changed<R> changed = change.apply(Collections.unmodifiableList(current), wallMillis);
+        TransactionFunction.Changed<R> changed = function.apply(Collections.unmodifiableList(current), wallMillis);
+        TransactionFunction.Extension<R> extension = changed.extension();
+        if (extension != null) {
+            usedKeys = Stream.concat(usedKeys.stream(), extension.keys().stream())
+                    .distinct()
+                    .toList();
+            if (usedKeys.size() > TransactionFunction.MAX_KEYS) {
+                fail(tooManyKeys(usedKeys.size()));
+            }
+            transferToCrossSlot();
+            return isCompleted ? Map.of() : apply(extension.keys(), extension.function(), cells, wallMillis, limits);
+        }
         applied = changed;
         Map<Key, Cell.@Nullable Live> next = new LinkedHashMap<>();
         for (int index = 0; index < keys.size(); index++) {
@@ -132,9 +201,7 @@ final class TransactionCall<R> {
             return false;
         }
         isCompleted = true;
-        if (deadline != null) {
-            deadline.cancel();
-        }
+        deadline.cancel();
         return true;
     }
 }

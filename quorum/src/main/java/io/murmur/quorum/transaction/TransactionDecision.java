@@ -7,6 +7,7 @@ import io.murmur.model.NodeId;
 import io.murmur.model.ReservedKey;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.model.ring.Caches;
 import io.murmur.protocol.wire.CellCodec;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
@@ -16,7 +17,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commit or abort record of a coordinator's last transaction in a slot, stored under a reserved key. The whole
+ * The commit or abort record of a coordinator's last transaction in a slot or lane, stored under a reserved key. The whole
  * transaction takes effect when this record is accepted, although its keys still hold {@link TransactionLock}s.
  *
  * @param newValues the new value of each key, with null for a deletion; empty if the transaction was aborted
@@ -39,6 +40,13 @@ record TransactionDecision(
      */
     static Key key(String cache, int slot, NodeId coordinator, boolean isLocal) {
         return ReservedKey.of(cache, slot, (isLocal ? "local group of " : "group of ") + coordinator);
+    }
+
+    /** Returns the key of the decision that determines the outcome of a lock on {@code locked}. */
+    static Key keyOf(Key locked, TransactionLock lock) {
+        return lock.crossSlot() != null
+                ? lock.crossSlot().decisionKey()
+                : key(locked.cache(), locked.slot(), lock.transactionId().node(), lock.region() != null);
     }
 
     /** Decodes the decision in a cell, or returns null if the cell is not a decision. */
@@ -80,6 +88,13 @@ record TransactionDecision(
                     + (state == null ? 0 : state.value().length);
         }
         return bytes;
+    }
+
+    /** Returns this decision without the keys of unknown caches. */
+    TransactionDecision within(Caches caches) {
+        Map<Key, Cell.@Nullable Live> known = new LinkedHashMap<>(newValues);
+        known.keySet().removeIf(key -> caches.get(key.cache()) == null);
+        return new TransactionDecision(transactionId, known, receipts);
     }
 
     byte[] value() {

@@ -40,13 +40,16 @@ final class TransactionGuest {
     /** Maximum size of the cells in one message. Larger values take too long to send while the keys are locked. */
     private static final long MAX_BYTES = 256 << 10;
 
+    /** Maximum number of keys for a transaction within a slot, whose host may lock them one by one. */
+    private static final int MAX_KEYS_IN_SLOT = 16;
+
     private static final Duration LIVENESS_POLL_INTERVAL = Duration.ofMillis(25);
 
     /** Makes the outcome of a host's transaction final. */
     @FunctionalInterface
     interface Fence {
         /** Aborts the transaction if it is undecided, and reports the host's receipts, or none after a failure. */
-        void run(Version transactionId, Consumer<Map<NodeId, Version>> callback);
+        void run(Offer offer, Consumer<Map<NodeId, Version>> callback);
     }
 
     private final CallContext context;
@@ -58,8 +61,9 @@ final class TransactionGuest {
     private final long id;
 
     private List<TransactionCall<?>> applied = List.of();
-    private @Nullable Version transactionId;
+    private @Nullable Offer accepted;
     private long silentNanos;
+    private int passes;
 
     /** Whether the requests ran for half the host's timeout or more, and may miss the next offer. */
     private boolean isTooSlow;
@@ -69,7 +73,7 @@ final class TransactionGuest {
     /**
      * Creates an attempt, which {@link #join} starts.
      *
-     * @param queue the slot's queue, whose first requests at the time of the offer take part; the guest removes none
+     * @param queue the request queue, whose first requests at the time of the offer take part; the guest removes none
      */
     TransactionGuest(
             CallContext context,
@@ -88,11 +92,13 @@ final class TransactionGuest {
     }
 
     /** Returns the keys of as many of the first requests as fit in a message, possibly none. */
-    static List<Key> keysToJoin(Collection<TransactionCall<?>> queue) {
+    static List<Key> keysToJoin(Collection<TransactionCall<?>> queue, boolean isCrossSlot) {
+        int maxKeys = isCrossSlot ? Lane.MAX_OWN_KEYS : MAX_KEYS_IN_SLOT;
+        int calls = 0;
         Set<Key> keys = new TreeSet<>();
         for (TransactionCall<?> call : queue) {
             long added = call.keys().stream().filter(key -> !keys.contains(key)).count();
-            if (keys.size() + added > TransactionMessage.MAX_KEYS) {
+            if (keys.size() + added > maxKeys || ++calls > TransactionBatch.MAX_CALLS) {
                 break;
             }
             keys.addAll(call.keys());
@@ -101,18 +107,19 @@ final class TransactionGuest {
     }
 
     static boolean fitsInMessage(Map<Key, Cell> cells) {
-        return cells.entrySet().stream()
-                        .mapToLong(entry -> entry.getKey().bytes().length
-                                + (long) entry.getValue().weightBytes())
-                        .sum()
-                <= MAX_BYTES;
+        return cells.size() <= TransactionMessage.MAX_KEYS
+                && cells.entrySet().stream()
+                                .mapToLong(entry -> entry.getKey().bytes().length
+                                        + (long) entry.getValue().weightBytes())
+                                .sum()
+                        <= MAX_BYTES;
     }
 
-    void join(List<Key> keys, Level level, long deadlineNanos) {
+    void join(List<Key> keys, Level level, boolean isCrossSlot, long deadlineNanos) {
         context.requestStarted();
         context.calls().register(id, this::onReply);
         timer = context.timers().after(LIVENESS_POLL_INTERVAL, this::checkHost);
-        send(new Join(id, epoch(), deadlineNanos, keys, level.equals(Level.LOCAL_SERIAL)));
+        send(new Join(id, epoch(), deadlineNanos, keys, level.equals(Level.LOCAL_SERIAL), isCrossSlot));
     }
 
     private void onReply(NodeId from, Message.Reply reply) {
@@ -121,26 +128,33 @@ final class TransactionGuest {
         }
         silentNanos = 0;
         // A duplicated join request can cause an offer and an outcome of a second transaction.
-        if (reply instanceof Offer offer && transactionId == null) {
+        if (reply instanceof Offer offer && (accepted == null || replaces(offer, accepted))) {
             apply(offer);
         } else if (reply instanceof Outcome outcome
                 && outcome.verdict() != Verdict.PENDING
-                && (transactionId == null || transactionId.equals(outcome.transactionId()))) {
+                && (accepted == null || accepted.transactionId().equals(outcome.transactionId()))) {
             end(outcome.verdict(), outcome.holders());
         }
     }
 
+    /** Returns whether an offer proves that the host has discarded the changes for an earlier one. */
+    private static boolean replaces(Offer offer, Offer earlier) {
+        return offer.transactionId().equals(earlier.transactionId())
+                && offer.cells().size() > earlier.cells().size();
+    }
+
     private void apply(Offer offer) {
-        transactionId = offer.transactionId();
+        applied.forEach(call -> call.setInDoubt(false));
+        accepted = offer;
         TransactionBatch batch = new TransactionBatch(context, offer.cells());
         long startNanos = context.now();
-        applied = batch.apply(batch.coveredPrefix(queue, TransactionBatch.MAX_CALLS));
+        applied = batch.apply(batch.coveredPrefix(passes == 0 ? queue : applied, TransactionBatch.maxCalls(passes++)));
         isTooSlow = context.now() - startNanos >= TransactionHost.OFFER_TIMEOUT.toNanos() / 2;
         Map<Key, Cell> changed = batch.cellsOf(batch.newValues().keySet());
-        if (fitsInMessage(changed)) {
-            send(new Changes(offer.changesId(), epoch(), changed));
+        if (fitsInMessage(changed) && batch.guessed().size() <= TransactionMessage.MAX_KEYS) {
+            send(new Changes(offer.changesId(), epoch(), changed, batch.guessed()));
         } else {
-            send(new Changes(offer.changesId(), epoch(), Map.of()));
+            send(new Changes(offer.changesId(), epoch(), Map.of(), List.of()));
             end(Verdict.DECLINED, 0);
         }
     }
@@ -154,12 +168,12 @@ final class TransactionGuest {
         }
         context.calls().close(id);
         hosts.recordSilence(host);
-        Version joined = transactionId;
-        if (joined == null) {
+        if (accepted == null) {
             end(Verdict.ABORTED, 0);
             return;
         }
-        fence.run(joined, receipts -> {
+        Version joined = accepted.transactionId();
+        fence.run(accepted, receipts -> {
             Version receipt = receipts.get(context.environment().self());
             if (receipt == null || receipt.isAfter(joined)) {
                 // No majority is available, or the receipt was removed, as by clearing the cache.
@@ -175,7 +189,8 @@ final class TransactionGuest {
         context.requestEnded();
         for (TransactionCall<?> call : applied) {
             switch (verdict) {
-                case COMMITTED, COMMITTED_UNCONTENDED -> call.complete(Objects.requireNonNull(transactionId), holders);
+                case COMMITTED, COMMITTED_UNCONTENDED ->
+                    call.complete(Objects.requireNonNull(accepted).transactionId(), holders);
                 case ABORTED, DECLINED -> call.setInDoubt(false);
                 case PENDING -> throw new IllegalArgumentException("the verdict is not final");
             }

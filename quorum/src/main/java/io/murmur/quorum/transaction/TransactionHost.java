@@ -13,22 +13,25 @@ import io.murmur.model.Version;
 import io.murmur.quorum.call.CallContext;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Includes the requests of other coordinators ({@link TransactionGuest}) in this node's transactions in one slot.
+ * Includes the requests of other coordinators ({@link TransactionGuest}) in this node's transactions in one slot or lane.
  *
  * <p>A guest gets an offer only if the stored decision already has a {@linkplain TransactionDecision#receipts receipt}
- * for it, and at most one offer per transaction. An older receipt therefore proves that its changes were not committed,
+ * for it, and at most one turn per transaction. An older receipt therefore proves that its changes were not committed,
  * a receipt for the transaction proves that they were, and removing a receipt is always safe.
  */
 final class TransactionHost {
@@ -92,12 +95,14 @@ final class TransactionHost {
     }
 
     private final CallContext context;
+    private final Key decisionKey;
     private final List<Guest> waiting = new ArrayList<>();
 
     /** The receipts of the stored decision. */
     private Map<NodeId, Version> receipts = Map.of();
 
-    TransactionHost(CallContext context) {
+    TransactionHost(CallContext context, Key decisionKey) {
+        this.decisionKey = decisionKey;
         this.context = context;
     }
 
@@ -105,10 +110,12 @@ final class TransactionHost {
         receipts = stored;
     }
 
-    /** Queues a guest, replacing its previous request. */
+    /** Queues a guest, replacing its previous request. A node may have one cross-slot request for each of its lanes. */
     void add(NodeId node, Join join) {
-        waiting.stream().filter(guest -> guest.node().equals(node)).forEach(Guest::stopHeartbeats);
-        waiting.removeIf(guest -> guest.node().equals(node));
+        Predicate<Guest> isReplaced = guest -> guest.node().equals(node)
+                && (!join.isCrossSlot() || guest.join().id() == join.id());
+        waiting.stream().filter(isReplaced).forEach(Guest::stopHeartbeats);
+        waiting.removeIf(isReplaced);
         waiting.add(new Guest(node, join));
     }
 
@@ -161,6 +168,11 @@ final class TransactionHost {
         }
     }
 
+    /** Returns the keys of each waiting guest. */
+    Stream<List<Key>> waitingKeys() {
+        return waiting.stream().map(guest -> guest.join().keys());
+    }
+
     /** Returns the deadlines of the waiting guests, on the monotonic clock. */
     LongStream deadlines() {
         return waiting.stream().mapToLong(guest -> guest.join().deadlineNanos());
@@ -168,12 +180,32 @@ final class TransactionHost {
 
     /** Makes the waiting guests run their own transactions, so that they do not share a failure of this node. */
     void declineAll() {
-        waiting.forEach(guest -> reply(guest, null, Verdict.DECLINED, 0));
-        waiting.clear();
+        dismiss(keys -> true, Verdict.DECLINED);
+    }
+
+    /** Removes the waiting guests whose keys match, and sends them a verdict. */
+    void dismiss(Predicate<List<Key>> filter, Verdict verdict) {
+        for (Guest guest : List.copyOf(waiting)) {
+            if (filter.test(guest.join().keys())) {
+                waiting.remove(guest);
+                reply(guest, null, verdict, 0);
+            }
+        }
     }
 
     Round newRound(Version transactionId) {
-        return new Round(transactionId);
+        return newRound(transactionId, (keys, batch, onDone) -> onDone.run());
+    }
+
+    Round newRound(Version transactionId, KeyReader reader) {
+        return new Round(transactionId, reader);
+    }
+
+    /** Adds keys to a cross-slot transaction. */
+    @FunctionalInterface
+    interface KeyReader {
+        /** Reads the keys that {@code batch} lacks into it. Does not run {@code onDone} if the transaction aborts. */
+        void read(List<Key> keys, TransactionBatch batch, Runnable onDone);
     }
 
     private void reply(Guest guest, @Nullable Version transactionId, Verdict verdict, int holders) {
@@ -190,11 +222,17 @@ final class TransactionHost {
     /** The guests of one transaction. */
     final class Round {
         private final Version transactionId;
+        private final KeyReader reader;
         private final Set<NodeId> offered = new HashSet<>();
         private final List<Guest> included = new ArrayList<>();
 
-        private Round(Version transactionId) {
+        private Round(Version transactionId, KeyReader reader) {
+            this.reader = reader;
             this.transactionId = transactionId;
+        }
+
+        Version transactionId() {
+            return transactionId;
         }
 
         boolean isEmpty() {
@@ -216,23 +254,39 @@ final class TransactionHost {
             }
             waiting.remove(guest);
             offered.add(guest.node());
-            Consumer<@Nullable Changes> onChanges = changes -> {
-                if (changes != null
-                        && guest.join().keys().containsAll(changes.cells().keySet())) {
-                    batch.merge(changes.cells());
-                    included.add(guest);
-                } else {
-                    reply(guest, transactionId, Verdict.ABORTED, 0);
-                }
-                offerNext(batch, untilNanos, onDone);
-            };
-            Map<Key, Cell> cells = batch.cellsOf(guest.join().keys());
+            exchange(guest, guest.join().keys(), batch, () -> offerNext(batch, untilNanos, onDone));
+        }
+
+        /** Offers keys to a guest, and repeats that with more keys until the guest's guesses are right. */
+        private void exchange(Guest guest, Collection<Key> keys, TransactionBatch batch, Runnable onDone) {
+            Map<Key, Cell> cells = batch.cellsOf(keys);
             if (batch.hasTags() || !TransactionGuest.fitsInMessage(cells)) {
                 reply(guest, transactionId, Verdict.DECLINED, 0);
-                offerNext(batch, untilNanos, onDone);
-            } else {
-                offer(guest, cells, onChanges);
+                onDone.run();
+                return;
             }
+            offer(guest, cells, changes -> {
+                Set<Key> used = new LinkedHashSet<>(keys);
+                if (changes != null && guest.join().isCrossSlot()) {
+                    used.addAll(changes.guessed());
+                }
+                if (changes == null || !used.containsAll(changes.cells().keySet())) {
+                    reply(guest, transactionId, Verdict.ABORTED, 0);
+                    onDone.run();
+                    return;
+                }
+                // The guest must be notified if the transaction aborts during the read.
+                included.add(guest);
+                reader.read(changes.guessed(), batch, () -> {
+                    if (batch.areAbsent(changes.guessed())) {
+                        batch.merge(changes.cells());
+                        onDone.run();
+                    } else {
+                        included.remove(guest);
+                        exchange(guest, used, batch, onDone);
+                    }
+                });
+            });
         }
 
         private @Nullable Guest nextGuest(TransactionBatch batch) {
@@ -264,7 +318,7 @@ final class TransactionHost {
             });
             context.environment()
                     .network()
-                    .send(guest.node(), new Offer(guest.join().id(), epoch(), id, transactionId, cells));
+                    .send(guest.node(), new Offer(guest.join().id(), epoch(), id, transactionId, decisionKey, cells));
         }
 
         /** Returns the commit record, with a receipt for each included guest. */

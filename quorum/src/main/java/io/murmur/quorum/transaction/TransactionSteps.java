@@ -1,9 +1,12 @@
 package io.murmur.quorum.transaction;
 
 import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.ChangeFunction.Step;
 import io.murmur.model.Cell;
+import io.murmur.model.Key;
 import io.murmur.model.Limits;
 import io.murmur.model.Version;
+import io.murmur.protocol.Failure;
 import io.murmur.quorum.paxos.TransactionLock;
 import io.murmur.quorum.paxos.TransactionStep;
 import java.util.Arrays;
@@ -15,23 +18,30 @@ public final class TransactionSteps {
 
     private TransactionSteps() {}
 
-    /** The result of trying to lock a key. */
-    sealed interface LockResult {
-        /** The lock was acquired. Carries the key's previous cell. */
+    /** The result of trying to lock or read a key. */
+    public sealed interface LockResult {
+        /** The key was locked or read. Carries the key's previous cell. */
         record Acquired(Cell previous) implements LockResult {}
 
         /** Another transaction holds the lock. */
         record Conflict(TransactionLock lock) implements LockResult {}
 
         /** The value is too large to be wrapped in a lock. */
-        record TooLarge() implements LockResult {}
+        record TooLarge() implements LockResult {
+            static Failure failure(Key key) {
+                return new Failure.BadRequest("the value of " + key + " is too large for a multi-key transaction");
+            }
+        }
+
+        /** The key has changed since the transaction read or locked it. */
+        record Changed() implements LockResult {}
     }
 
     /**
      * Locks a key. Idempotent.
      *
      * @param region see {@link TransactionLock#region}
-     * @param waitsForLock whether to wait while another transaction holds the lock
+     * @param waitsForLock whether to wait while another single-slot transaction holds the lock
      */
     record Acquire(Version transactionId, @Nullable String region, boolean waitsForLock)
             implements TransactionStep<LockResult>, ChangeFunction.OfCell<LockResult> {
@@ -48,7 +58,9 @@ public final class TransactionSteps {
 
         @Override
         public boolean canBypass(TransactionLock lock) {
-            return !waitsForLock || lock.transactionId().equals(transactionId);
+            return !waitsForLock
+                    || lock.crossSlot() != null
+                    || lock.transactionId().equals(transactionId);
         }
 
         @Override
@@ -58,20 +70,29 @@ public final class TransactionSteps {
 
         @Override
         public Step<LockResult> applyToCell(Cell cell, long wallMillis) {
-            Cell.Live current = Cell.visible(cell, wallMillis);
-            TransactionLock lock = TransactionLock.of(current);
-            if (lock != null) {
-                boolean isOwn = lock.transactionId().equals(transactionId);
-                Cell previous = lock.previous() == null ? new Cell.Tombstone(cell.lastChange()) : lock.previous();
-                return new Step.Keep<>(isOwn ? new LockResult.Acquired(previous) : new LockResult.Conflict(lock));
-            }
-            if (current != null
-                    && current.value().length > Limits.VALUE_CEILING_BYTES - TransactionLock.MAX_OVERHEAD_BYTES) {
-                return new Step.Keep<>(new LockResult.TooLarge());
-            }
-            byte[] value = new TransactionLock(transactionId, current, region).value();
-            return new Step.Put<>(value, Cell.NEVER, new LockResult.Acquired(cell));
+            return acquire(cell, wallMillis, transactionId, region, null);
         }
+    }
+
+    /** Locks a cell unless it is locked already or too large. */
+    static Step<LockResult> acquire(
+            Cell cell,
+            long wallMillis,
+            Version transactionId,
+            @Nullable String region,
+            TransactionLock.@Nullable CrossSlot crossSlot) {
+        Cell.Live current = Cell.visible(cell, wallMillis);
+        TransactionLock lock = TransactionLock.of(current);
+        if (lock != null) {
+            boolean isOwn = lock.transactionId().equals(transactionId);
+            Cell previous = lock.previous() == null ? new Cell.Tombstone(cell.lastChange()) : lock.previous();
+            return new Step.Keep<>(isOwn ? new LockResult.Acquired(previous) : new LockResult.Conflict(lock));
+        }
+        TransactionLock own = new TransactionLock(transactionId, current, region, crossSlot);
+        if (current != null && current.value().length > Limits.VALUE_CEILING_BYTES - own.maxOverheadBytes()) {
+            return new Step.Keep<>(new LockResult.TooLarge());
+        }
+        return new Step.Put<>(own.value(), Cell.NEVER, new LockResult.Acquired(cell));
     }
 
     /** Checks whether a lock is still held. A plain write may have overwritten it. */

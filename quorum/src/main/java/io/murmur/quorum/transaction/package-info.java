@@ -1,5 +1,5 @@
 /**
- * Transactions over several keys of one slot, built from single-key atomic operations. {@link
+ * Transactions over several keys, built from single-key atomic operations. {@link
  * io.murmur.quorum.transaction.TransactionCoordinator} describes and runs the protocol, and a {@link
  * io.murmur.cluster.atomic.TransactionFunction} says what a transaction does. {@link
  * io.murmur.quorum.transaction.BackupValueResolver} resolves the locks in a backup.

@@ -56,6 +56,22 @@ final class BackupValueResolverTest {
     }
 
     @Test
+    void crossSlotLockUsesTheDecisionThatItNames() throws Exception {
+        Version id = new Version(5, COORDINATOR);
+        Key named = Key.of("other", "decision");
+        TransactionLock lock = new TransactionLock(
+                id, cell(1, (byte) 1), "east", new TransactionLock.CrossSlot(named, Version.ZERO, id, 2));
+        Cell locked = cell(5, lock.value());
+        Cell decision = cell(6, new TransactionDecision(id, Map.of(KEY, cell(5, (byte) 2)), Map.of()).value());
+
+        assertThat(TransactionLock.of(locked)).isEqualTo(lock);
+        assertThat(BackupValueResolver.of(KEY, locked, Map.of(named, decision)::get))
+                .isEqualTo(cell(5, (byte) 2));
+        assertThat(BackupValueResolver.of(KEY, locked, Map.of(DECISIONS, decision)::get))
+                .isEqualTo(lock.previous());
+    }
+
+    @Test
     void omitsTombstonesAndDecisions() throws Exception {
         assertThat(BackupValueResolver.of(KEY, cell(1, (byte) 1), key -> null)).isEqualTo(cell(1, (byte) 1));
         assertThat(BackupValueResolver.of(KEY, new Cell.Tombstone(new Version(1, COORDINATOR)), key -> null))

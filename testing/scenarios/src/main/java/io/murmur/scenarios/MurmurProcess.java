@@ -9,6 +9,9 @@ import io.murmur.cluster.Loop;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Timers;
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.message.ClockMessage;
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointLoad;
@@ -53,6 +56,7 @@ import io.murmur.quorum.read.CountOutcome;
 import io.murmur.quorum.read.KeysCall;
 import io.murmur.quorum.read.KeysOutcome;
 import io.murmur.quorum.replica.Replica;
+import io.murmur.quorum.transaction.TransactionRouter;
 import io.murmur.simulation.ChangeScenario;
 import io.murmur.simulation.InstalledBuilds;
 import io.murmur.simulation.NodeEnvironment;
@@ -149,6 +153,9 @@ final class MurmurProcess implements SimulatedProcess {
         this.build = build;
         this.profile = profile;
         this.caches = Caches.of(configured);
+        if (plan == null) {
+            caches.adoptInternalCaches(given.ring().get());
+        }
         this.quorumCaches = mutant.mutateCaches(caches);
         this.mutant = mutant;
         this.plan = plan;
@@ -308,6 +315,37 @@ final class MurmurProcess implements SimulatedProcess {
         @Override
         public RequestRouter tagRouter(RequestRouter router) {
             return mutant.mutateTagRouter(router);
+        }
+
+        @Override
+        public TransactionRouter transactionRouter(TransactionRouter router) {
+            return new TransactionRouter() {
+                @Override
+                @SuppressWarnings("unchecked") // A mutant replaces a step with one of the same result type.
+                public <R> void change(
+                        Key key,
+                        Level level,
+                        long deadlineNanos,
+                        ChangeFunction<R> step,
+                        Consumer<CasOutcome<R>> callback) {
+                    router.change(
+                            mutant.mutateStepKey(key),
+                            level,
+                            deadlineNanos,
+                            (ChangeFunction<R>) mutant.mutateStep(step),
+                            callback);
+                }
+
+                @Override
+                public <R> void changeAcrossSlots(
+                        List<Key> keys,
+                        Level level,
+                        long deadlineNanos,
+                        TransactionFunction<R> change,
+                        Consumer<CasOutcome<R>> callback) {
+                    router.changeAcrossSlots(keys, level, deadlineNanos, change, callback);
+                }
+            };
         }
 
         @Override
@@ -571,6 +609,19 @@ final class MurmurProcess implements SimulatedProcess {
             Origin localOrigin =
                     origin == null ? null : mutant.mutateOrigin(new Origin(origin.version(), now, origin.isRetry()));
             calls.call(key, action, now + timeout.toNanos(), localOrigin, callback);
+        }
+    }
+
+    @Override
+    public <R> void changeAll(
+            List<Key> keys, Duration timeout, TransactionFunction<R> function, Consumer<CasOutcome<R>> callback) {
+        if (engine.ring() == null || isStopping) {
+            callback.accept(new CasOutcome.Failed<>(new Failure.Unavailable(0, 1)));
+        } else {
+            long now = monotonicNanos();
+            engine.shardOf(keys.getFirst())
+                    .changeAll(
+                            keys, Level.SERIAL, now, now + timeout.toNanos(), function, environment.shard(), callback);
         }
     }
 

@@ -6,6 +6,7 @@ import io.murmur.cluster.Hints;
 import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
+import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.message.ClockMessage.Reading;
 import io.murmur.cluster.message.DigestsCompared;
 import io.murmur.cluster.message.PeerCalls;
@@ -30,11 +31,13 @@ import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Cell;
 import io.murmur.model.ClearMark;
 import io.murmur.model.Clock;
+import io.murmur.model.CompanionCache;
 import io.murmur.model.Durability;
 import io.murmur.model.ExpiredStub;
 import io.murmur.model.Key;
 import io.murmur.model.Level;
 import io.murmur.model.NodeId;
+import io.murmur.model.ReservedKey;
 import io.murmur.model.Slots;
 import io.murmur.model.TagRecord;
 import io.murmur.model.TypedValue;
@@ -61,6 +64,7 @@ import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import io.murmur.quorum.call.RequestRouter;
 import io.murmur.quorum.paxos.TransactionLock;
+import io.murmur.quorum.transaction.CrossSlotSteps;
 import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.ForwardingDisk;
 import io.murmur.simulation.NodeEnvironment;
@@ -910,6 +914,92 @@ enum Mutant {
         }
     },
 
+    /** A cross-slot transaction does not validate the keys that it has only read. */
+    SKIP_READ_VALIDATION(Scenario.TRANSACTIONS) {
+        @Override
+        ChangeFunction<?> mutateStep(ChangeFunction<?> step) {
+            return step instanceof CrossSlotSteps.Read it ? new CrossSlotSteps.Read(it.priority(), null) : step;
+        }
+    },
+
+    /** A cross-slot transaction locks a key that has changed since it was read. */
+    LOCK_CHANGED_KEY(Scenario.TRANSACTIONS) {
+        @Override
+        ChangeFunction<?> mutateStep(ChangeFunction<?> step) {
+            return step instanceof CrossSlotSteps.Lock it
+                    ? new CrossSlotSteps.Lock(it.transactionId(), it.region(), it.crossSlot(), null)
+                    : step;
+        }
+    },
+
+    /** A cross-slot transaction does not check that it still holds its locks. */
+    SKIP_LOCK_VALIDATION(Scenario.TRANSACTIONS) {
+        @Override
+        ChangeFunction<?> mutateStep(ChangeFunction<?> step) {
+            return step instanceof CrossSlotSteps.CheckLock ? CrossSlotSteps.Await.MAJORITY : step;
+        }
+    },
+
+    /** A lock names another key than that of its decision. */
+    LOCK_NAMES_WRONG_DECISION(Scenario.TRANSACTIONS) {
+        @Override
+        ChangeFunction<?> mutateStep(ChangeFunction<?> step) {
+            return step instanceof CrossSlotSteps.Lock lock
+                    ? withFields(
+                            lock,
+                            it -> new TransactionLock.CrossSlot(
+                                    ReservedKey.of(it.decisionKey().cache(), 0, "other"),
+                                    it.finished(),
+                                    it.priority(),
+                                    it.keyCount()))
+                    : step;
+        }
+    },
+
+    /** Cross-slot transactions wait for each other regardless of their age, and deadlock. */
+    WAIT_FOR_OLDER_TRANSACTION(Scenario.TRANSACTIONS) {
+        @Override
+        ChangeFunction<?> mutateStep(ChangeFunction<?> step) {
+            return step instanceof CrossSlotSteps.Lock lock
+                    ? withFields(
+                            lock,
+                            it -> new TransactionLock.CrossSlot(
+                                    it.decisionKey(),
+                                    it.finished(),
+                                    new Version(Long.MAX_VALUE, new NodeId(1, 1)),
+                                    it.keyCount()))
+                    : step;
+        }
+    },
+
+    /** Cross-slot decisions are stored in a cache that clients can clear. */
+    DECIDE_IN_CLEARED_CACHE(Scenario.TRANSACTIONS) {
+        @Override
+        Key mutateStepKey(Key key) {
+            return CompanionCache.is(key.cache()) ? new Key(ClusterScenario.SMALL.name(), key.bytes()) : key;
+        }
+    },
+
+    /** A guest does not report the keys that it has assumed to be absent, unless it has changed them. */
+    HIDE_GUESSED_KEYS(Scenario.TRANSACTIONS) {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return environment.withNetwork((to, message) -> environment
+                    .network()
+                    .send(
+                            to,
+                            message instanceof TransactionMessage.Changes it
+                                    ? new TransactionMessage.Changes(
+                                            it.id(),
+                                            it.epoch(),
+                                            it.cells(),
+                                            it.guessed().stream()
+                                                    .filter(it.cells()::containsKey)
+                                                    .toList())
+                                    : message));
+        }
+    },
+
     /** A guest that gets no outcome runs its requests again, without reading its receipt. */
     GUEST_ASSUMES_ABORT {
         @Override
@@ -970,7 +1060,8 @@ enum Mutant {
                     Version previous = latest.getOrDefault(to, it.transactionId());
                     latest.put(to, it.transactionId());
                     named.put(to, previous);
-                    sent = new TransactionMessage.Offer(it.id(), it.epoch(), it.changesId(), previous, it.cells());
+                    sent = new TransactionMessage.Offer(
+                            it.id(), it.epoch(), it.changesId(), previous, it.decisionKey(), it.cells());
                 } else if (message instanceof TransactionMessage.Outcome it) {
                     sent = new TransactionMessage.Outcome(
                             it.id(), it.epoch(), named.get(to), it.verdict(), it.holders());
@@ -1805,6 +1896,8 @@ enum Mutant {
         LOCKS,
         /** {@link io.murmur.simulation.CutsScenario}. */
         CUTS,
+        /** {@link io.murmur.simulation.TransactionScenario}. */
+        TRANSACTIONS,
         /** {@link io.murmur.simulation.TagScenario}. */
         TAGS,
         /** {@link #CHANGES} with changing replication factors. */
@@ -1829,6 +1922,7 @@ enum Mutant {
                 case ATOMIC_CHANGES -> SimulationProfile.atomicChanges(mutant);
                 case LOCKS -> SimulationProfile.locks(mutant);
                 case REPLICAS -> SimulationProfile.replicas(mutant);
+                case TRANSACTIONS -> SimulationProfile.transactions(mutant);
                 case TAGS -> SimulationProfile.tags(mutant);
                 case REGIONS -> SimulationProfile.regions(mutant);
                 case CUTS -> SimulationProfile.cuts(mutant);
@@ -1868,6 +1962,22 @@ enum Mutant {
      */
     RingSource mutateRings(RingSource rings, Supplier<@Nullable ClientRequest> currentRequest) {
         return rings;
+    }
+
+    /** Returns the atomic operation that a transaction runs instead of {@code step}. */
+    ChangeFunction<?> mutateStep(ChangeFunction<?> step) {
+        return step;
+    }
+
+    /** Returns the key on which a transaction runs a step. */
+    Key mutateStepKey(Key key) {
+        return key;
+    }
+
+    private static CrossSlotSteps.Lock withFields(
+            CrossSlotSteps.Lock lock, UnaryOperator<TransactionLock.CrossSlot> change) {
+        return new CrossSlotSteps.Lock(
+                lock.transactionId(), lock.region(), change.apply(lock.crossSlot()), lock.expected());
     }
 
     /** Returns the router through which coordinators read and extend tag records. */

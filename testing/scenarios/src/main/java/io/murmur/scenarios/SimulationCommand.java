@@ -29,6 +29,7 @@ import picocli.CommandLine.Parameters;
             "With --atomic histories must be linearizable. The ring changes in every fifth seed (--changes: in all).",
             "With --locks leases must not overlap, fencing tokens must increase, and limiters must keep their limit.",
             "With --cuts one node is isolated repeatedly. All nodes must serve one second after each cut ends.",
+            "With --transactions transfers across slots must keep their sum and be strictly serializable.",
             "With --tags no read may find an entry whose tag was invalidated.",
             "With --regions operations at LOCAL_SERIAL must be linearizable, even if the regions are cut apart.",
             "With --identity nodes must reject another cluster with the same name, and a copied data directory.",
@@ -73,6 +74,11 @@ final class SimulationCommand implements Callable<Integer> {
     @Option(names = "--tags", description = "Invalidate entries by tag; the ring changes in every fifth seed.")
     private boolean tags;
 
+    @Option(
+            names = "--transactions",
+            description = "Run transactions across slots, also during ring changes and upgrades.")
+    private boolean transactions;
+
     @Option(names = "--regions", description = "Run atomic operations in one of two regions.")
     private boolean regions;
 
@@ -113,7 +119,7 @@ final class SimulationCommand implements Callable<Integer> {
                 + (atomic ? " --atomic" : "")
                 + (locks ? " --locks" : "")
                 + (cuts ? " --cuts" : "") + (replicas ? " --replicas" : "")
-                + (tags ? " --tags" : "")
+                + (transactions ? " --transactions" : "") + (tags ? " --tags" : "")
                 + (regions ? " --regions" : "") + (identity ? " --identity" : "")
                 + (upgrade ? " --upgrade" : "") + (bounded ? " --bounded" : "")
                 + (clientCaching ? " --kept" : "")
@@ -134,6 +140,9 @@ final class SimulationCommand implements Callable<Integer> {
         }
         if (regions) {
             return new SeedRunner(command, SimulationProfile.regions(mutant), System.out);
+        }
+        if (transactions) {
+            return new SeedRunner(command, SimulationProfile.transactions(mutant), System.out);
         }
         if (tags) {
             return new SeedRunner(command, SimulationProfile.tags(mutant), System.out);

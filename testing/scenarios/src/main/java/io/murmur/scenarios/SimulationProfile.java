@@ -13,6 +13,7 @@ import io.murmur.simulation.RegionScenario;
 import io.murmur.simulation.ScenarioSettings;
 import io.murmur.simulation.SeedRunner;
 import io.murmur.simulation.TagScenario;
+import io.murmur.simulation.TransactionScenario;
 import io.murmur.simulation.UpgradeScenario;
 import java.time.Duration;
 import java.util.Map;
@@ -252,6 +253,20 @@ enum SimulationProfile {
         return (seed, transcript) -> seed % 3 == 0
                 ? PermitScenario.run(seed, BRIEF.scenario(), MurmurProcess.changing(mutant, BRIEF), transcript)
                 : PermitScenario.run(seed, BRIEF.scenario(), MurmurProcess.with(mutant, BRIEF), transcript);
+    }
+
+    /** Returns the scenario with transactions. Of five seeds, one changes the ring, and another also upgrades. */
+    static SeedRunner.Scenario transactions(Mutant mutant) {
+        return (seed, transcript) -> switch ((int) (seed % 5)) {
+            case 0 ->
+                TransactionScenario.run(
+                        seed, of(seed).scenario(), MurmurProcess.changing(mutant, of(seed)), transcript);
+            case 4 ->
+                TransactionScenario.run(
+                        seed, of(seed).scenario(), MurmurProcess.upgrading(mutant, of(seed)), transcript);
+            default ->
+                TransactionScenario.run(seed, of(seed).scenario(), MurmurProcess.with(mutant, of(seed)), transcript);
+        };
     }
 
     /** Returns the scenario with tags. Caches evict in every fourth seed, and the ring changes in every fifth. */

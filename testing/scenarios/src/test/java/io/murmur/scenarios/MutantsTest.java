@@ -80,6 +80,13 @@ class MutantsTest {
                 Mutant.HOST_OFFERS_TRANSACTION_TWICE,
                 Mutant.TREAT_MISSING_RECEIPT_AS_OLD,
                 Mutant.SKIP_TRANSACTION_FENCE,
+                // Killed by CrossSlotTransactionTest.
+                Mutant.LOCK_CHANGED_KEY,
+                Mutant.SKIP_LOCK_VALIDATION,
+                Mutant.LOCK_NAMES_WRONG_DECISION,
+                Mutant.WAIT_FOR_OLDER_TRANSACTION,
+                Mutant.DECIDE_IN_CLEARED_CACHE,
+                Mutant.HIDE_GUESSED_KEYS,
                 // Killed by WatchTest.
                 Mutant.WATCH_COMPARES_VALUES,
                 Mutant.REWRITE_COUNTS_AS_CHANGE,

@@ -331,7 +331,7 @@ class SharedTransactionTest {
                     onShard(
                             HOST,
                             (shard, deadline) ->
-                                    shard.receive(GUEST, new Join(id, RING.epoch(), deadline, KEYS, false)));
+                                    shard.receive(GUEST, new Join(id, RING.epoch(), deadline, KEYS, false, false)));
                 }
                 case HOST_KILLED_BEFORE_COMMIT -> {
                     intercept(Changes.class);

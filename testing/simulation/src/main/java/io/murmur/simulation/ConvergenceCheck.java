@@ -148,6 +148,7 @@ final class ConvergenceCheck {
     private @Nullable String difference(Ring ring, Map<NodeId, ReplicaContents> all) {
         List<CacheSettings> caches = new ArrayList<>(ClusterScenario.CACHES.values());
         caches.add(Caches.locks(ring));
+        caches.add(Caches.locks(ring).withName(Caches.FUNCTIONS));
         for (int partition = 0; partition < ring.partitions(); partition++) {
             for (CacheSettings cache : caches) {
                 String difference = difference(ring, partition, cache, all);

@@ -2,6 +2,8 @@ package io.murmur.simulation;
 
 import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.cluster.Storage;
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
@@ -40,6 +42,16 @@ public interface SimulatedProcess {
             @Nullable Origin origin,
             Consumer<RegisterOperation.Result> callback) {
         throw new UnsupportedOperationException("atomic operations");
+    }
+
+    /**
+     * Runs a transaction on sorted, distinct keys for a client connected to this node.
+     *
+     * @param callback called once on the event loop, unless the process exits first
+     */
+    default <R> void changeAll(
+            List<Key> keys, Duration timeout, TransactionFunction<R> function, Consumer<CasOutcome<R>> callback) {
+        throw new UnsupportedOperationException("transactions");
     }
 
     /**

@@ -26,6 +26,15 @@ public final class UpgradeScenario {
     /** Runs the scenario for one random seed. */
     public static Outcome run(
             long seed, ScenarioSettings settings, InstalledBuilds.Factory factory, Transcript transcript) {
+        return run(seed, settings, factory, seed % 2 == 0 ? AtomicLoad::new : PlainLoad::new, transcript);
+    }
+
+    static Outcome run(
+            long seed,
+            ScenarioSettings settings,
+            InstalledBuilds.Factory factory,
+            Load.Factory loadFactory,
+            Transcript transcript) {
         UpgradeScenario scenario = new UpgradeScenario();
         return ChangeScenario.run(
                 seed,
@@ -34,10 +43,7 @@ public final class UpgradeScenario {
                         Objects.requireNonNull(scenario.installed).start(environment, plan),
                 context -> {
                     scenario.installed = new InstalledBuilds(context.world(), factory);
-                    return new Operator(
-                            context.world(),
-                            scenario.installed,
-                            seed % 2 == 0 ? new AtomicLoad(context) : new PlainLoad(context));
+                    return new Operator(context.world(), scenario.installed, loadFactory.create(context));
                 },
                 transcript);
     }

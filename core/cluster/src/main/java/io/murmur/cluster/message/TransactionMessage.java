@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface TransactionMessage extends PeerMessage {
 
     /** Maximum number of keys in a message. */
-    int MAX_KEYS = 16;
+    int MAX_KEYS = 1024;
 
     @Override
     default int sinceVersion() {
@@ -26,22 +26,30 @@ public sealed interface TransactionMessage extends PeerMessage {
     /**
      * Asks a host to include the sender in a transaction. The replies are an {@link Offer} and an {@link Outcome}.
      *
-     * @param keys 1 to {@link #MAX_KEYS} keys of one cache and slot
+     * @param keys 1 to {@link #MAX_KEYS} sorted keys
      * @param isLocal whether the level is LOCAL_SERIAL instead of SERIAL
+     * @param isCrossSlot whether to join a cross-slot transaction; if not, the keys belong to one cache and slot
      */
-    record Join(long id, long epoch, long deadlineNanos, List<Key> keys, boolean isLocal)
+    record Join(long id, long epoch, long deadlineNanos, List<Key> keys, boolean isLocal, boolean isCrossSlot)
             implements TransactionMessage, Message.Request {}
 
     /**
      * Gives a guest the values of its keys, including the uncommitted changes of earlier guests.
      *
      * @param changesId the id with which the guest sends its {@link Changes}
+     * @param decisionKey the key under which the host decides the transaction
      */
-    record Offer(long id, long epoch, long changesId, Version transactionId, Map<Key, Cell> cells)
+    record Offer(long id, long epoch, long changesId, Version transactionId, Key decisionKey, Map<Key, Cell> cells)
             implements TransactionMessage, Message.Reply {}
 
-    /** Returns the cells that the guest's requests have changed, with a tombstone for each deletion. */
-    record Changes(long id, long epoch, Map<Key, Cell> cells) implements TransactionMessage, Message.Reply {}
+    /**
+     * Returns the cells that the guest's requests have changed, with a tombstone for each deletion.
+     *
+     * @param guessed further keys that the requests have used, assuming that they are absent. If one is present, the host
+     *     discards the changes and sends a larger offer.
+     */
+    record Changes(long id, long epoch, Map<Key, Cell> cells, List<Key> guessed)
+            implements TransactionMessage, Message.Reply {}
 
     /**
      * Reports whether a guest's changes took effect. A host that cannot find out stops replying.

@@ -38,17 +38,19 @@ final class TransactionCodec {
     static void write(WireWriter out, TransactionMessage message, HeaderCodec header) {
         if (message instanceof Join m) {
             header.writeRequest(out, JOIN, m);
-            out.writeCount(m.keys().size(), TransactionMessage.MAX_KEYS);
-            m.keys().forEach(key -> CellCodec.writeKey(out, key));
+            writeKeys(out, m.keys());
             FieldCodec.writeBoolean(out, m.isLocal());
+            FieldCodec.writeBoolean(out, m.isCrossSlot());
         } else if (message instanceof Offer m) {
             HeaderCodec.writeReply(out, OFFER, m);
             out.writeLong(m.changesId());
             CellCodec.writeVersion(out, m.transactionId());
+            CellCodec.writeKey(out, m.decisionKey());
             writeCells(out, m.cells());
         } else if (message instanceof Changes m) {
             HeaderCodec.writeReply(out, CHANGES, m);
             writeCells(out, m.cells());
+            writeKeys(out, m.guessed());
         } else if (message instanceof Outcome m) {
             HeaderCodec.writeReply(out, OUTCOME, m);
             FieldCodec.writeOptionalVersion(out, m.transactionId());
@@ -63,9 +65,15 @@ final class TransactionCodec {
         long id = in.readLong();
         long epoch = in.readVarint();
         return switch (type) {
-            case JOIN -> new Join(id, epoch, header.readDeadline(in), readKeys(in), in.readBoolean());
-            case OFFER -> new Offer(id, epoch, in.readLong(), CellCodec.readVersion(in), readCells(in));
-            case CHANGES -> new Changes(id, epoch, readCells(in));
+            case JOIN -> new Join(id, epoch, header.readDeadline(in), readKeys(in), in.readBoolean(), in.readBoolean());
+            case OFFER ->
+                new Offer(id, epoch, in.readLong(), CellCodec.readVersion(in), CellCodec.readKey(in), readCells(in));
+            case CHANGES ->
+                new Changes(
+                        id,
+                        epoch,
+                        readCells(in),
+                        FieldCodec.readList(in, TransactionMessage.MAX_KEYS, CellCodec::readKey));
             case OUTCOME ->
                 new Outcome(
                         id,
@@ -75,6 +83,11 @@ final class TransactionCodec {
                         in.readCount(Ring.MAX_OWNERS));
             default -> throw new MalformedException("unknown transaction message type: " + type);
         };
+    }
+
+    private static void writeKeys(WireWriter out, List<Key> keys) {
+        out.writeCount(keys.size(), TransactionMessage.MAX_KEYS);
+        keys.forEach(key -> CellCodec.writeKey(out, key));
     }
 
     private static List<Key> readKeys(WireReader in) {

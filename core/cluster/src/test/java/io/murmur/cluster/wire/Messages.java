@@ -525,15 +525,17 @@ final class Messages {
                                 longs(),
                                 deadlines(),
                                 keys().list().ofMinSize(1).ofMaxSize(3),
+                                booleans(),
                                 booleans())
                         .as(TransactionMessage.Join::new));
         kinds.put(
                 TransactionMessage.Offer.class,
-                Combinators.combine(longs(), longs(), longs(), versions(), cells)
+                Combinators.combine(longs(), longs(), longs(), versions(), keys(), cells)
                         .as(TransactionMessage.Offer::new));
         kinds.put(
                 TransactionMessage.Changes.class,
-                Combinators.combine(longs(), longs(), cells).as(TransactionMessage.Changes::new));
+                Combinators.combine(longs(), longs(), cells, keys().list().ofMaxSize(3))
+                        .as(TransactionMessage.Changes::new));
         kinds.put(
                 TransactionMessage.Outcome.class,
                 Combinators.combine(

@@ -100,11 +100,21 @@ public final class Caches {
                 open.put(cache.name(), cache);
             }
         }
+        define(open, closed, ring);
+    }
+
+    /** Adds the internal caches to the configured ones, for a simulated node whose fixed ring defines no caches. */
+    public void adoptInternalCaches(Ring ring) {
+        define(configured, Map.of(), ring);
+    }
+
+    private void define(Map<String, CacheSettings> open, Map<String, CacheSettings> closed, Ring ring) {
         functions = new CacheSettings(FUNCTIONS, ring.replicas(), Level.QUORUM, Level.QUORUM, Durability.FSYNC, null);
         Definitions previous = definitions;
         Map<String, CacheSettings> companions = ring.version() < ClusterVersion.V3
                 ? Map.of()
-                : companionsOf(Stream.concat(ring.caches().values().stream(), Stream.of(functions)));
+                : companionsOf(Stream.of(open.values(), closed.values(), List.of(functions))
+                        .flatMap(Collection::stream));
         definitions = new Definitions(open, closed, companions);
         if (!open.equals(previous.open) || !closed.equals(previous.closed)) {
             listeners.forEach(Runnable::run);

@@ -1,0 +1,31 @@
+package io.murmur.quorum.transaction;
+
+import io.murmur.quorum.call.CallContext;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+
+/** A bounded set whose elements expire two seconds after they were last added. */
+final class RecentSet<E> {
+
+    private static final int MAX_SIZE = 1 << 10;
+    private static final long RETENTION_NANOS = Duration.ofSeconds(2).toNanos();
+
+    private final CallContext context;
+    private final LinkedHashMap<E, Long> addedNanos = new LinkedHashMap<>();
+
+    RecentSet(CallContext context) {
+        this.context = context;
+    }
+
+    void add(E element) {
+        addedNanos.putLast(element, context.now());
+        if (addedNanos.size() > MAX_SIZE) {
+            addedNanos.pollFirstEntry();
+        }
+    }
+
+    boolean contains(E element) {
+        Long added = addedNanos.get(element);
+        return added != null && context.now() - added < RETENTION_NANOS;
+    }
+}
