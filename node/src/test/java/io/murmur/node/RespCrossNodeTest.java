@@ -253,10 +253,10 @@ class RespCrossNodeTest {
     }
 
     @Test
-    void scriptMayUseAnyDeclaredKeyInOneSlot() throws Exception {
+    void scriptMayUseAnyDeclaredKey() throws Exception {
         String script = "return redis.call('INCR', KEYS[tonumber(ARGV[1])])";
         assertThat(clientA.execute("EVAL", script, "2", "{a}1", "{a}2", "1")).isEqualTo("1");
-        assertThat(clientA.execute("EVAL", script, "2", "{a}1", "{b}2", "1")).contains("CROSSSLOT");
+        assertThat(clientA.execute("EVAL", script, "2", "{a}1", "{b}2", "2")).isEqualTo("1");
         assertThat(clientA.execute("EVAL", script, "2", "{a}1", "{a}2", "2")).isEqualTo("1");
         assertThat(clientA.execute("EVAL", script, "2", "{a}1", "{a}2", "1")).isEqualTo("2");
     }

@@ -134,7 +134,7 @@ class RespDatabasesTest {
                 a: SELECT 0
                 a: WATCH k
                 a: MULTI
-                a: EXEC -> (error) ERR all keys of a transaction with WATCH must be in one database
+                a: EXEC -> []
                 """);
     }
 
@@ -170,7 +170,7 @@ class RespDatabasesTest {
         assertThat(at("c").run("EVALSHA " + sha1 + " 1 k")).isEqualTo("1");
         assertThat(at("b").run("EVAL redis.call('select',2) 0")).isEqualTo("nil");
         assertThat(at("b").run("EVAL redis.call('select',0) 0")).contains("only the database");
-        assertThat(at("b").run("EVAL redis.call('move',KEYS[1],0) 1 k")).contains("only the database");
+        assertThat(at("b").run("EVAL return(redis.call('move',KEYS[1],1)) 1 k")).isEqualTo("1");
     }
 
     @Test

@@ -78,7 +78,7 @@ class RespKeysTest {
 
     private Set<String> set(String prefix, int count) throws IOException {
         Set<String> names = new HashSet<>();
-        List<String> words = new ArrayList<>(List.of("MSET"));
+        List<String> words = new ArrayList<>(List.of("MURMUR", "WITH", "WRITE", "2", "MSET"));
         for (int i = 0; i < count; i++) {
             names.add(prefix + i);
             words.add(prefix + i);
@@ -151,7 +151,7 @@ class RespKeysTest {
         String keys = String.join(" ", values.keySet());
         String pairs =
                 values.keySet().stream().map(key -> key + " " + values.get(key)).collect(Collectors.joining(" "));
-        assertThat(execute(0, "MSET " + pairs)).isEqualTo("OK");
+        assertThat(execute(0, "MURMUR WITH WRITE 2 MSET " + pairs)).isEqualTo("OK");
 
         assertThat(execute(1, "EXISTS " + keys + " absent")).isEqualTo("30");
         assertThat(execute(2, "TOUCH " + keys)).isEqualTo("30");

@@ -256,7 +256,7 @@ class RespTest {
     void infoEstimatesLargeKeyspace() throws Exception {
         int keys = 40_000;
         for (int from = 0; from < keys; from += 1000) {
-            List<String> words = new ArrayList<>(List.of("MSET"));
+            List<String> words = new ArrayList<>(List.of("MURMUR", "WITH", "WRITE", "2", "MSET"));
             for (int i = from; i < from + 1000; i++) {
                 words.addAll(List.of("key-" + i, "v"));
             }

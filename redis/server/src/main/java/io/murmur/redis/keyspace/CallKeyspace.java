@@ -30,11 +30,19 @@ public final class CallKeyspace implements Keyspace {
      * {@link #put} bypass this method when the database exists, to avoid allocating a lambda.
      */
     private void run(CommandCall call, Consumer<Keyspace> operation) {
-        if (!call.isStaged() && databases.needsCreation(call)) {
-            databases.create(call, () -> operation.accept(cluster));
-        } else {
+        if (!databases.needsCreation(call)) {
             operation.accept(keyspaceFor(call));
+        } else if (call.isStaged()) {
+            throw StagedKeyspace.restartAfter(
+                    (parent, restart) -> databases.create(parent.child(call.cache(), parent::reply), restart));
+        } else {
+            databases.create(call, () -> operation.accept(cluster));
         }
+    }
+
+    @Override
+    public boolean canSpanSlots() {
+        return cluster.canSpanSlots();
     }
 
     @Override

@@ -9,6 +9,8 @@ import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
 import io.murmur.model.Level;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
@@ -22,6 +24,7 @@ import io.murmur.redis.resp.ClusterErrors;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.Levels;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -30,19 +33,20 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.ObjIntConsumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Implements the keyspace with requests to the cluster, and reports the changes to subscribers and waiting commands.
  */
 public final class ClusterKeyspace implements Keyspace {
-
-    private static final String CROSS_SLOT = "CROSSSLOT Keys in request don't hash to the same slot";
 
     /**
      * Minimum timeout for listing keys or clearing a cache. These requests can touch thousands of cells, and many run
@@ -192,6 +196,22 @@ public final class ClusterKeyspace implements Keyspace {
         });
     }
 
+    /** Reads a key for a dry run, or returns null if that fails. Blocks: never call it on an event loop. */
+    @Nullable
+    Cell readForDryRun(CommandCall call, Key key) {
+        CompletableFuture<ClientReply> reply = new CompletableFuture<>();
+        long now = System.nanoTime();
+        ClientRequest get =
+                new ClientRequest.GetAll(0, 0, now + readTimeoutNanos, List.of(key), Level.LOCAL_QUORUM, false);
+        Executor loop = call.session().loop();
+        loop.execute(() -> data.call(get, now, loop, reply::complete));
+        // A node that is shutting down may never reply.
+        ClientReply read = reply.orTimeout(MIN_BULK_TIMEOUT_NANOS + readTimeoutNanos, TimeUnit.NANOSECONDS)
+                .join();
+        Result result = ((ClientReply.Many) read).results().getFirst();
+        return result instanceof ClientReply.Value value ? Cell.valueOrTombstone(value.cell(), wallMillis()) : null;
+    }
+
     @Override
     public void getAll(CommandCall call, List<byte[]> keys, Consumer<List<Cell.@Nullable Live>> callback) {
         List<Cell.@Nullable Live> found = new ArrayList<Cell.@Nullable Live>(Collections.nCopies(keys.size(), null));
@@ -223,6 +243,20 @@ public final class ClusterKeyspace implements Keyspace {
     private void readAll(
             CommandCall call, List<byte[]> keys, ObjIntConsumer<Cell.@Nullable Live> each, Runnable callback) {
         List<Key> all = keys(call, keys);
+        Level level = call.levels().read();
+        if (all.size() > 1 && (Level.SERIAL.equals(level) || Level.LOCAL_SERIAL.equals(level)) && canSpanSlots()) {
+            transact(
+                    atSerialLevel(call, level),
+                    keys,
+                    staged -> all.stream().map(staged::currentCell).toList(),
+                    cells -> {
+                        for (int index = 0; index < cells.size(); index++) {
+                            each.accept(cells.get(index) instanceof Cell.Live live ? live : null, index);
+                        }
+                        callback.run();
+                    });
+            return;
+        }
         sendInBatches(
                 call,
                 all,
@@ -310,10 +344,45 @@ public final class ClusterKeyspace implements Keyspace {
         call.session().recordWrite(key, written.version(), written.acknowledged() - written.hintedAcks());
     }
 
+    private static CommandCall atSerialLevel(CommandCall call, Level serial) {
+        return call.child(call.cache(), new Levels(null, null, serial), call::reply);
+    }
+
+    /** Returns the serial level that needs the same replicas as the command's writes, or null if there is none. */
+    private @Nullable Level serialLevelOfWrites(CommandCall call) {
+        Level write = unconditionalLevel(call);
+        if (write.equals(Level.QUORUM) || write.equals(Level.SERIAL)) {
+            return Level.SERIAL;
+        }
+        if (!write.equals(Level.LOCAL_QUORUM) && !write.equals(Level.LOCAL_SERIAL)) {
+            return null;
+        }
+        // In a single region the levels are equivalent, and transactions of the same level are batched.
+        boolean hasOneRegion =
+                data.ring().members().stream().map(Member::region).distinct().count() == 1;
+        return hasOneRegion ? call.levels().atomic() : Level.LOCAL_SERIAL;
+    }
+
     @Override
     public void putAll(CommandCall call, List<byte[]> pairs, long timeToLiveMillis, Runnable callback) {
+        Level serial = pairs.size() > 2 && canSpanSlots() ? serialLevelOfWrites(call) : null;
+        if (serial == null) {
+            putEach(call, pairs, timeToLiveMillis, callback);
+            return;
+        }
+        List<byte[]> keys = IntStream.range(0, pairs.size() / 2)
+                .mapToObj(index -> pairs.get(2 * index))
+                .toList();
+        TransactionBody<Boolean> work = staged -> {
+            staged.putAll(call, pairs, timeToLiveMillis, () -> {});
+            return true;
+        };
+        transact(atSerialLevel(call, serial), keys, work, done -> callback.run());
+    }
+
+    private void putEach(CommandCall call, List<byte[]> pairs, long timeToLiveMillis, Runnable callback) {
         if (KeyEvent.needPreviousValue(call.cache().events()) && !pairs.isEmpty()) {
-            Runnable others = () -> putAll(call, pairs.subList(2, pairs.size()), timeToLiveMillis, callback);
+            Runnable others = () -> putEach(call, pairs.subList(2, pairs.size()), timeToLiveMillis, callback);
             put(call, pairs.get(0), pairs.get(1), timeToLiveMillis, others);
             return;
         }
@@ -461,22 +530,16 @@ public final class ClusterKeyspace implements Keyspace {
 
     @Override
     public <R> void transact(CommandCall call, List<byte[]> keys, TransactionBody<R> work, Consumer<R> callback) {
-        List<Key> all = keys(call, keys);
-        if (all.size() > 1) {
-            checkSlot(new TreeSet<>(all));
-        }
-        new StagedCall<>(this, call, all, work, callback).start();
+        new StagedCall<>(this, call, keys(call, keys), work, callback).start();
     }
 
-    /** Throws a {@code CROSSSLOT} error unless all keys are in the same slot. */
-    static void checkSlot(TreeSet<Key> keys) {
-        if (!keys.isEmpty() && keys.first().slot() != keys.last().slot()) {
-            throw new CommandException(CROSS_SLOT);
-        }
+    @Override
+    public boolean canSpanSlots() {
+        return data.ring().version() >= ClusterVersion.V3;
     }
 
     /**
-     * Atomically changes one or more keys of a slot. Passes the outcome to the callback, or fails the command with an
+     * Atomically changes one or more keys. Passes the outcome to the callback, or fails the command with an
      * error reply.
      */
     <R> void commit(
@@ -502,9 +565,9 @@ public final class ClusterKeyspace implements Keyspace {
                 call.session().loop(),
                 outcome -> call.runStep(() -> {
                     if (outcome instanceof CasOutcome.Done<StagedCall.Outcome<R>> done
-                            && done.result().thrown() == null) {
+                            && !done.result().written().isEmpty()) {
                         call.markChanged();
-                        all.forEach(key -> recordWrite(call, key, done));
+                        done.result().written().forEach(key -> recordWrite(call, key, done));
                     }
                     handleOutcome(call, outcome, callback);
                 }));

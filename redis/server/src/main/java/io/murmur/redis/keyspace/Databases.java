@@ -75,17 +75,9 @@ public final class Databases {
         return writable(call, router.apply(get(call.session().cache(), index), key));
     }
 
-    /**
-     * Returns whether a command runs in database number {@code index}.
-     *
-     * @throws CommandException if the command is part of a script that runs in another database
-     */
+    /** Returns whether a command runs in database number {@code index}. */
     public static boolean isCurrent(CommandCall call, long index) {
-        boolean isCurrent = Database.of(call.cache().name()).index() == index;
-        if (!isCurrent && call.isStaged()) {
-            throw new CommandException("ERR a script can access only the database in which it was started");
-        }
-        return isCurrent;
+        return Database.of(call.cache().name()).index() == index;
     }
 
     /** Returns whether a request is a {@code MOVE}, or a {@code COPY} to a database other than {@code cache}. */

@@ -4,13 +4,14 @@ import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.ResolvedCommand;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -23,10 +24,14 @@ import org.jspecify.annotations.Nullable;
  * so handlers only implement the success path. Reads and plain writes use the command's
  * {@linkplain CommandCall#levels consistency levels}; {@link #change} and {@link #transact} use its serial level.
  *
- * <p>Except in {@link #transact}, multi-key operations are neither isolated nor atomic: if some keys fail, others may
- * have been changed.
+ * <p>Unless stated otherwise, multi-key operations are neither isolated nor atomic: if some keys fail, others may have
+ * been changed.
  */
 public interface Keyspace {
+
+    /** The error for a transaction on several slots or caches, while {@link #canSpanSlots} is false. */
+    String CROSS_SLOT =
+            "CROSSSLOT " + ClusterVersion.notFinalized("a transaction across slots or databases", ClusterVersion.V3);
 
     /** Reads a key. The callback receives null if the key does not exist. */
     void get(CommandCall call, byte[] key, Consumer<Cell.@Nullable Live> callback);
@@ -36,7 +41,7 @@ public interface Keyspace {
 
     /**
      * Reads several keys. The results match the order of the keys, with null for a missing key. Fails if the values
-     * exceed {@link #MAX_VALUE_BYTES} in total.
+     * exceed {@link #MAX_VALUE_BYTES} in total. At a serial read level, the values are a snapshot.
      */
     void getAll(CommandCall call, List<byte[]> keys, Consumer<List<Cell.@Nullable Live>> callback);
 
@@ -52,7 +57,7 @@ public interface Keyspace {
     void put(CommandCall call, byte[] key, byte[] value, long timeToLiveMillis, Runnable callback);
 
     /**
-     * Writes several values unconditionally.
+     * Writes several values unconditionally, in one transaction if the write level is a majority.
      *
      * @param pairs alternating keys and values
      */
@@ -71,7 +76,7 @@ public interface Keyspace {
     <R> void changeAll(CommandCall call, List<byte[]> keys, ChangeFunction<R> change, Consumer<List<R>> callback);
 
     /**
-     * The body of a transaction on keys of one slot.
+     * The body of a transaction.
      *
      * @param <R> the result type
      */
@@ -94,30 +99,45 @@ public interface Keyspace {
         default boolean isLikelyToNeed(int index) {
             return true;
         }
+
+        /**
+         * Returns additional declared keys, of any cache, whose {@link Cell#lastChange} the body compares. It is not
+         * reliable for undeclared keys.
+         */
+        default Set<Key> watchedKeys() {
+            return Set.of();
+        }
+
+        /** Called on any thread when an attempt has accessed a key that was not declared. */
+        default void onUndeclaredKey() {}
     }
 
-    /**
-     * Runs an atomic, isolated transaction on keys of one slot. The body may also access undeclared keys of that slot.
-     */
+    /** Runs an atomic, isolated transaction. The body may also access undeclared keys, and those of other caches. */
     <R> void transact(CommandCall call, List<byte[]> keys, TransactionBody<R> work, Consumer<R> callback);
 
+    /** Returns whether a transaction may have keys of several slots and caches, which needs cluster version 3. */
+    boolean canSpanSlots();
+
     /**
-     * Returns a handler that runs {@code command} atomically if all its keys are in one slot and database, and as usual
-     * otherwise.
+     * Returns a handler that runs {@code command} as a transaction. If its keys would cause a {@link #CROSS_SLOT}
+     * error, it runs as separate operations instead.
      */
     default Command.Handler atomically(Command command) {
         return call -> {
             List<byte[]> keys = command.keys().of(call.request());
-            if (call.isStaged()
-                    || Databases.targetsOtherDatabase(call.cache(), call.request())
-                    || keys.stream().map(Slots::of).distinct().count() > 1) {
+            if (canSpanSlots()
+                    || (!Databases.targetsOtherDatabase(call.cache(), call.request())
+                            && keys.stream().map(Slots::of).distinct().count() <= 1)) {
+                runAtomically(call, keys, command.handler());
+            } else {
                 command.handler().run(call);
-                return;
             }
-            ResolvedCommand resolved =
-                    new ResolvedCommand(command, call.request(), call.levels(), call.cache(), new int[0]);
-            transact(call, keys, staged -> resolved.runUnrecorded(staged, call.session()), call::reply);
         };
+    }
+
+    /** Runs a handler as a transaction, and sends its reply after the commit. */
+    default void runAtomically(CommandCall call, List<byte[]> keys, Command.Handler handler) {
+        transact(call, keys, staged -> call.runStaged(staged, handler), call::reply);
     }
 
     /**

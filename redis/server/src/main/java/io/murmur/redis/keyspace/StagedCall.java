@@ -6,21 +6,29 @@ import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.TransactionFunction.Changed;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.redis.keyspace.StagedKeyspace.Mode;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.CommandWorkerPool;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs and commits a transaction or script on keys of one slot.
+ * Runs and commits a transaction or script.
  *
- * <p>The body runs on the coordinating shard. It is retried after a conflict, or when it accesses a key that was not
- * loaded. A slow body runs on a worker thread against a snapshot instead, and commits only if the keys have not changed
- * since.
+ * <p>The body runs on the coordinating shard, and is retried after a conflict. If it accesses keys that were not
+ * loaded, the coordinator adds them to the same transaction and runs it again. A new transaction would not suffice: a
+ * key that is derived from a contended counter would differ each time. A body that keeps discovering keys,
+ * because each depends on the previous value, gets one dry run on a worker thread that reads them as it goes.
+ *
+ * <p>A slow body runs on a worker thread against a snapshot instead, and commits only if the keys have not changed
+ * since. After repeated conflicts, a moderately slow body returns to the shard with a longer time limit.
  *
  * @param <R> the result type
  */
@@ -29,25 +37,55 @@ final class StagedCall<R> {
     /** Maximum number of attempts on a worker thread. Each concurrent write to the keys forces another attempt. */
     private static final int MAX_WORKER_ATTEMPTS = 20;
 
+    /** Number of attempts on a worker thread after which the keys count as contended. */
+    private static final int UNCONTENDED_WORKER_ATTEMPTS = 2;
+
+    /** Number of times that a transaction adds keys before a worker thread discovers the rest. Doubles with each discovery, because the keys may have changed since. */
+    private static final int MAX_EXTENSIONS = 8;
+
     /**
      * The result of an attempt.
      *
+     * @param written the keys that the attempt changed
      * @param afterCommit the tasks to run after the commit
      * @param thrown the exception that aborted the attempt, or null on success
      */
     record Outcome<R>(
             @Nullable R result,
+            List<Key> written,
             List<Runnable> afterCommit,
             @Nullable RuntimeException thrown) {}
+
+    /** Signals that an attempt was a dry run. Carries all keys for the next attempt. */
+    private static final class KeysNeeded extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+        final transient List<Key> keys;
+
+        KeysNeeded(List<Key> keys) {
+            super(null, null, false, false);
+            this.keys = keys;
+        }
+    }
+
+    /** Signals that the transaction has reached {@link #MAX_EXTENSIONS}. */
+    private static final class DiscoveryNeeded extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        DiscoveryNeeded() {
+            super(null, null, false, false);
+        }
+    }
 
     /** Signals that the body is too slow for the shard's event loop. Carries the snapshot for the worker thread. */
     private static final class Offloaded extends RuntimeException {
         private static final long serialVersionUID = 1L;
+        final transient List<Key> keys;
         final transient List<Cell> cells;
         final long wallMillis;
 
-        Offloaded(List<Cell> cells, long wallMillis) {
+        Offloaded(List<Key> keys, List<Cell> cells, long wallMillis) {
             super(null, null, false, false);
+            this.keys = keys;
             this.cells = cells;
             this.wallMillis = wallMillis;
         }
@@ -56,10 +94,15 @@ final class StagedCall<R> {
     private final ClusterKeyspace keyspace;
     private final CommandCall call;
     private final List<Key> declaredKeys;
-    private final TreeSet<Key> keys = new TreeSet<>();
     private final Keyspace.TransactionBody<R> work;
     private final Consumer<R> callback;
+    private final boolean canSpanSlots;
+    private final long seed = ThreadLocalRandom.current().nextLong();
     private int workerAttempts;
+    private int discoveries;
+
+    /** The duration of the last attempt on a worker thread. */
+    private volatile long workerNanos = Long.MAX_VALUE;
 
     /**
      * Creates a transaction, which {@link #start} runs.
@@ -77,11 +120,7 @@ final class StagedCall<R> {
         this.declaredKeys = declaredKeys;
         this.work = work;
         this.callback = callback;
-        for (int index = 0; index < declaredKeys.size(); index++) {
-            if (work.isLikelyToNeed(index)) {
-                keys.add(declaredKeys.get(index));
-            }
-        }
+        this.canSpanSlots = keyspace.canSpanSlots();
     }
 
     /** Adapts a multi-key function to a single-key operation. */
@@ -89,9 +128,7 @@ final class StagedCall<R> {
         return (current, now) -> {
             TransactionFunction.Changed<R> changed = change.apply(List.of(current), now);
             Cell next = changed.next().get(0);
-            @SuppressWarnings("ReferenceEquality") // Unchanged cells keep their identity.
-            boolean isSame = next == current;
-            if (isSame) {
+            if (isUnchanged(current, next)) {
                 return new ChangeFunction.Step.Keep<>(changed.result());
             }
             return next instanceof Cell.Live live
@@ -101,73 +138,182 @@ final class StagedCall<R> {
     }
 
     void start() {
-        List<Key> all = List.copyOf(keys);
-        commit(all, (cells, now) -> attempt(all, cells, now, false));
+        if (!canSpanSlots && !declaredKeys.stream().allMatch(key -> shareSlot(key, declaredKeys.getFirst()))) {
+            throw new CommandException(Keyspace.CROSS_SLOT);
+        }
+        TreeSet<Key> keys = new TreeSet<>(work.watchedKeys());
+        for (int index = 0; index < declaredKeys.size(); index++) {
+            if (work.isLikelyToNeed(index)) {
+                keys.add(declaredKeys.get(index));
+            }
+        }
+        run(List.copyOf(keys), Mode.SHARD);
     }
 
-    private void commit(List<Key> all, TransactionFunction<Outcome<R>> change) {
-        if (all.isEmpty()) {
-            onOutcome(change.apply(List.of(), keyspace.wallMillis()).result());
+    private static boolean shareSlot(Key key, Key other) {
+        return key.slot() == other.slot() && key.cache().equals(other.cache());
+    }
+
+    private void run(List<Key> keys, Mode mode) {
+        // A single key uses a cheaper atomic operation, which cannot add keys.
+        commit(
+                keys,
+                mode,
+                canSpanSlots && keys.size() > 1
+                        ? extending(keys, mode, MAX_EXTENSIONS << discoveries)
+                        : (cells, now) -> attempt(keys, cells, now, mode));
+    }
+
+    /** Returns a function that runs the body, and requests any missing keys from the coordinator. */
+    private TransactionFunction<Outcome<R>> extending(List<Key> keys, Mode mode, int extensionsLeft) {
+        return (cells, now) -> {
+            Changed<Outcome<R>> changed = attempt(keys, cells, now, mode);
+            if (changed.result().thrown() instanceof KeysNeeded needed) {
+                return extensionsLeft == 0
+                        ? abort(cells, new DiscoveryNeeded())
+                        : Changed.needing(needed.keys, extending(needed.keys, mode, extensionsLeft - 1));
+            }
+            return changed;
+        };
+    }
+
+    private void commit(List<Key> keys, Mode mode, TransactionFunction<Outcome<R>> change) {
+        if (keys.isEmpty()) {
+            onOutcome(change.apply(List.of(), keyspace.wallMillis()).result(), mode);
         } else {
-            keyspace.commit(call, all, change, this::onOutcome);
+            keyspace.commit(call, keys, change, outcome -> onOutcome(outcome, mode));
         }
     }
 
-    private Changed<Outcome<R>> attempt(List<Key> all, List<Cell> cells, long wallMillis, boolean isOnWorker) {
-        StagedKeyspace staged =
-                new StagedKeyspace(all, cells, wallMillis, keyspace.leadMillis(), isOnWorker, keyspace.notifier());
+    private Changed<Outcome<R>> attempt(List<Key> keys, List<Cell> cells, long wallMillis, Mode mode) {
+        return attempt(keys, cells, stage(keys, cells, wallMillis, mode));
+    }
+
+    private Changed<Outcome<R>> attempt(List<Key> keys, List<Cell> cells, StagedKeyspace staged) {
+        long wallMillis = staged.wallMillis();
+        R result = null;
+        RuntimeException thrown = null;
         try {
-            R result = work.run(staged);
-            List<Cell> states = staged.states();
-            staged.afterCommit(() -> {
-                for (int index = 0; index < states.size(); index++) {
-                    call.session().tracking().expires(all.get(index), Cell.visible(states.get(index), wallMillis));
-                }
-            });
-            return new Changed<>(states, new Outcome<>(result, staged.afterCommit(), null));
+            result = work.run(staged);
         } catch (StagedKeyspace.WorkerNeeded e) {
-            return abort(cells, new Offloaded(cells, wallMillis));
+            thrown = new Offloaded(keys, cells, wallMillis);
         } catch (RuntimeException e) {
-            return abort(cells, e);
+            thrown = e;
         }
+        if (!staged.missingKeys().isEmpty()) {
+            // An error of a dry run means nothing.
+            return abort(cells, afterDryRun(keys, staged));
+        }
+        if (thrown != null) {
+            return abort(cells, thrown);
+        }
+        List<Cell> states = staged.states();
+        List<Key> written = new ArrayList<>();
+        for (int index = 0; index < states.size(); index++) {
+            if (!isUnchanged(cells.get(index), states.get(index))) {
+                written.add(keys.get(index));
+            }
+        }
+        staged.afterCommit(() -> {
+            for (int index = 0; index < states.size(); index++) {
+                call.session().tracking().expires(keys.get(index), Cell.visible(states.get(index), wallMillis));
+            }
+        });
+        return new Changed<>(states, new Outcome<>(result, written, staged.afterCommit(), null));
+    }
+
+    private StagedKeyspace stage(List<Key> keys, List<Cell> cells, long wallMillis, Mode mode) {
+        return new StagedKeyspace(keys, cells, wallMillis, keyspace.leadMillis(), mode, seed, keyspace.notifier());
+    }
+
+    /** Returns the keys for the next attempt, or an error if the first missing key cannot be added. */
+    private RuntimeException afterDryRun(List<Key> loaded, StagedKeyspace staged) {
+        Set<Key> missing = staged.missingKeys();
+        if (!new HashSet<>(declaredKeys).containsAll(missing)) {
+            work.onUndeclaredKey();
+        }
+        Key first = missing.iterator().next();
+        TreeSet<Key> keys = new TreeSet<>(loaded);
+        if (keys.size() + missing.size() > TransactionFunction.MAX_KEYS) {
+            keys.removeIf(key -> !staged.hasUsed(key));
+        }
+        keys.add(first);
+        if (!canSpanSlots && !shareSlot(keys.first(), keys.last())) {
+            return new CommandException(Keyspace.CROSS_SLOT);
+        }
+        if (keys.size() > TransactionFunction.MAX_KEYS) {
+            return new CommandException("ERR a transaction or script can access at most " + TransactionFunction.MAX_KEYS
+                    + " keys; it had no effect, so split it into smaller steps");
+        }
+        for (Key key : missing) {
+            if (keys.size() < TransactionFunction.MAX_KEYS && (canSpanSlots || shareSlot(key, first))) {
+                keys.add(key);
+            }
+        }
+        return new KeysNeeded(List.copyOf(keys));
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Unchanged cells keep their identity.
+    private static boolean isUnchanged(Cell before, Cell after) {
+        return before == after;
     }
 
     private Changed<Outcome<R>> abort(List<Cell> cells, RuntimeException cause) {
-        return new Changed<>(cells, new Outcome<>(null, List.of(), cause));
+        return new Changed<>(cells, new Outcome<>(null, List.of(), List.of(), cause));
     }
 
-    private void onOutcome(Outcome<R> outcome) {
+    private void onOutcome(Outcome<R> outcome, Mode mode) {
         switch (outcome.thrown()) {
             case null -> {
                 outcome.afterCommit().forEach(Runnable::run);
                 callback.accept(outcome.result());
             }
-            case StagedKeyspace.KeyMissing missing -> {
-                // The prediction of the keys was wrong, so load all declared keys to avoid further restarts.
-                keys.addAll(declaredKeys);
-                keys.addAll(missing.keys());
-                ClusterKeyspace.checkSlot(keys);
-                start();
-            }
+            case KeysNeeded needed -> run(needed.keys, mode);
             case StagedKeyspace.PreparationNeeded unprepared -> unprepared.prepare(call, this::start);
+            case DiscoveryNeeded ignored -> discover(mode);
+            case Offloaded offloaded
+            when mode == Mode.SHARD && shouldReturnToShard() -> run(offloaded.keys, Mode.CONTENDED);
             case Offloaded offloaded -> runOnWorker(offloaded);
             default -> throw outcome.thrown();
         }
     }
 
-    private void runOnWorker(Offloaded offloaded) {
+    private void discover(Mode mode) {
+        countWorkerAttempt();
+        discoveries++;
+        StagedKeyspace staged = stage(List.of(), List.of(), keyspace.wallMillis(), Mode.WORKER);
+        staged.readMissingKeysWith(key -> keyspace.readForDryRun(call, key));
+        CommandWorkerPool.submit(
+                call, () -> attempt(List.of(), List.of(), staged), done -> onOutcome(done.result(), mode));
+    }
+
+    private boolean shouldReturnToShard() {
+        return workerAttempts >= UNCONTENDED_WORKER_ATTEMPTS && workerNanos < Mode.CONTENDED.timeoutNanos();
+    }
+
+    private void countWorkerAttempt() {
         if (++workerAttempts > MAX_WORKER_ATTEMPTS) {
             throw new CommandException(
                     "TRYAGAIN slow command kept conflicting with concurrent writes; it had no effect");
         }
-        List<Key> all = List.copyOf(keys);
-        CommandWorkerPool.submit(call, () -> attempt(all, offloaded.cells, offloaded.wallMillis, true), done -> {
+    }
+
+    private void runOnWorker(Offloaded offloaded) {
+        countWorkerAttempt();
+        CommandWorkerPool.submit(call, () -> attemptOnWorker(offloaded), done -> {
             if (done.result().thrown() == null) {
-                commit(all, (cells, now) -> commitIfUnchanged(offloaded, done, cells, now));
+                commit(offloaded.keys, Mode.SHARD, (cells, now) -> commitIfUnchanged(offloaded, done, cells, now));
             } else {
-                onOutcome(done.result());
+                onOutcome(done.result(), Mode.SHARD);
             }
         });
+    }
+
+    private Changed<Outcome<R>> attemptOnWorker(Offloaded offloaded) {
+        long startNanos = System.nanoTime();
+        Changed<Outcome<R>> done = attempt(offloaded.keys, offloaded.cells, offloaded.wallMillis, Mode.WORKER);
+        workerNanos = System.nanoTime() - startNanos;
+        return done;
     }
 
     private Changed<Outcome<R>> commitIfUnchanged(
@@ -176,11 +322,10 @@ final class StagedCall<R> {
         List<Cell> next = new ArrayList<>();
         for (int index = 0; index < cells.size(); index++) {
             if (!KeySnapshot.of(before.get(index), offloaded.wallMillis).matches(cells.get(index))) {
-                return abort(cells, new Offloaded(cells, now));
+                return abort(cells, new Offloaded(offloaded.keys, cells, now));
             }
-            @SuppressWarnings("ReferenceEquality") // Unchanged cells keep their identity.
-            boolean isUnchanged = done.next().get(index) == before.get(index);
-            next.add(isUnchanged ? cells.get(index) : done.next().get(index));
+            Cell after = done.next().get(index);
+            next.add(isUnchanged(before.get(index), after) ? cells.get(index) : after);
         }
         return new Changed<>(next, done.result());
     }

@@ -1,6 +1,7 @@
 package io.murmur.redis.keyspace;
 
 import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
@@ -15,34 +16,37 @@ import io.murmur.redis.session.StagingArea;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An in-memory view of the keys of a transaction or script. Operations complete synchronously, and writes are buffered
  * until the commit. Not thread-safe.
+ *
+ * <p>A key that was not loaded appears to be absent. The attempt is then a dry run that must not be committed, but it
+ * continues, so that one attempt can discover many {@linkplain #missingKeys missing keys}.
  */
 public final class StagedKeyspace implements Keyspace, StagingArea {
 
     private static final String WHOLE_KEYSPACE_ERROR =
             "ERR commands on the whole keyspace are not allowed in a transaction or a script";
 
-    /** Thrown on access to keys that were not loaded. The transaction restarts with those keys. */
-    static final class KeyMissing extends RuntimeException {
+    /** Ends a dry run that has discovered too many keys or cannot read one. Scripts cannot catch it. */
+    private static final class DryRunEnded extends RuntimeException {
         private static final long serialVersionUID = 1L;
-        private final transient List<Key> keys;
 
-        private KeyMissing(List<Key> keys) {
+        private DryRunEnded() {
             super(null, null, false, false);
-            this.keys = keys;
-        }
-
-        List<Key> keys() {
-            return keys;
         }
     }
 
@@ -74,11 +78,27 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
         }
     }
 
-    /** Time limit for a script on a shard's event loop, where it delays all other requests. */
-    private static final long SHARD_TIMEOUT_NANOS = 10_000_000L;
+    /** Where an attempt runs, which determines the time limit of a script. */
+    enum Mode {
+        /** On a shard's event loop, where it delays all other requests. */
+        SHARD(Duration.ofMillis(10)),
 
-    /** Time limit for a script on a worker thread. Equals the time after which Redis accepts {@code SCRIPT KILL}. */
-    private static final long WORKER_TIMEOUT_NANOS = 5_000_000_000L;
+        /** On a shard's event loop, after conflicts on a worker thread. Ends before waiters abort the transaction. */
+        CONTENDED(Duration.ofMillis(200)),
+
+        /** On a worker thread. The limit equals the time after which Redis accepts {@code SCRIPT KILL}. */
+        WORKER(Duration.ofSeconds(5));
+
+        private final long timeoutNanos;
+
+        Mode(Duration timeout) {
+            this.timeoutNanos = timeout.toNanos();
+        }
+
+        long timeoutNanos() {
+            return timeoutNanos;
+        }
+    }
 
     private final KeyspaceNotifier notifier;
     private final List<Key> loadedKeys;
@@ -87,7 +107,13 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     private final List<Runnable> afterCommit = new ArrayList<>();
     private final long wallMillis;
     private final long leadMillis;
-    private final boolean isOnWorker;
+    private final Mode mode;
+    private final RandomGenerator random;
+
+    /** The index in {@link #states} of each key that was accessed but not loaded, in order of access. */
+    private final Map<Key, Integer> missing = new LinkedHashMap<>();
+
+    private Function<Key, @Nullable Cell> guess = key -> new Cell.Tombstone(Version.ZERO);
     private @Nullable CommandRecorder commands;
 
     /**
@@ -95,7 +121,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
      *
      * @param keys the keys, sorted and distinct
      * @param current the current cell of each key, in the same order
-     * @param isOnWorker whether the transaction runs on a worker thread rather than on a shard
+     * @param seed the seed of {@link #random}
      * @param notifier publishes keyspace notifications after the commit
      */
     StagedKeyspace(
@@ -103,12 +129,14 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
             List<Cell> current,
             long wallMillis,
             long leadMillis,
-            boolean isOnWorker,
+            Mode mode,
+            long seed,
             KeyspaceNotifier notifier) {
         this.notifier = notifier;
         this.wallMillis = wallMillis;
         this.leadMillis = leadMillis;
-        this.isOnWorker = isOnWorker;
+        this.mode = mode;
+        this.random = new SplittableRandom(seed);
         this.loadedKeys = keys;
         this.states = new ArrayList<>(current);
         this.isUsed = new boolean[keys.size()];
@@ -121,20 +149,20 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
 
     /** Returns the time limit for a script, in nanoseconds. */
     public long timeoutNanos() {
-        return isOnWorker ? WORKER_TIMEOUT_NANOS : SHARD_TIMEOUT_NANOS;
+        return mode.timeoutNanos();
     }
 
     /** Returns the exception to throw when a script exceeds the time limit. */
     public RuntimeException timeoutException() {
-        return isOnWorker
-                ? new CommandException("ERR the script exceeded the time limit of " + WORKER_TIMEOUT_NANOS / 1_000_000
+        return mode == Mode.WORKER
+                ? new CommandException("ERR the script exceeded the time limit of " + timeoutNanos() / 1_000_000
                         + " ms; split it into smaller steps")
                 : new WorkerNeeded();
     }
 
     @Override
     public void requireWorkerThread() {
-        if (!isOnWorker) {
+        if (mode == Mode.SHARD) {
             throw new WorkerNeeded();
         }
     }
@@ -174,29 +202,51 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
         return Cell.valueOrTombstone(states.get(use(key)), wallMillis);
     }
 
-    private void requireLoaded(List<Key> keys) {
-        List<Key> missing = keys.stream()
-                .filter(key -> Collections.binarySearch(loadedKeys, key) < 0)
-                .toList();
-        if (!missing.isEmpty()) {
-            throw new KeyMissing(missing);
-        }
+    /**
+     * Returns the keys that were accessed but not loaded, in order of access. Only the first is certain to be needed,
+     * because later accesses may depend on its value.
+     */
+    Set<Key> missingKeys() {
+        return missing.keySet();
+    }
+
+    /** Makes missing keys appear with the cells that {@code reader} returns, instead of as absent. Null ends the run. */
+    void readMissingKeysWith(Function<Key, @Nullable Cell> reader) {
+        guess = reader;
+    }
+
+    @Override
+    public RandomGenerator random() {
+        return random;
     }
 
     /** Returns whether the transaction has read or written a key. */
     public boolean hasUsed(Key key) {
         int index = Collections.binarySearch(loadedKeys, key);
-        return index >= 0 && isUsed[index];
+        return index >= 0 ? isUsed[index] : missing.containsKey(key);
     }
 
-    /** Marks a key as used and returns its index. Throws {@link KeyMissing} if the key is not loaded. */
+    /** Marks a key as used and returns its index. */
     private int use(Key key) {
         int index = Collections.binarySearch(loadedKeys, key);
         if (index < 0) {
-            throw new KeyMissing(List.of(key));
+            return useMissing(key);
         }
         isUsed[index] = true;
         return index;
+    }
+
+    private int useMissing(Key key) {
+        Integer known = missing.putIfAbsent(key, states.size());
+        if (known != null) {
+            return known;
+        }
+        Cell cell = missing.size() > TransactionFunction.MAX_KEYS ? null : guess.apply(key);
+        if (cell == null) {
+            throw new DryRunEnded();
+        }
+        states.add(cell);
+        return states.size() - 1;
     }
 
     private int use(CommandCall call, byte[] bytes) {
@@ -246,8 +296,6 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
 
     @Override
     public void getAll(CommandCall call, List<byte[]> keys, Consumer<List<Cell.@Nullable Live>> callback) {
-        requireLoaded(
-                keys.stream().map(key -> new Key(call.cache().name(), key)).toList());
         List<Cell.@Nullable Live> cells = new ArrayList<>();
         keys.forEach(key -> cells.add(liveCell(use(call, key))));
         callback.accept(cells);
@@ -335,6 +383,11 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
             byte @Nullable [] pattern,
             Consumer<Page> callback) {
         throw new CommandException(WHOLE_KEYSPACE_ERROR);
+    }
+
+    @Override
+    public boolean canSpanSlots() {
+        return true;
     }
 
     @Override

@@ -184,13 +184,8 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
         if (command.command().name().equals("exec")) {
             session.transaction().queued().forEach(queued -> beforeReading(session, queued, tracksKeys, true));
         } else {
-            beforeReading(session, command, tracksKeys, isScript(command));
+            beforeReading(session, command, tracksKeys, command.command().isScript());
         }
-    }
-
-    private static boolean isScript(ResolvedCommand command) {
-        String name = command.command().name();
-        return name.startsWith("eval") || name.startsWith("fcall");
     }
 
     /**
@@ -200,7 +195,8 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
      */
     private void beforeReading(ClientSession session, ResolvedCommand command, boolean tracksKeys, boolean isStaged) {
         // Register all declared keys of a script in advance. Waiting to see which keys it reads could miss a change.
-        if (!command.command().keys().hasKeys() || !(command.command().isReadOnly() || isScript(command))) {
+        if (!command.command().keys().hasKeys()
+                || !(command.command().isReadOnly() || command.command().isScript())) {
             return;
         }
         String cache = command.cache().name();

@@ -23,8 +23,8 @@ import java.util.function.Consumer;
 
 /**
  * Implements {@code EVAL}, {@code EVALSHA} and {@code SCRIPT}, and includes the
- * {@linkplain FunctionCommands function commands}. A script's writes are committed atomically, and its keys must be in
- * one slot. It may access undeclared keys of that slot, but each such key restarts it.
+ * {@linkplain FunctionCommands function commands}. A script's writes are committed atomically, and it may access keys
+ * that it does not declare.
  */
 public final class ScriptCommands implements CommandGroup {
 
@@ -136,7 +136,9 @@ public final class ScriptCommands implements CommandGroup {
     private void eval(CommandCall call) {
         byte[] text = call.request().argument(1);
         LuaScript script = LuaScript.of(text);
-        if (scripts.cached(script.sha1()) == null && !call.isStaged()) {
+        if (call.isStaged()) {
+            scripts.cache(script);
+        } else if (scripts.cached(script.sha1()) == null) {
             // Store the script in the background, best effort, because EVALSHA may be sent to another node next.
             scripts.store(call.detached(), text, script, () -> {});
         }

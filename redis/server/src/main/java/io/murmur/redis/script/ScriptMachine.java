@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -70,6 +69,11 @@ final class ScriptMachine {
 
         /** Executes a command. An exception aborts the script, and is rethrown after the script has ended. */
         Reply call(CommandRequest request);
+
+        /** Returns the seed of {@code math.random}. */
+        default int seed() {
+            return 0;
+        }
 
         /** Runs a task if this execution of the script takes effect. By default, runs it immediately. */
         default void afterCommit(Runnable task) {
@@ -249,7 +253,7 @@ final class ScriptMachine {
         boolean isCompiled = script.function() != null;
         try {
             lua.get(PRELUDE, SEED);
-            lua.push((double) ThreadLocalRandom.current().nextInt());
+            lua.push((double) commandExecutor.seed());
             lua.call(1, 0, INTERNAL_TIMEOUT_NANOS);
             String function = script.function();
             lua.protect(LuaMachine.GLOBALS, false);

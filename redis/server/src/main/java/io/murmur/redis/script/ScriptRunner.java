@@ -14,7 +14,7 @@ import io.murmur.redis.session.KeyPositions;
 import io.murmur.redis.session.ResolvedCommand;
 import java.util.List;
 
-/** Runs a Lua script or function as a transaction on keys of one slot. */
+/** Runs a Lua script or function as a transaction. */
 final class ScriptRunner {
 
     private static final int KEY_COUNT_INDEX = 2;
@@ -78,8 +78,18 @@ final class ScriptRunner {
                     public boolean isLikelyToNeed(int index) {
                         return used.isLikely(index);
                     }
+
+                    @Override
+                    public void onUndeclaredKey() {
+                        used.markUndeclaredKey();
+                    }
                 },
-                call::reply);
+                reply -> {
+                    if (!call.isStaged()) {
+                        call.session().scripts().update(request, !used.hasUndeclaredKey());
+                    }
+                    call.reply(reply);
+                });
     }
 
     private Reply execute(
@@ -102,6 +112,11 @@ final class ScriptRunner {
         @Override
         public Reply call(CommandRequest request) {
             return command(parent, request, staged, mayWrite);
+        }
+
+        @Override
+        public int seed() {
+            return staged.random().nextInt();
         }
 
         @Override

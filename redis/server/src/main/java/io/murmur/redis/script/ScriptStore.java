@@ -44,15 +44,9 @@ final class ScriptStore {
         }
     }
 
-    /**
-     * Returns a child execution on database 0, which stores the scripts for all databases of a cache. Inside a
-     * transaction, returns {@code call} itself.
-     */
+    /** Returns a child execution on database 0, which stores the scripts for all databases of a cache. */
     private static CommandCall onDatabaseZero(CommandCall call) {
-        return call.isStaged()
-                ? call
-                : call.child(
-                        call.cache().withName(Database.of(call.cache().name()).parent()), call::reply);
+        return call.child(call.cache().withName(Database.of(call.cache().name()).parent()), call::reply);
     }
 
     private static byte[] key(CommandCall call, String sha1) {
@@ -76,13 +70,10 @@ final class ScriptStore {
                 found -> callback.accept(found != null && sha1(found.value()).equals(sha1) ? found.value() : null));
     }
 
-    /**
-     * Looks up a script in the local cache and, outside a transaction, in the cluster. The callback receives null if it
-     * is not found.
-     */
+    /** Looks up a script in the local cache, and then in the cluster. The callback receives null if it is not found. */
     void find(CommandCall call, String sha1, Consumer<@Nullable LuaScript> callback) {
         LuaScript local = cached(sha1);
-        if (local != null || call.isStaged()) {
+        if (local != null || (call.isStaged() && !keyspace.canSpanSlots())) {
             callback.accept(local);
             return;
         }
@@ -95,9 +86,14 @@ final class ScriptStore {
         });
     }
 
+    /** Stores a script on this node only. */
+    void cache(LuaScript script) {
+        cached.put(script.sha1(), script);
+    }
+
     /** Stores a script locally and in the cluster, and then runs the callback. */
     void store(CommandCall call, byte[] text, LuaScript script, Runnable callback) {
-        cached.put(script.sha1(), script);
+        cache(script);
         keyspace.put(onDatabaseZero(call), key(call, script.sha1()), text, ClientRequest.TTL_NONE, callback);
     }
 

@@ -71,7 +71,8 @@ final class CommandResolver {
         if (moved != null) {
             throw new CommandException(moved);
         }
-        int[] hashes = new int[keys.size()];
+        boolean areKeysKnown = !command.isScript() || session.scripts().contains(inner);
+        int[] hashes = new int[areKeysKnown ? keys.size() : 0];
         for (int i = 0; i < hashes.length; i++) {
             hashes[i] = Arrays.hashCode(keys.get(i));
         }
@@ -139,7 +140,7 @@ final class CommandResolver {
     private Reply redirectIfStalled(PendingCommand command, Reply.Failed failed) {
         ResolvedCommand resolved = command.resolved();
         if (resolved == null
-                || resolved.keyHashes().length == 0
+                || resolved.keyArguments().isEmpty()
                 || !server.pauseDetector().exceedsThreshold(System.nanoTime() - command.startNanos())) {
             return failed;
         }

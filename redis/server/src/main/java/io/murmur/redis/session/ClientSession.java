@@ -105,6 +105,7 @@ public final class ClientSession {
     private final Subscriptions subscriptions = new Subscriptions();
     private final Transaction transaction = new Transaction();
     private final TrackingState tracking = new TrackingState();
+    private final ConcurrentScripts scripts = new ConcurrentScripts();
     private final HashFieldsets fieldsets = new HashFieldsets();
     private CacheSettings cache;
     private CacheSettings cacheOutsideTransaction;
@@ -182,6 +183,10 @@ public final class ClientSession {
     public List<ResolvedCommand> endTransaction() {
         cache = cacheOutsideTransaction;
         return transaction.end();
+    }
+
+    public ConcurrentScripts scripts() {
+        return scripts;
     }
 
     /** Returns the RESP version, 2 or 3. */

@@ -180,6 +180,11 @@ public record Command(
         return arity >= 0 ? count == arity : count >= -arity;
     }
 
+    /** Returns whether the command runs a Lua script or function. */
+    public boolean isScript() {
+        return keys.count() != 0 && (name.startsWith("eval") || name.startsWith("fcall"));
+    }
+
     /** Returns whether the command never modifies keys. */
     public boolean isReadOnly() {
         return !flags.contains(Flag.WRITE);

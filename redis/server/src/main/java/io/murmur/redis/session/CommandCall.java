@@ -4,8 +4,10 @@ import io.murmur.model.CacheSettings;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -98,6 +100,18 @@ public final class CommandCall {
     /** Returns the staging area of the enclosing transaction or script, or null if there is none. */
     public @Nullable StagingArea stagingArea() {
         return staged;
+    }
+
+    /** Returns the {@linkplain StagingArea#random generator} of the enclosing transaction, or else {@code shared}. */
+    public RandomGenerator random(RandomGenerator shared) {
+        return staged == null ? shared : staged.random();
+    }
+
+    /** Runs a handler for this command on staged keys, and returns its reply. May be called on any thread. */
+    public Reply runStaged(StagingArea area, Command.Handler handler) {
+        Reply[] holder = {null};
+        handler.run(new CommandCall(request, session, levels, cache, null, area, reply -> holder[0] = reply));
+        return Objects.requireNonNull(holder[0]);
     }
 
     /** Runs a task after the enclosing transaction or script commits, or immediately if there is none. */

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
  * A validated request that is ready to run or to be queued in a transaction.
  *
  * @param cache the cache that stores the keys
- * @param keyHashes the hashes of the keys
+ * @param keyHashes the hashes of the keys; empty if the command may access any key
  */
 public record ResolvedCommand(
         Command command, CommandRequest request, Levels levels, CacheSettings cache, int[] keyHashes) {
@@ -61,7 +61,7 @@ public record ResolvedCommand(
     }
 
     /** Runs the command on staged keys without recording it, and returns its reply. */
-    public Reply runUnrecorded(StagingArea staged, ClientSession session) {
+    private Reply runUnrecorded(StagingArea staged, ClientSession session) {
         Reply[] holder = {null};
         CommandCall call = new CommandCall(this, session, staged, reply -> holder[0] = reply);
         try {

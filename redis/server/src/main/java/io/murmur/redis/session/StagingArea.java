@@ -1,5 +1,7 @@
 package io.murmur.redis.session;
 
+import java.util.random.RandomGenerator;
+
 /** The staging area of a transaction or a script: its changes take effect together, or not at all. */
 public interface StagingArea {
 
@@ -11,6 +13,9 @@ public interface StagingArea {
      * whole transaction or script on a worker thread.
      */
     void requireWorkerThread();
+
+    /** Returns a generator that repeats its sequence in each attempt, so that a retry selects the same keys. */
+    RandomGenerator random();
 
     /** Returns the recorder that collects the commands of this transaction or script for statistics and monitoring. */
     CommandRecorder recorderFor(ClientSession session);

@@ -28,6 +28,8 @@ public final class InMemoryKeyspace implements Keyspace {
     private static final NodeId WRITER = new NodeId(1, 1);
 
     private int initialKeyCount;
+    private int dryRuns;
+    private boolean canSpanSlots = true;
     private final Map<String, Cell.Live> cells = new TreeMap<>();
     private long wallMillis = 1_700_000_000_000L;
     private final Map<List<String>, Key> listedKeys = new HashMap<>();
@@ -50,6 +52,21 @@ public final class InMemoryKeyspace implements Keyspace {
     /** Makes all later list and clear operations fail with this error. */
     public void failListsWith(String error) {
         listError = error;
+    }
+
+    /** Behaves like a cluster whose upgrade to version 3 has not been finalized. */
+    public void useClusterVersion2() {
+        canSpanSlots = false;
+    }
+
+    @Override
+    public boolean canSpanSlots() {
+        return canSpanSlots;
+    }
+
+    /** Returns the number of attempts that have accessed missing keys. */
+    public int dryRuns() {
+        return dryRuns;
     }
 
     /** Advances the clock. */
@@ -161,21 +178,33 @@ public final class InMemoryKeyspace implements Keyspace {
             }
         }
         initialKeyCount = all.size();
+        long seed = ++versionCounter;
         R result = null;
         boolean isDone = false;
         while (!isDone) {
             List<Cell> found = new ArrayList<>();
             all.forEach(key -> found.add(Cell.valueOrTombstone(liveCell(key.bytes()), wallMillis)));
             StagedKeyspace staged = new StagedKeyspace(
-                    List.copyOf(all), found, wallMillis, 0, true, new KeyspaceNotifier(message -> {}));
+                    List.copyOf(all),
+                    found,
+                    wallMillis,
+                    0,
+                    StagedKeyspace.Mode.WORKER,
+                    seed,
+                    new KeyspaceNotifier(message -> {}));
             try {
                 result = work.run(staged);
-                isDone = true;
-                staged.afterCommit().forEach(Runnable::run);
-            } catch (StagedKeyspace.KeyMissing e) {
-                all.addAll(e.keys());
+            } catch (RuntimeException e) {
+                if (staged.missingKeys().isEmpty()) {
+                    throw e;
+                }
+            }
+            if (all.addAll(staged.missingKeys())) {
+                dryRuns++;
                 continue;
             }
+            isDone = true;
+            staged.afterCommit().forEach(Runnable::run);
             Iterator<Key> each = all.iterator();
             for (Cell state : staged.states()) {
                 byte[] key = each.next().bytes();

@@ -104,6 +104,17 @@ final class ScriptCommandsTest {
     }
 
     @Test
+    void discoversIndependentAndRandomKeysInOneDryRun() {
+        eval("for i = 1, 100 do redis.call('SADD', KEYS[1], i) end", "1", "ids");
+        eval("""
+                for _, id in ipairs(redis.call('SPOP', KEYS[1], 20)) do redis.call('INCR', id) end
+                redis.call('INCR', 'random' .. math.random(1000))
+                """, "1", "ids");
+
+        assertEquals(1, commands.keyspace.dryRuns());
+    }
+
+    @Test
     void commitsWritesMadeBeforeScriptError() {
         commands.execute("SET k 1");
         String sha1 = "3ec4e2fc1fa5d3ec01b1e3fbc4fe5b1ec9ae6fd6";

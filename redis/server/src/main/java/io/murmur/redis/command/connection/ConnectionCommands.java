@@ -119,6 +119,9 @@ public final class ConnectionCommands implements CommandGroup {
         if (!call.isStaged() && !name.matches("-?\\d+")) {
             session.selectCache(CommandSupport.cache(name, caches));
         } else if (!Databases.isCurrent(call, call.request().integer(1))) {
+            if (call.isStaged()) {
+                throw new CommandException("ERR a script can select only the database in which it was started");
+            }
             session.selectCache(databases.get(session.cache(), call.request().integer(1)));
         }
         call.reply(Reply.OK);

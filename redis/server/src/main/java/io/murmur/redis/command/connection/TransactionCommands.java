@@ -11,6 +11,7 @@ import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Databases;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.StagedKeyspace;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
@@ -22,20 +23,30 @@ import io.murmur.redis.session.ResolvedCommand;
 import io.murmur.redis.session.Transaction;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Implements MULTI, EXEC, DISCARD, WATCH and UNWATCH.
  *
- * <p>Queued commands whose keys share a slot are atomic and isolated. A transaction that spans slots is split into
- * parts that run sequentially. With WATCH, all keys must be in one slot, as in Redis Cluster.
+ * <p>The queued commands that access keys run as one transaction. Other commands, such as PING and INFO, run after it,
+ * because they cannot be retried on another thread. A {@linkplain #isBarrier barrier} splits the queue into separate
+ * transactions. Before cluster version 3, each slot and database also has its own transaction.
  */
 public final class TransactionCommands implements CommandGroup {
 
-    private static final String CROSS_SLOT = "CROSSSLOT Keys in request don't hash to the same slot";
+    /** The commands without keys that affect, or are affected by, commands with keys. */
+    private static final Pattern BARRIERS = Pattern.compile(
+            "flushall|flushdb|keys|scan|clusterscan|dbsize|randomkey|config\\|set|(script|function)\\|.*");
+
+    /** The group of all commands that access keys, if transactions can span slots. */
+    private static final Group ALL_KEYS = new Group("", 0);
 
     private final Keyspace keyspace;
 
@@ -53,7 +64,7 @@ public final class TransactionCommands implements CommandGroup {
         return List.of(
                 Command.keyless("multi", 1, "1.2.0", "Starts a transaction.", TransactionCommands::multi)
                         .with(Flag.NOSCRIPT, Flag.FAST),
-                Command.keyless("exec", 1, "1.2.0", "Runs the queued commands, atomically per slot.", this::exec)
+                Command.keyless("exec", 1, "1.2.0", "Runs the queued commands atomically.", this::exec)
                         .with(Flag.NOSCRIPT, Flag.WRITE),
                 Command.keyless("discard", 1, "2.0.0", "Discards the queued commands.", TransactionCommands::discard)
                         .with(Flag.NOSCRIPT, Flag.FAST),
@@ -127,99 +138,116 @@ public final class TransactionCommands implements CommandGroup {
             call.fail("EXECABORT Transaction discarded because of previous errors.");
             return;
         }
-        List<Part> parts = parts(commands);
+        Plan plan = new Plan(commands, keyspace.canSpanSlots());
         if (!watched.isEmpty()) {
-            Part all = new Part(
-                    Objects.requireNonNullElse(transaction.watchedCache(), call.cache()),
-                    slotOf(watched.keySet().stream().map(Key::bytes).toList()));
-            watched.keySet().forEach(key -> all.keys.add(key.bytes()));
-            parts.removeIf(all::tryMerge);
-            if (watched.keySet().stream().anyMatch(key -> !key.cache().equals(all.cache.name()))
-                    || parts.stream()
-                            .anyMatch(
-                                    part -> part.hasKeys() && !part.cache.name().equals(all.cache.name()))) {
-                call.fail("ERR all keys of a transaction with WATCH must be in one database");
-                return;
-            }
-            if (all.slot == NO_SLOT || parts.stream().anyMatch(part -> part.hasKeys())) {
-                call.fail(CROSS_SLOT);
-                return;
-            }
-            parts.add(0, all);
+            plan.watch(Objects.requireNonNull(transaction.watchedCache()), watched.keySet());
         }
-        new Execution(call, commands, parts, watched).next();
+        new Execution(call, commands, plan.parts(), watched).next();
     }
 
-    private static final int NO_SLOT = -1;
-
-    /** Queued commands that are executed as one unit. */
-    private static final class Part {
-        final CacheSettings cache;
-
-        /**
-         * The slot of this part's keys. It is {@link #NO_SLOT} for a command with no keys, or with keys in several
-         * slots or databases; such a command runs as it would outside MULTI.
-         */
-        final int slot;
-
-        final List<byte[]> keys = new ArrayList<>();
-
-        /** The indexes of this part's commands in the transaction queue. */
-        final List<Integer> indexes = new ArrayList<>();
-
-        Part(CacheSettings cache, int slot) {
-            this.cache = cache;
-            this.slot = slot;
-        }
-
-        boolean hasKeys() {
-            return !keys.isEmpty();
-        }
-
-        boolean isFor(CacheSettings keyCache, int keySlot) {
-            return slot != NO_SLOT && slot == keySlot && cache.name().equals(keyCache.name());
-        }
-
-        /** Merges another part into this one if both have the same cache and slot, and returns whether it did. */
-        boolean tryMerge(Part other) {
-            if (!isFor(other.cache, other.slot)) {
-                return false;
-            }
-            keys.addAll(other.keys);
-            indexes.addAll(other.indexes);
-            return true;
-        }
+    /** Returns whether a command must keep its position in the queue, although it cannot be part of a transaction. */
+    private static boolean isBarrier(ResolvedCommand command) {
+        String name = command.command().name();
+        boolean selectsCache =
+                name.equals("select") && !command.request().text(1).matches("-?\\d+");
+        return selectsCache
+                || command.command().keys().hasKeys()
+                || BARRIERS.matcher(name).matches();
     }
+
+    /** Identifies the keys that can share a transaction. */
+    private record Group(String cache, int slot) {}
 
     /**
-     * Groups commands by cache and slot. No command is moved ahead of a command that has no single slot, because that
-     * command may affect any key.
+     * Queued commands that are executed as one unit.
+     *
+     * @param isTransaction false for a single command that runs as it would outside MULTI
+     * @param keys the keys in {@code cache}; the transaction discovers those of other caches
+     * @param indexes the indexes of the commands in the queue
      */
-    private static List<Part> parts(List<ResolvedCommand> commands) {
-        List<Part> parts = new ArrayList<>();
-        int barrier = 0;
-        for (int index = 0; index < commands.size(); index++) {
-            ResolvedCommand command = commands.get(index);
-            List<byte[]> keys = command.keyArguments();
-            int slot = Databases.targetsOtherDatabase(command.cache(), command.request()) ? NO_SLOT : slotOf(keys);
-            Part part = parts.subList(barrier, parts.size()).stream()
-                    .filter(other -> other.isFor(command.cache(), slot))
-                    .findFirst()
-                    .orElse(null);
-            if (part == null) {
-                part = new Part(command.cache(), slot);
-                parts.add(part);
-                barrier = slot == NO_SLOT ? parts.size() : barrier;
-            }
-            part.keys.addAll(keys);
-            part.indexes.add(index);
-        }
-        return parts;
-    }
+    private record Part(boolean isTransaction, CacheSettings cache, List<byte[]> keys, List<Integer> indexes) {}
 
-    private static int slotOf(List<byte[]> keys) {
-        int slot = keys.isEmpty() ? NO_SLOT : Slots.of(keys.get(0));
-        return keys.stream().allMatch(key -> Slots.of(key) == slot) ? slot : NO_SLOT;
+    /** Divides the queued commands into parts. */
+    private static final class Plan {
+        private final List<ResolvedCommand> commands;
+        private final boolean canSpanSlots;
+        private final List<Part> parts = new ArrayList<>();
+
+        /** The transactions since the last barrier. */
+        private final Map<Group, Part> open = new HashMap<>();
+
+        private boolean hasWatchedKeys;
+
+        Plan(List<ResolvedCommand> commands, boolean canSpanSlots) {
+            this.commands = commands;
+            this.canSpanSlots = canSpanSlots;
+        }
+
+        /** Creates the transaction of the watched keys, which must then be the only one. */
+        void watch(CacheSettings cache, Set<Key> keys) {
+            for (Key key : keys) {
+                transactionFor(canSpanSlots ? ALL_KEYS : new Group(key.cache(), key.slot()), cache);
+                hasWatchedKeys = true;
+            }
+        }
+
+        /** Returns the parts in order of execution. */
+        List<Part> parts() {
+            List<Part> deferred = new ArrayList<>();
+            for (int index = 0; index < commands.size(); index++) {
+                ResolvedCommand command = commands.get(index);
+                List<byte[]> keys = command.keyArguments();
+                Group group = groupOf(command, keys);
+                if (group != null) {
+                    Part part = transactionFor(group, command.cache());
+                    part.indexes.add(index);
+                    if (part.cache.name().equals(command.cache().name())) {
+                        part.keys.addAll(keys);
+                    }
+                    continue;
+                }
+                if (hasWatchedKeys && !keys.isEmpty()) {
+                    throw new CommandException(Keyspace.CROSS_SLOT);
+                }
+                deferred.add(new Part(false, command.cache(), keys, List.of(index)));
+                if (isBarrier(command)) {
+                    parts.addAll(deferred);
+                    deferred.clear();
+                    open.clear();
+                }
+            }
+            parts.addAll(deferred);
+            return parts;
+        }
+
+        /** Returns the group of a command, or null if it cannot be part of a transaction. */
+        private @Nullable Group groupOf(ResolvedCommand command, List<byte[]> keys) {
+            if (canSpanSlots) {
+                // Messages must stay in order with keyspace notifications and with those of scripts.
+                boolean publishes = command.command().name().endsWith("publish");
+                return publishes || command.command().keys().hasKeys() ? ALL_KEYS : null;
+            }
+            return Databases.targetsOtherDatabase(command.cache(), command.request())
+                            || keys.stream().map(Slots::of).distinct().count() != 1
+                    ? null
+                    : new Group(command.cache().name(), Slots.of(keys.getFirst()));
+        }
+
+        private Part transactionFor(Group group, CacheSettings cache) {
+            Part part = open.get(group);
+            if (part == null) {
+                if (hasWatchedKeys) {
+                    throw new CommandException(
+                            open.isEmpty()
+                                    ? "ERR with WATCH, queue commands such as FLUSHDB, KEYS and SCRIPT after all commands with keys"
+                                    : Keyspace.CROSS_SLOT);
+                }
+                part = new Part(true, cache, new ArrayList<>(), new ArrayList<>());
+                open.put(group, part);
+                parts.add(part);
+            }
+            return part;
+        }
     }
 
     /** Executes the parts of one transaction sequentially and collects their replies. */
@@ -249,7 +277,7 @@ public final class TransactionCommands implements CommandGroup {
                 return;
             }
             Part part = parts.get(next++);
-            if (part.slot == NO_SLOT) {
+            if (!part.isTransaction) {
                 int index = part.indexes.get(0);
                 commands.get(index).run(call, reply -> {
                     replies[index] = reply;
@@ -264,35 +292,50 @@ public final class TransactionCommands implements CommandGroup {
                     .findAny()
                     .orElse(call.levels());
             CommandCall partCall = call.child(part.cache, levels, failed -> {
-                if (parts.size() == 1) {
+                if (next == 1) {
+                    // No other command has run, so EXEC fails as a whole.
                     call.reply(failed);
                 } else {
                     part.indexes.forEach(index -> replies[index] = failed);
                     next();
                 }
             });
-            partCall.runStep(() -> keyspace.transact(partCall, part.keys, staged -> replies(part, staged), results -> {
-                if (results.isEmpty()) {
-                    call.reply(Reply.NIL_ARRAY);
-                    return;
-                }
-                for (int i = 0; i < results.get().size(); i++) {
-                    replies[part.indexes.get(i)] = results.get().get(i);
-                }
-                next();
-            }));
+            partCall.runStep(() -> keyspace.transact(
+                    partCall, part.keys, new Body(commands(part), watched, call.session()), results -> {
+                        if (results.isEmpty()) {
+                            call.reply(Reply.NIL_ARRAY);
+                            return;
+                        }
+                        for (int i = 0; i < results.get().size(); i++) {
+                            replies[part.indexes.get(i)] = results.get().get(i);
+                        }
+                        next();
+                    }));
         }
 
-        /** Runs a part's commands and returns their replies, or an empty result if a watched key has changed. */
-        private Optional<List<Reply>> replies(Part part, StagedKeyspace staged) {
+        private List<ResolvedCommand> commands(Part part) {
+            return part.indexes.stream().map(commands::get).toList();
+        }
+    }
+
+    /** Runs commands and returns their replies, or an empty result if a watched key has changed. */
+    private record Body(List<ResolvedCommand> commands, Map<Key, KeySnapshot> watched, ClientSession session)
+            implements Keyspace.TransactionBody<Optional<List<Reply>>> {
+
+        @Override
+        public Set<Key> watchedKeys() {
+            return watched.keySet();
+        }
+
+        @Override
+        public Optional<List<Reply>> run(StagedKeyspace staged) {
             boolean isUnchanged = watched.entrySet().stream()
                     .allMatch(each -> each.getValue().matches(staged.currentCell(each.getKey())));
             if (!isUnchanged) {
                 return Optional.empty();
             }
-            ClientSession session = call.session();
-            return Optional.of(part.indexes.stream()
-                    .map(index -> commands.get(index).runOn(staged, session, false))
+            return Optional.of(commands.stream()
+                    .map(command -> command.runOn(staged, session, false))
                     .toList());
         }
     }

@@ -173,10 +173,6 @@ public final class BitCommands implements CommandGroup {
         throw CommandException.syntax();
     }
 
-    /**
-     * Handles BITOP. Across slots, reads each source atomically and then writes the destination, even if a source has
-     * changed.
-     */
     private void bitOp(CommandCall call) {
         CommandRequest request = call.request();
         Operation operation = operation(request);

@@ -22,6 +22,7 @@ import io.murmur.redis.value.RedisCollection;
 import io.murmur.redis.value.ScoredMembers;
 import io.murmur.redis.value.ScoredMembers.Scored;
 import io.netty.util.concurrent.Future;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -105,7 +106,8 @@ public final class BlockingCommands implements CommandGroup {
                         call -> move(call, ElementMove.ofOne(false, true), 3)),
                 blocking("blmovem", -6, KeyPositions.TWO, "8.10.0", "Blocking variant of LMOVEM.", this::moveAll)
                         .with(Flag.DENYOOM),
-                multiPop("lmpop", 1, "Pops elements from the first non-empty list.", call -> popElements(call, 1)),
+                multiPop("lmpop", 1, "Pops elements from the first non-empty list.", call -> popElements(call, 1))
+                        .wrappedBy(keyspace::atomically),
                 multiPop("blmpop", 2, "Blocking variant of LMPOP.", call -> popElements(call, 2))
                         .with(Flag.BLOCKING));
     }
@@ -130,7 +132,8 @@ public final class BlockingCommands implements CommandGroup {
                         .with(Flag.FAST),
                 blocking("bzmove", -5, KeyPositions.TWO, "8.12.0", "Blocking variant of ZMOVE.", this::moveMembers)
                         .with(Flag.DENYOOM),
-                multiPop("zmpop", 1, "Pops members from the first non-empty sorted set.", call -> popMembers(call, 1)),
+                multiPop("zmpop", 1, "Pops members from the first non-empty sorted set.", call -> popMembers(call, 1))
+                        .wrappedBy(keyspace::atomically),
                 multiPop("bzmpop", 2, "Blocking variant of ZMPOP.", call -> popMembers(call, 2))
                         .with(Flag.BLOCKING));
     }
@@ -371,11 +374,15 @@ public final class BlockingCommands implements CommandGroup {
             shouldPollAgain = false;
             CommandCall part = call.child(this::complete);
             keyspace.getAll(part, keys, found -> {
+                List<byte[]> absent = new ArrayList<>();
                 for (int index = 0; index < keys.size(); index++) {
                     int size = size(found.get(index));
                     if (size >= minSize && mayPop(cacheKeys.get(index), size)) {
-                        takeFrom(keys.get(index));
+                        takeFrom(keys.get(index), absent);
                         return;
+                    }
+                    if (found.get(index) == null) {
+                        absent.add(keys.get(index));
                     }
                 }
                 pollLater();
@@ -401,17 +408,32 @@ public final class BlockingCommands implements CommandGroup {
             }
         }
 
-        private void takeFrom(byte[] key) {
-            popAction.from(
-                    call.child(reply -> {
-                        if (reply instanceof Reply.Nil) {
-                            // Another client took the elements first.
-                            pollLater();
+        /** Pops from a key, provided that the {@code absent} keys, which have priority, are still absent. */
+        private void takeFrom(byte[] key, List<byte[]> absent) {
+            CommandCall part = call.child(reply -> {
+                if (reply instanceof Reply.Nil) {
+                    // Another client has changed the keys since the poll.
+                    pollLater();
+                } else {
+                    complete(reply);
+                }
+            });
+            if (absent.isEmpty() || !keyspace.canSpanSlots()) {
+                popAction.from(part, key);
+                return;
+            }
+            List<byte[]> involved = new ArrayList<>(absent);
+            involved.add(key);
+            keyspace.runAtomically(
+                    part,
+                    involved,
+                    staged -> keyspace.count(staged, absent, existing -> {
+                        if (existing == 0) {
+                            popAction.from(staged, key);
                         } else {
-                            complete(reply);
+                            staged.reply(Reply.NIL);
                         }
-                    }),
-                    key);
+                    }));
         }
 
         private void pollLater() {

@@ -255,14 +255,14 @@ public final class HashCommands implements CommandGroup {
         }
         if (request.size() == 2) {
             hashes.read(call, hash -> {
-                List<BinaryString> picked = RandomChoice.of(hash.names(), 1, random);
+                List<BinaryString> picked = RandomChoice.of(hash.names(), 1, call.random(random));
                 return picked.isEmpty() ? Reply.NIL : bulk(picked.get(0));
             });
             return;
         }
         long count = RandomChoice.count(request, 2, withValues);
         hashes.read(call, hash -> {
-            List<BinaryString> chosen = RandomChoice.of(hash.names(), count, random);
+            List<BinaryString> chosen = RandomChoice.of(hash.names(), count, call.random(random));
             return withValues
                     ? new Reply.Rows(chosen.stream()
                             .map(name -> List.of(bulk(name), value(hash, name)))

@@ -69,7 +69,8 @@ public final class KeyCommands implements CommandGroup {
                         .with(Flag.DENYOOM)
                         .wrappedBy(keyspace::atomically),
                 Command.readWrite("move", 3, one, "1.0.0", "Moves a key to another database.", this::moveToDatabase)
-                        .with(Flag.FAST),
+                        .with(Flag.FAST)
+                        .wrappedBy(keyspace::atomically),
                 Command.readWrite("rename", 3, KeyPositions.TWO, "1.0.0", "Renames a key.", this::rename)
                         .wrappedBy(keyspace::atomically),
                 Command.readWrite(
@@ -181,7 +182,7 @@ public final class KeyCommands implements CommandGroup {
 
     /**
      * Handles MOVE. Copies the key to the other database unless it exists there, and then deletes the source if it is
-     * unchanged. The two steps are not atomic.
+     * unchanged. It can have changed only before cluster version 3.
      */
     private void moveToDatabase(CommandCall call) {
         byte[] key = call.request().argument(1);
@@ -215,8 +216,8 @@ public final class KeyCommands implements CommandGroup {
     }
 
     /**
-     * Renames a key. Writes the destination first, so that the value always exists under at least one name. Then
-     * deletes the source only if it is unchanged, so that a concurrent write is not lost.
+     * Renames a key. Before cluster version 3 the steps may be separate operations, so it writes the destination first,
+     * and deletes the source only if it is unchanged.
      */
     private void move(CommandCall call, boolean overwrite, Consumer<Boolean> callback) {
         CommandRequest request = call.request();

@@ -199,7 +199,7 @@ public final class SetCommands implements CommandGroup {
         }
         if (request.size() == 2) {
             sets.change(call, set -> {
-                List<BinaryString> picked = RandomChoice.of(set.names(), 1, random);
+                List<BinaryString> picked = RandomChoice.of(set.names(), 1, call.random(random));
                 picked.forEach(set::remove);
                 return picked.isEmpty()
                         ? Reply.NIL
@@ -209,7 +209,7 @@ public final class SetCommands implements CommandGroup {
         }
         long count = nonNegative(request, 2);
         sets.change(call, set -> {
-            List<BinaryString> chosen = RandomChoice.of(set.names(), count, random);
+            List<BinaryString> chosen = RandomChoice.of(set.names(), count, call.random(random));
             chosen.forEach(set::remove);
             return distinct(chosen);
         });
@@ -232,7 +232,7 @@ public final class SetCommands implements CommandGroup {
         }
         if (request.size() == 2) {
             sets.read(call, set -> {
-                List<BinaryString> picked = RandomChoice.of(set.names(), 1, random);
+                List<BinaryString> picked = RandomChoice.of(set.names(), 1, call.random(random));
                 return picked.isEmpty()
                         ? Reply.NIL
                         : new Reply.Bulk(picked.get(0).bytes());
@@ -242,7 +242,7 @@ public final class SetCommands implements CommandGroup {
         long count = RandomChoice.count(request, 2, false);
         sets.read(
                 call,
-                set -> new Reply.Array(RandomChoice.of(set.names(), count, random).stream()
+                set -> new Reply.Array(RandomChoice.of(set.names(), count, call.random(random)).stream()
                         .map(member -> new Reply.Bulk(member.bytes()))
                         .toList()));
     }

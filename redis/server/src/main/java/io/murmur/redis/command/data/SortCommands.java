@@ -29,8 +29,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements SORT and SORT_RO for lists, sets and sorted sets. The source and the keys referenced by BY and GET are
- * read independently, not as a snapshot.
+ * Implements SORT and SORT_RO for lists, sets and sorted sets. With STORE, the command is a transaction. Otherwise,
+ * and before cluster version 3, the source and the keys referenced by BY and GET are read independently.
  */
 public final class SortCommands implements CommandGroup {
 
@@ -83,6 +83,8 @@ public final class SortCommands implements CommandGroup {
         byte[] target = options.target();
         if (target == null) {
             keyspace.get(call, source, found -> result(call, options, found, values -> replyWithValues(call, values)));
+        } else if (!call.isStaged() && keyspace.canSpanSlots()) {
+            keyspace.runAtomically(call, List.of(source, target), staged -> sort(staged, options, attempt));
         } else {
             keyspace.change(call, source, StringChanges.reading(Optional::ofNullable), read -> {
                 Cell.Live found = read.orElse(null);

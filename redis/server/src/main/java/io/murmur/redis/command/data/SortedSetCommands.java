@@ -301,7 +301,7 @@ public final class SortedSetCommands implements CommandGroup {
         sets.read(call, set -> {
             List<BinaryString> members =
                     set.sorted().stream().map(Scored::member).toList();
-            List<Scored> chosen = RandomChoice.of(members, count, random).stream()
+            List<Scored> chosen = RandomChoice.of(members, count, call.random(random)).stream()
                     .map(member -> new Scored(member, Objects.requireNonNull(set.score(member))))
                     .toList();
             if (request.size() == 2) {

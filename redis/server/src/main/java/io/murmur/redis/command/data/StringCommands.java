@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Implements the string commands, such as GET, SET, INCR and GETRANGE.
  *
- * <p>Read-only commands use the connection's read level. SET, SETEX, PSETEX and MSET are plain writes at the
+ * <p>Read-only commands use the connection's read level. SET, SETEX and PSETEX are plain writes at the
  * connection's write level, unless they depend on the current value (NX, XX, GET, KEEPTTL) or set an absolute expiry
- * time (EXAT, PXAT). All other writes are atomic operations.
+ * time (EXAT, PXAT). For MSET, see {@link Keyspace#putAll}. All other writes are atomic operations.
  */
 public final class StringCommands implements CommandGroup {
 
@@ -113,8 +113,8 @@ public final class StringCommands implements CommandGroup {
                                 -3,
                                 KeyPositions.PAIRS,
                                 "1.0.1",
-                                "Sets multiple keys, not atomically.",
-                                this::setAll)
+                                "Sets multiple keys.",
+                                call -> setAll(call, pairs(call.request()), Reply.OK))
                         .with(Flag.DENYOOM),
                 Command.writing(
                                 "msetnx",
@@ -343,31 +343,33 @@ public final class StringCommands implements CommandGroup {
         return List.copyOf(pairs.values());
     }
 
-    private void setAll(CommandCall call) {
+    private void setAll(CommandCall call, List<KeyValue> pairs, Reply reply) {
         List<byte[]> keysAndValues = new ArrayList<>();
-        for (KeyValue pair : pairs(call.request())) {
+        for (KeyValue pair : pairs) {
             keysAndValues.add(pair.key());
             keysAndValues.add(pair.value());
         }
-        keyspace.putAll(call, keysAndValues, ClientRequest.TTL_CACHE_DEFAULT, () -> call.reply(Reply.OK));
+        keyspace.putAll(call, keysAndValues, ClientRequest.TTL_CACHE_DEFAULT, () -> call.reply(reply));
     }
 
-    /**
-     * Handles MSETNX. Checks that no key exists, then sets each key if it is still absent, and rolls back on a
-     * conflict. Keys are set in sorted order, so competing commands conflict on their first common key.
-     */
     private void setAllIfAbsent(CommandCall call) {
         List<KeyValue> pairs = pairs(call.request());
         List<byte[]> keys = pairs.stream().map(KeyValue::key).toList();
         keyspace.changeAll(call, keys, StringChanges.reading(found -> found != null), found -> {
             if (found.contains(true)) {
                 call.reply(Reply.ZERO);
+            } else if (call.isStaged()) {
+                setAll(call, pairs, Reply.ONE);
             } else {
                 setIfAbsent(call, pairs, 0);
             }
         });
     }
 
+    /**
+     * Implements MSETNX across slots before cluster version 3. Sets each key if it is still absent, and rolls back on a
+     * conflict. Keys are set in sorted order, so competing commands conflict on their first common key.
+     */
     private void setIfAbsent(CommandCall call, List<KeyValue> pairs, int next) {
         if (next == pairs.size()) {
             call.reply(Reply.ONE);

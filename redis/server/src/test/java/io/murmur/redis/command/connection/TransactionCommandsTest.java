@@ -38,14 +38,24 @@ final class TransactionCommandsTest {
     }
 
     @Test
-    void skipsRemainingSlotsAfterClientTimeout() {
+    void skipsRemainingPartsAfterClientTimeout() {
         CommandLine line = new CommandLine();
         CommandLine other = new CommandLine(line.keyspace);
         line.hasGivenUp = () -> other.execute("EXISTS a").equals("1");
-        List.of("MULTI", "SET a 1", "SET b 1", "SET c 1").forEach(line::execute);
+        List.of("MULTI", "SET a 1", "DBSIZE", "SET b 1", "SET c 1").forEach(line::execute);
 
         assertThat(line.execute("EXEC")).contains("TIMEOUT", "partially applied");
         assertThat(other.execute("EXISTS a b c")).isEqualTo("1");
+    }
+
+    @Test
+    void flushKeepsItsPositionButCannotPrecedeWatchedWrites() {
+        CommandLine line = new CommandLine();
+        List.of("MULTI", "SET a 1", "FLUSHDB", "SET b 1", "EXEC").forEach(line::execute);
+        List.of("WATCH a", "MULTI", "FLUSHDB", "SET a 2").forEach(line::execute);
+
+        assertThat(line.execute("EXEC")).contains("ERR with WATCH");
+        assertThat(line.execute("MGET a b")).isEqualTo("[nil, \"1\"]");
     }
 
     @Test
@@ -124,7 +134,8 @@ final class TransactionCommandsTest {
     }
 
     @Test
-    void rejectsCrossSlotTransactionWithWatch() {
+    void rejectsCrossSlotTransactionWithWatchAtVersion2() {
+        transcript.commands.keyspace.useClusterVersion2();
         transcript.check("""
                 > WATCH a
                 OK
@@ -133,7 +144,8 @@ final class TransactionCommandsTest {
                 > SET b 1
                 QUEUED
                 > EXEC
-                (error) CROSSSLOT Keys in request don't hash to the same slot
+                (error) CROSSSLOT a transaction across slots or databases needs cluster version 3; \
+                upgrade all nodes, and then run 'murmur upgrade finalize'
                 > EXISTS b
                 0
                 """);

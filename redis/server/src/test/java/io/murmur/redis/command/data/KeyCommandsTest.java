@@ -97,7 +97,8 @@ final class KeyCommandsTest {
     }
 
     @Test
-    void renamePreservesConcurrentWriteToSource() {
+    void renamePreservesConcurrentWriteToSourceAtVersion2() {
+        transcript.commands.keyspace.useClusterVersion2();
         transcript.commands.keyspace.beforeChange("a", 3, () -> transcript.commands.execute("SET a theirs"));
 
         transcript.check("""

@@ -113,7 +113,8 @@ final class SortCommandsTest {
     }
 
     @Test
-    void inPlaceSortPreservesConcurrentPush() {
+    void inPlaceSortPreservesConcurrentPushAtVersion2() {
+        transcript.commands.keyspace.useClusterVersion2();
         // Push an element after SORT reads the list and before it stores the result.
         transcript.commands.keyspace.beforeChange("list", 3, () -> transcript.commands.execute("RPUSH list 0"));
 

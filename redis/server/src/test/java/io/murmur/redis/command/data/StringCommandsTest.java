@@ -227,7 +227,8 @@ final class StringCommandsTest {
     }
 
     @Test
-    void msetnxRollsBackOnConcurrentWrite() {
+    void msetnxRollsBackOnConcurrentWriteAtVersion2() {
+        transcript.commands.keyspace.useClusterVersion2();
         transcript.commands.keyspace.beforeChange("b", 2, () -> transcript.commands.execute("SETNX b theirs"));
         transcript.check("""
                 > MSETNX a 1 b 2 c 3

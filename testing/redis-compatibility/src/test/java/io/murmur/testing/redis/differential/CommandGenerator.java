@@ -158,12 +158,14 @@ final class CommandGenerator {
     private List<List<String>> commands(String rule, int lane) {
         List<String> words = new ArrayList<>();
         expand(rule, words);
+        // An empty hash tag is ignored, so the keys of every third lane are in different slots.
+        String prefix = lane % 3 == 0 ? "{}" + lane : "{" + lane + "}";
         List<List<String>> commands = new ArrayList<>(List.of(new ArrayList<>()));
         for (String word : words) {
             if (word.equals(";")) {
                 commands.add(new ArrayList<>());
             } else {
-                commands.getLast().add(word.replace("@@", "{other" + lane + "}").replace("@", "{" + lane + "}"));
+                commands.getLast().add(word.replace("@@", "{other" + lane + "}").replace("@", prefix));
             }
         }
         for (List<String> command : commands) {

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * A command, or a few that belong together, such as a transaction.
  *
- * @param lane the number of the independent sequence; it is the hash tag of the keys and selects the connection
+ * @param lane the number of the independent sequence; it is part of each key and selects the connection
  * @param isMalformed whether an argument is meant to be invalid
  */
 record Step(int lane, List<List<String>> commands, boolean isMalformed) {

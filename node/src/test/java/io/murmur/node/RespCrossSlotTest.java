@@ -1,0 +1,144 @@
+package io.murmur.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.fixtures.RespClient;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Tests transactions, scripts and multi-key commands whose keys are in different slots. */
+@Timeout(60)
+class RespCrossSlotTest {
+
+    @RegisterExtension
+    static final SharedCluster CLUSTER = new SharedCluster("a", "b", "c");
+
+    private final List<RespClient> clients = new ArrayList<>();
+
+    @BeforeEach
+    void connect() throws Exception {
+        for (String node : List.of("a", "b", "c", "a", "b", "c")) {
+            clients.add(new RespClient(CLUSTER.get().node(node).respPort()));
+        }
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        for (RespClient client : clients) {
+            client.close();
+        }
+    }
+
+    /** Runs commands that are separated by semicolons, and returns the last reply. */
+    private String run(int client, String commands) throws IOException {
+        String reply = "";
+        for (String command : commands.split("; ")) {
+            reply = clients.get(client).run(command);
+        }
+        return reply;
+    }
+
+    private String eval(String script) throws IOException {
+        return clients.getFirst().execute("EVAL", script, "0");
+    }
+
+    @Test
+    void readersNeverSeePartOfAWrite() throws Exception {
+        run(0, "MSET a 0 b 0 name0 v");
+        for (int round = 0; round < 10; round++) {
+            run(0, "MULTI; INCR a; PING; INCR b");
+            run(1, "MULTI; GET a; GET b");
+            clients.get(0).send("EXEC");
+            clients.get(2).send("MSET", "a", "100", "b", "100");
+            clients.get(3).send("RENAME", "name" + round, "name" + (round + 1));
+
+            assertThat(run(4, "MURMUR WITH READ serial EXISTS name" + round + " name" + (round + 1)))
+                    .isEqualTo("1");
+            assertThat(run(1, "EXEC")).matches("\\[(.*), \\1]");
+            assertThat(clients.get(0).receive()).matches("\\[(\\d+), PONG, \\1]");
+            assertThat(clients.get(2).receive()).isEqualTo("OK");
+            assertThat(clients.get(3).receive()).isEqualTo("OK");
+        }
+    }
+
+    @Test
+    void watchGuardsOtherSlotsAndDatabases() throws Exception {
+        assertThat(run(0, "WATCH a; MULTI; SET b 1; SELECT 3; SET c 1; EXEC")).isEqualTo("[OK, OK, OK]");
+        assertThat(run(0, "SET d 1; DEL d; WATCH d; SELECT 0; WATCH a b; MULTI; SELECT 3; EXEC"))
+                .isEqualTo("[OK]");
+        run(0, "WATCH c; SELECT 0; WATCH a");
+        assertThat(run(1, "SELECT 3; INCR c")).isEqualTo("2");
+
+        assertThat(run(0, "MULTI; DEL b; EXEC")).isEqualTo("nil");
+        assertThat(run(0, "EXISTS b")).isEqualTo("1");
+    }
+
+    @Test
+    void concurrentScriptsDeriveKeysFromACounter() throws Exception {
+        String add = "local id = redis.call('INCR', KEYS[1]) redis.call('RPUSH', KEYS[2], id)"
+                + " return redis.call('INCR', 'job:' .. id)";
+        String take = "return redis.call('DEL', 'job:' .. redis.call('LPOP', KEYS[2]))";
+        for (String script : List.of(add, add, take, add, take, take)) {
+            for (RespClient client : clients) {
+                client.send("EVAL", script, "2", "id", "wait");
+            }
+            for (RespClient client : clients) {
+                assertThat(client.receive()).isEqualTo("1");
+            }
+        }
+        assertThat(run(0, "KEYS *")).isEqualTo("[\"id\"]");
+    }
+
+    @Test
+    void scriptFollowsAChainOfUndeclaredKeys() throws Exception {
+        assertThat(eval("for i = 1, 40 do redis.call('SET', i, i + 1) end")).isEqualTo("nil");
+
+        assertThat(eval("local at = 1 for i = 1, 40 do at = redis.call('GET', at) + 0 end return at"))
+                .isEqualTo("41");
+    }
+
+    @Test
+    void pipelineSeesUndeclaredWriteUnderPcall() throws Exception {
+        RespClient client = clients.getFirst();
+        for (int round = 1; round <= 2; round++) {
+            client.send("EVAL", "return pcall(redis.call, 'INCR', 'b') and 1 or 0", "1", "a");
+            client.send("GET", "b");
+
+            assertThat(client.receive()).isEqualTo("1");
+            assertThat(client.receive()).isEqualTo("\"" + round + "\"");
+        }
+    }
+
+    @Test
+    void transactionFindsScriptsByDigest() throws Exception {
+        String sha1 = run(0, "SCRIPT LOAD return(7)").replace("\"", "");
+        assertThat(run(1, "MULTI; EVALSHA " + sha1 + " 1 a; EXEC")).isEqualTo("[7]");
+
+        sha1 = eval("return redis.sha1hex('return(8)')").replace("\"", "");
+        assertThat(run(1, "MULTI; EVAL return(8) 1 a; EVALSHA " + sha1 + " 1 a; EXEC"))
+                .isEqualTo("[8, 8]");
+    }
+
+    @Test
+    void movesPopsAndStoresAcrossSlots() throws Exception {
+        assertThat(run(0, "RPUSH a 1 2 3; BLMOVE a b RIGHT LEFT 0; BLPOP absent b a 0"))
+                .isEqualTo("[\"b\", \"3\"]");
+        assertThat(run(1, "MSETNX w1 2 w2 1; SORT a BY w* STORE c; LMPOP 2 b c LEFT"))
+                .isEqualTo("[\"c\", [\"2\"]]");
+        assertThat(run(2, "SADD s x y; SMOVE s t x; SUNIONSTORE u s t")).isEqualTo("2");
+    }
+
+    @Test
+    void rejectsOversizedMsetBeforeWriting() throws Exception {
+        String value = "x".repeat(5 << 20);
+
+        assertThat(clients.getFirst().execute("MSET", "a", value, "b", value)).contains("too large");
+        assertThat(run(0, "EXISTS a b")).isEqualTo("0");
+    }
+}
