@@ -32,6 +32,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -243,7 +244,8 @@ public final class ClusterKeyspace implements Keyspace {
     private void readAll(
             CommandCall call, List<byte[]> keys, ObjIntConsumer<Cell.@Nullable Live> each, Runnable callback) {
         List<Key> all = keys(call, keys);
-        Level level = call.levels().read();
+        Level level =
+                Objects.requireNonNullElse(call.levels().read(), call.cache().readLevel());
         if (all.size() > 1 && (Level.SERIAL.equals(level) || Level.LOCAL_SERIAL.equals(level)) && canSpanSlots()) {
             transact(
                     atSerialLevel(call, level),

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * because each depends on the previous value, gets one dry run on a worker thread that reads them as it goes.
  *
  * <p>A slow body runs on a worker thread against a snapshot instead, and commits only if the keys have not changed
- * since. After repeated conflicts, a moderately slow body returns to the shard with a longer time limit.
+ * since. If that fails, a moderately slow body returns to the shard with a longer time limit.
  *
  * @param <R> the result type
  */
@@ -37,10 +37,10 @@ final class StagedCall<R> {
     /** Maximum number of attempts on a worker thread. Each concurrent write to the keys forces another attempt. */
     private static final int MAX_WORKER_ATTEMPTS = 20;
 
-    /** Number of attempts on a worker thread after which the keys count as contended. */
-    private static final int UNCONTENDED_WORKER_ATTEMPTS = 2;
-
-    /** Number of times that a transaction adds keys before a worker thread discovers the rest. Doubles with each discovery, because the keys may have changed since. */
+    /**
+     * Number of times that a transaction adds keys before a worker thread discovers the rest. Doubles with each
+     * discovery, because the keys may have changed since.
+     */
     private static final int MAX_EXTENSIONS = 8;
 
     /**
@@ -196,7 +196,7 @@ final class StagedCall<R> {
         try {
             result = work.run(staged);
         } catch (StagedKeyspace.WorkerNeeded e) {
-            thrown = new Offloaded(keys, cells, wallMillis);
+            return abort(cells, new Offloaded(keys, cells, wallMillis));
         } catch (RuntimeException e) {
             thrown = e;
         }
@@ -271,8 +271,7 @@ final class StagedCall<R> {
             case KeysNeeded needed -> run(needed.keys, mode);
             case StagedKeyspace.PreparationNeeded unprepared -> unprepared.prepare(call, this::start);
             case DiscoveryNeeded ignored -> discover(mode);
-            case Offloaded offloaded
-            when mode == Mode.SHARD && shouldReturnToShard() -> run(offloaded.keys, Mode.CONTENDED);
+            case Offloaded offloaded when mode == Mode.SHARD && fitsOnShard() -> run(offloaded.keys, Mode.SHARD_RETRY);
             case Offloaded offloaded -> runOnWorker(offloaded);
             default -> throw outcome.thrown();
         }
@@ -287,8 +286,8 @@ final class StagedCall<R> {
                 call, () -> attempt(List.of(), List.of(), staged), done -> onOutcome(done.result(), mode));
     }
 
-    private boolean shouldReturnToShard() {
-        return workerAttempts >= UNCONTENDED_WORKER_ATTEMPTS && workerNanos < Mode.CONTENDED.timeoutNanos();
+    private boolean fitsOnShard() {
+        return workerNanos < Mode.SHARD_RETRY.timeoutNanos();
     }
 
     private void countWorkerAttempt() {
@@ -304,7 +303,7 @@ final class StagedCall<R> {
             if (done.result().thrown() == null) {
                 commit(offloaded.keys, Mode.SHARD, (cells, now) -> commitIfUnchanged(offloaded, done, cells, now));
             } else {
-                onOutcome(done.result(), Mode.SHARD);
+                onOutcome(done.result(), fitsOnShard() ? Mode.SHARD_RETRY : Mode.SHARD);
             }
         });
     }

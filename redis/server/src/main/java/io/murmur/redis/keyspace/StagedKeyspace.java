@@ -83,8 +83,8 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
         /** On a shard's event loop, where it delays all other requests. */
         SHARD(Duration.ofMillis(10)),
 
-        /** On a shard's event loop, after conflicts on a worker thread. Ends before waiters abort the transaction. */
-        CONTENDED(Duration.ofMillis(200)),
+        /** On a shard's event loop, after an attempt on a worker thread. Ends before waiters abort the transaction. */
+        SHARD_RETRY(Duration.ofMillis(200)),
 
         /** On a worker thread. The limit equals the time after which Redis accepts {@code SCRIPT KILL}. */
         WORKER(Duration.ofSeconds(5));
