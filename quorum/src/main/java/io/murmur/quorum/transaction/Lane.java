@@ -62,6 +62,9 @@ final class Lane {
     /** Time without the result of any step after which the requests that can run elsewhere stop waiting. */
     private static final long STALL_NANOS = Duration.ofMillis(300).toNanos();
 
+    private static final int STALL_POLLS = 6;
+    private static final Duration POLL_INTERVAL = Duration.ofNanos(STALL_NANOS / STALL_POLLS);
+
     /** Time for which a lane gets no requests after its decision record has stalled or failed. */
     private static final long AVOID_NANOS = Duration.ofSeconds(5).toNanos();
 
@@ -179,7 +182,7 @@ final class Lane {
     }
 
     private void commitEmpty() {
-        Timers.Timer stall = evacuateAfter(STALL_NANOS);
+        Timers.Timer stall = scheduleEvacuation(0);
         record.commitEmpty(context.now() + TransactionCall.TIMEOUT_NANOS, () -> {
             stall.cancel();
             startNext();
@@ -187,7 +190,7 @@ final class Lane {
     }
 
     private void recover() {
-        Timers.Timer stall = evacuateAfter(STALL_NANOS);
+        Timers.Timer stall = scheduleEvacuation(0);
         record.recover(context.now() + TransactionCall.TIMEOUT_NANOS, failure -> {
             stall.cancel();
             if (failure != null) {
@@ -197,7 +200,9 @@ final class Lane {
         });
     }
 
-    private Timers.Timer evacuateAfter(long nanos) {
+    /** Limits the time to read or write the decision, and then to release its keys. */
+    private Timers.Timer scheduleEvacuation(int keyCount) {
+        long nanos = 2 * STALL_NANOS + keyCount * LockResolver.GRACE_NANOS_PER_KEY;
         return context.timers().after(Duration.ofNanos(nanos), this::evacuate);
     }
 
@@ -355,8 +360,8 @@ final class Lane {
 
         private void commit(TransactionBatch batch) {
             failedValidations = 0;
-            // Deciding and releasing are two phases.
-            Timers.Timer stall = evacuateAfter(2 * STALL_NANOS + locked.size() * LockResolver.GRACE_NANOS_PER_KEY);
+
+            Timers.Timer stall = scheduleEvacuation(locked.size());
             record.commit(batch, guests, applied, locked, deadlineNanos, () -> {
                 stall.cancel();
                 requeue();
@@ -464,8 +469,9 @@ final class Lane {
             private final Function<Key, CrossSlotSteps.KeyStep> steps;
             private final Runnable next;
             private final Set<Key> inFlight = new LinkedHashSet<>();
-            private long progressNanos = context.now();
-            private Timers.Timer timer = context.timers().after(Duration.ofNanos(STALL_NANOS), this::checkProgress);
+            private final Set<Key> unresponsive = new LinkedHashSet<>();
+            private int idlePolls;
+            private Timers.Timer timer = context.timers().after(POLL_INTERVAL, this::checkProgress);
             private boolean isSending;
 
             Phase(Collection<Key> targets, Function<Key, CrossSlotSteps.KeyStep> steps, Runnable next) {
@@ -497,18 +503,33 @@ final class Lane {
                 inFlight.add(key);
                 locks.change(key, level, deadlineNanos, step, outcome -> {
                     inFlight.remove(key);
-                    progressNanos = context.now();
+                    idlePolls = 0;
                     onOutcome(key, step, outcome);
                     advance();
                 });
             }
 
+            /** Counts polls instead of elapsed time: after a pause of this node, the replies may still be unread. */
             private void checkProgress() {
-                if (context.now() - progressNanos >= STALL_NANOS) {
-                    onStall(inFlight);
+                if (++idlePolls == STALL_POLLS / 3) {
+                    // A step that only waits for a lock is not stalled.
+                    List.copyOf(inFlight).forEach(this::probe);
+                } else if (idlePolls >= STALL_POLLS && !unresponsive.isEmpty()) {
+                    onStall(unresponsive);
                 }
-                if (!isAborted) {
-                    timer = context.timers().after(Duration.ofNanos(STALL_NANOS / 8), this::checkProgress);
+                if (!isAborted && !inFlight.isEmpty()) {
+                    timer = context.timers().after(POLL_INTERVAL, this::checkProgress);
+                }
+            }
+
+            private void probe(Key key) {
+                if (unresponsive.add(key)) {
+                    locks.change(
+                            key,
+                            level,
+                            deadlineNanos,
+                            CrossSlotSteps.Await.MAJORITY,
+                            outcome -> unresponsive.remove(key));
                 }
             }
         }

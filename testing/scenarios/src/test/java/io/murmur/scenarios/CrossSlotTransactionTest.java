@@ -39,6 +39,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -112,12 +113,13 @@ class CrossSlotTransactionTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "SKIP_LOCK_VALIDATION"})
-    void restartsIfPlainWriteReplacesLock(Mutant mutant) {
+    @CsvSource({"NONE, true", "SKIP_LOCK_VALIDATION, true", "NONE, false", "SKIP_READ_VALIDATION, false"})
+    void restartsAfterPlainWrite(Mutant mutant, boolean isLocked) {
         Cluster cluster = new Cluster(mutant, 3);
         cluster.isDropped = message ->
                 message instanceof PeerRequest.Accept accept && accept.key().equals(B);
-        cluster.increment(FIRST, List.of(A, B), () -> {});
+        cluster.transact(
+                FIRST, List.of(A, B), incrementing(List.of(A, B), isLocked ? Set.of(A, B) : Set.of(B)), () -> {});
         cluster.world.run(Duration.ofMillis(100));
         cluster.change(
                 SECOND,
@@ -180,11 +182,11 @@ class CrossSlotTransactionTest {
             };
             cluster.repeat(next -> cluster.transact(node, declared, addJob, next));
         }
-        cluster.awaitResults(300);
+        cluster.awaitResults(120);
         cluster.finish();
 
         assertThat(cluster.failures).isEmpty();
-        assertThat(cluster.transactions.values()).hasSizeLessThan(75).anyMatch(nodes -> nodes.size() == 3);
+        assertThat(cluster.transactions.values()).hasSizeLessThan(30).anyMatch(nodes -> nodes.size() == 3);
         assertThat(IntStream.range(1, cluster.results.size())
                         .allMatch(id -> cluster.results.contains(List.of(id, 0, 0, 1))))
                 .isEqualTo(mutant == Mutant.NONE);
@@ -242,6 +244,25 @@ class CrossSlotTransactionTest {
         cluster.finish();
 
         assertThat(cluster.results).containsExactly(List.of(0, 0), List.of(1, 0));
+    }
+
+    @Test
+    @Tag("soak")
+    void slowClusterWithPausesFailsNoRequest() {
+        Cluster cluster = new Cluster(Mutant.NONE, 3);
+        cluster.world.conditions(cluster.world.conditions().withDelays(15_000, 0, 1_000_000));
+        for (int client = 0; client < 12; client++) {
+            NodeId node = cluster.world.nodes().get(client % 3);
+            List<Key> keys = List.of(A, B, key("client-" + client));
+            cluster.repeat(next -> cluster.increment(node, keys, next));
+        }
+        for (NodeId node : cluster.world.nodes()) {
+            cluster.world.run(Duration.ofMillis(1500));
+            cluster.world.stall(node, Duration.ofMillis(350));
+        }
+        cluster.finish();
+
+        assertThat(cluster.failures).isEmpty();
     }
 
     @Test

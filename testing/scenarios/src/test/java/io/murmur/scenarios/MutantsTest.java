@@ -81,6 +81,7 @@ class MutantsTest {
                 Mutant.TREAT_MISSING_RECEIPT_AS_OLD,
                 Mutant.SKIP_TRANSACTION_FENCE,
                 // Killed by CrossSlotTransactionTest.
+                Mutant.SKIP_READ_VALIDATION,
                 Mutant.LOCK_CHANGED_KEY,
                 Mutant.SKIP_LOCK_VALIDATION,
                 Mutant.LOCK_NAMES_WRONG_DECISION,

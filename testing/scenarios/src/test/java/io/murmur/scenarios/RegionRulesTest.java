@@ -35,6 +35,7 @@ import java.util.Objects;
 import java.util.function.BiPredicate;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -91,6 +92,19 @@ class RegionRulesTest {
                             || (message instanceof PeerRequest.Write write
                                     && TransactionLock.of(write.cell()) != null));
         }
+    }
+
+    @Test
+    void localTransactionAcrossSlotsNeedsOnlyItsRegion() {
+        Cluster cluster = new Cluster(Mutant.NONE);
+        Key far = Key.of(CACHE, "far");
+        cluster.cut();
+        cluster.startIncrement(Stream.of(KEY, far).sorted().toList(), Level.LOCAL_SERIAL, () -> {});
+        cluster.world.run(DISTANCE);
+        assertThat(cluster.get(EAST_2, KEY, null)).isEqualTo("1");
+        cluster.heal();
+
+        assertThat(cluster.get(WEST, far, null)).isEqualTo("1");
     }
 
     @Test
@@ -400,6 +414,10 @@ class RegionRulesTest {
         }
 
         List<CasOutcome<Boolean>> startIncrementBoth(Level level, Runnable onCommit) {
+            return startIncrement(List.of(KEY, OTHER), level, onCommit);
+        }
+
+        List<CasOutcome<Boolean>> startIncrement(List<Key> keys, Level level, Runnable onCommit) {
             List<CasOutcome<Boolean>> outcomes = new ArrayList<>();
             TransactionFunction<Boolean> function = (cells, wallMillis) -> new TransactionFunction.Changed<>(
                     cells.stream().map(RegionRulesTest::incremented).toList(), true);
@@ -407,18 +425,11 @@ class RegionRulesTest {
                 MurmurProcess node = (MurmurProcess) process;
                 long now = node.monotonicNanos();
                 node.engine()
-                        .shardOf(KEY)
-                        .changeAll(
-                                List.of(KEY, OTHER),
-                                level,
-                                now,
-                                now + TIMEOUT.toNanos(),
-                                function,
-                                Runnable::run,
-                                outcome -> {
-                                    outcomes.add(outcome);
-                                    onCommit.run();
-                                });
+                        .shardOf(keys.getFirst())
+                        .changeAll(keys, level, now, now + TIMEOUT.toNanos(), function, Runnable::run, outcome -> {
+                            outcomes.add(outcome);
+                            onCommit.run();
+                        });
             });
             return outcomes;
         }
