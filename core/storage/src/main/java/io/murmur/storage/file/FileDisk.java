@@ -21,18 +21,10 @@ import org.jspecify.annotations.Nullable;
 /** Implements {@link Disk} on a directory, which is locked against other processes until it is closed. */
 public final class FileDisk implements Disk, AutoCloseable {
 
-    /** The free space above which a recent reading is reused. The commit log asks before every group commit. */
-    private static final long AMPLE_BYTES = 1L << 30;
-
-    private static final long MAX_READING_AGE_NANOS = 50_000_000;
-
-    private record FreeSpace(long bytes, long readNanos) {}
-
     private final Path root;
     private final FileStore store;
     private final FileChannel lockFile;
     private final FileLock lock;
-    private volatile FreeSpace freeSpace = new FreeSpace(0, 0);
 
     private FileDisk(Path root, FileChannel lockFile, FileLock lock) throws IOException {
         this.root = root;
@@ -157,13 +149,7 @@ public final class FileDisk implements Disk, AutoCloseable {
 
     @Override
     public long freeBytes() throws IOException {
-        FreeSpace last = freeSpace;
-        long now = System.nanoTime();
-        if (last.bytes() < AMPLE_BYTES || now - last.readNanos() > MAX_READING_AGE_NANOS) {
-            last = new FreeSpace(store.getUsableSpace(), now);
-            freeSpace = last;
-        }
-        return last.bytes();
+        return store.getUsableSpace();
     }
 
     @Override
