@@ -44,6 +44,7 @@
     <module>core/cache</module>
     <module>hinted-handoff</module>
     <module>anti-entropy</module>
+    <module>core/datatypes</module>
     <module>core/engine</module>
     <module>core/security</module>
     <module>testing/fixtures</module>
@@ -237,6 +238,11 @@
       <dependency>
         <groupId>io.murmur</groupId>
         <artifactId>murmur-gossip</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.murmur</groupId>
+        <artifactId>murmur-datatypes</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

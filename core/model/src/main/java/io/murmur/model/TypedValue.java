@@ -24,7 +24,13 @@ public final class TypedValue {
         /** A set whose members can expire. */
         EXPIRING_SET(6),
         /** A string together with its invalidation tags. */
-        TAG_ENVELOPE(7);
+        TAG_ENVELOPE(7),
+        PAGED_HASH(8),
+        PAGED_SET(9),
+        PAGED_SORTED_SET(10),
+        PAGED_LIST(11),
+        /** A stream, which is always paged. */
+        STREAM(12);
 
         private static final Map<Byte, Kind> BY_CODE =
                 Arrays.stream(values()).collect(Collectors.toMap(kind -> kind.code, kind -> kind));
@@ -33,6 +39,11 @@ public final class TypedValue {
 
         Kind(int code) {
             this.code = (byte) code;
+        }
+
+        /** Returns whether values of this type are roots that may refer to pages. They need cluster version 3. */
+        public boolean isPaged() {
+            return code >= PAGED_HASH.code && code <= STREAM.code;
         }
     }
 
@@ -50,6 +61,12 @@ public final class TypedValue {
             return null;
         }
         return Kind.BY_CODE.get(value[PREFIX.length]);
+    }
+
+    /** Returns whether the value is the root of a paged collection or stream. */
+    public static boolean isPaged(byte[] value) {
+        Kind kind = kindOf(value);
+        return kind != null && kind.isPaged();
     }
 
     /** Returns whether the value is a Redis collection. A backup restore may write these unmodified. */

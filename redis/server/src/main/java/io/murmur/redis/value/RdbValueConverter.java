@@ -77,7 +77,8 @@ public final class RdbValueConverter {
                         .map(name -> field(name, Objects.requireNonNull(hash.get(name))))
                         .toList());
             }
-            case LOCK, DECISION, TAG_ENVELOPE -> throw new IllegalStateException("cannot dump an internal value");
+            case LOCK, DECISION, TAG_ENVELOPE, PAGED_HASH, PAGED_SET, PAGED_SORTED_SET, PAGED_LIST, STREAM ->
+                throw new IllegalStateException("cannot dump an internal value");
         };
     }
 

@@ -28,10 +28,11 @@ public final class ValueType {
         }
         return switch (TypedValue.kindOf(found.value())) {
             case null -> "string";
-            case HASH -> "hash";
-            case SET, EXPIRING_SET -> "set";
-            case SORTED_SET -> "zset";
-            case LIST -> "list";
+            case HASH, PAGED_HASH -> "hash";
+            case SET, EXPIRING_SET, PAGED_SET -> "set";
+            case SORTED_SET, PAGED_SORTED_SET -> "zset";
+            case LIST, PAGED_LIST -> "list";
+            case STREAM -> "stream";
             case LOCK, DECISION, TAG_ENVELOPE -> throw new IllegalStateException("unexpected internal value");
         };
     }
@@ -45,6 +46,10 @@ public final class ValueType {
             case SET, EXPIRING_SET -> isSmall(MemberSet.of(found, 0).size(), found) ? "listpack" : "hashtable";
             case SORTED_SET -> isSmall(ScoredMembers.of(found, 0).size(), found) ? "listpack" : "skiplist";
             case LIST -> isSmall(ElementList.of(found, 0).size(), found) ? "listpack" : "quicklist";
+            case PAGED_HASH, PAGED_SET -> "hashtable";
+            case PAGED_SORTED_SET -> "skiplist";
+            case PAGED_LIST -> "quicklist";
+            case STREAM -> "stream";
             case LOCK, DECISION, TAG_ENVELOPE -> throw new IllegalStateException("unexpected internal value");
         };
     }

@@ -1,0 +1,31 @@
+package io.murmur.datatypes.tree;
+
+import java.util.Collection;
+import java.util.List;
+
+/**
+ * Signals that an operation needs pages that are not in memory. The caller discards its changes, fetches the pages and
+ * runs the operation again. This is normal control flow, so there is no stack trace.
+ */
+public final class MissingPages extends RuntimeException {
+
+    private static final long serialVersionUID = 1;
+
+    private final transient List<PageName> names;
+
+    public MissingPages(Collection<PageName> names) {
+        super("pages of a collection are not in memory", null, false, false);
+        this.names = List.copyOf(names);
+    }
+
+    /** Returns the pages to fetch. The next attempt may need pages that these refer to. */
+    public List<PageName> names() {
+        return names;
+    }
+
+    static void throwIfAny(Collection<PageName> names) {
+        if (!names.isEmpty()) {
+            throw new MissingPages(names);
+        }
+    }
+}

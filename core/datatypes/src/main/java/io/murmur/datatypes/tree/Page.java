@@ -1,0 +1,53 @@
+package io.murmur.datatypes.tree;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * An immutable part of a collection: a tree node or a large value.
+ *
+ * @param content a type byte and the data; independent of the collection's id, and never modified
+ */
+@SuppressWarnings("ArrayRecordComponent")
+public record Page(PageName name, byte[] content) {
+
+    static final byte LEAF = 1;
+    static final byte BRANCH = 2;
+    static final byte VALUE = 3;
+
+    /**
+     * Returns the pages that this page refers to directly.
+     *
+     * @throws DamagedCollectionException if the content does not match the name
+     */
+    public List<PageName> references() {
+        verify();
+        if (!name.hasReferences()) {
+            return List.of();
+        }
+        PageReader in = new PageReader(name.collection(), content, 0, content.length);
+        in.readAll(Node::read);
+        return in.references();
+    }
+
+    Node node() {
+        verify();
+        return new PageReader(name.collection(), content, 0, content.length).readAll(Node::read);
+    }
+
+    byte[] value() {
+        verify();
+        return Arrays.copyOfRange(content, 1, content.length);
+    }
+
+    static byte[] contentOf(byte[] value) {
+        return ByteBuffer.allocate(1 + value.length).put(VALUE).put(value).array();
+    }
+
+    private void verify() {
+        if (!name.matches(content)) {
+            throw new DamagedCollectionException(name + " has the wrong checksum");
+        }
+    }
+}

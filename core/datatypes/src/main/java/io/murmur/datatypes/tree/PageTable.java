@@ -1,0 +1,86 @@
+package io.murmur.datatypes.tree;
+
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Finds the pages of one open {@link Root}, and names its new pages. */
+final class PageTable {
+
+    private final CollectionId collection;
+    private final PageContext context;
+
+    /** In ascending order of number, so children precede their parents. */
+    private final Map<PageName, Page> inline = new LinkedHashMap<>();
+
+    private long nextNumber;
+
+    PageTable(CollectionId collection, PageContext context, long nextNumber, List<Page> inlinePages) {
+        this.collection = collection;
+        this.context = context;
+        this.nextNumber = nextNumber;
+        inlinePages.forEach(page -> inline.put(page.name(), page));
+    }
+
+    CollectionId collection() {
+        return collection;
+    }
+
+    TreeShape shape() {
+        return context.shape();
+    }
+
+    long nextNumber() {
+        return nextNumber;
+    }
+
+    /** Returns a page, or throws {@link MissingPages}. */
+    Page get(PageName name) {
+        Page page = inline.get(name);
+        if (page != null) {
+            return page;
+        }
+        byte[] content = context.page(name);
+        if (content == null) {
+            throw new MissingPages(List.of(name));
+        }
+        return new Page(name, content);
+    }
+
+    boolean isInMemory(PageName name) {
+        return inline.containsKey(name) || context.page(name) != null;
+    }
+
+    /** Creates an inline page. */
+    PageName add(byte[] content, boolean hasReferences) {
+        PageName name = new PageName(collection, nextNumber + (hasReferences ? 1 : 0), PageName.checksumOf(content));
+        nextNumber += 2;
+        inline.put(name, new Page(name, content));
+        return name;
+    }
+
+    /** Drops unreachable inline pages. No stored page has to be read, because none refers to an inline page. */
+    void retainReachable(List<PageName> rootReferences) {
+        if (inline.isEmpty()) {
+            return;
+        }
+        Set<PageName> reachable = new HashSet<>(rootReferences);
+        for (Page page : inlinePages().reversed()) {
+            if (!reachable.contains(page.name())) {
+                inline.remove(page.name());
+            } else if (page.name().hasReferences()) {
+                reachable.addAll(page.references());
+            }
+        }
+    }
+
+    List<Page> inlinePages() {
+        return List.copyOf(inline.values());
+    }
+
+    void clearInlinePages() {
+        inline.clear();
+    }
+}

@@ -1,0 +1,99 @@
+package io.murmur.datatypes.tree;
+
+import io.murmur.model.TypedValue.Kind;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * An open paged collection: a header that its type defines, and a fixed number of trees. The same operations on the
+ * same root always give the same encoding. Not thread-safe.
+ */
+public final class Root {
+
+    private final Kind kind;
+    private final PageTable pages;
+    private final List<PagedTree> trees = new ArrayList<>();
+    private byte[] header;
+
+    private Root(Kind kind, byte[] header, PageTable pages) {
+        this.kind = kind;
+        this.header = header;
+        this.pages = pages;
+    }
+
+    /** Creates a collection with a new id, an empty header and empty trees. */
+    public static Root create(Kind kind, int treeCount, PageContext context) {
+        Root root = new Root(kind, Element.EMPTY, new PageTable(context.newId(), context, 0, List.of()));
+        for (int i = 0; i < treeCount; i++) {
+            root.addTree(new ArrayList<>());
+        }
+        return root;
+    }
+
+    /**
+     * Opens an encoded root. Reads no page.
+     *
+     * @throws DamagedCollectionException if the value is malformed
+     */
+    public static Root decode(byte[] value, PageContext context) {
+        StoredRoot stored = StoredRoot.of(value);
+        PageTable pages = new PageTable(stored.id(), context, stored.nextPageNumber(), stored.inlinePages());
+        Root root = new Root(stored.kind(), stored.header(), pages);
+        stored.topLevels().forEach(root::addTree);
+        return root;
+    }
+
+    private void addTree(List<Subtree> subtrees) {
+        trees.add(new PagedTree(subtrees, pages));
+    }
+
+    public Kind kind() {
+        return kind;
+    }
+
+    public CollectionId id() {
+        return pages.collection();
+    }
+
+    public byte[] header() {
+        return header;
+    }
+
+    /** Replaces the header. It should be short, because each change writes it. */
+    public void setHeader(byte[] header) {
+        this.header = header;
+    }
+
+    public PagedTree tree(int index) {
+        return trees.get(index);
+    }
+
+    /**
+     * Returns the value to store under the collection's key, with the new pages inline. The root remains usable.
+     *
+     * @throws MissingPages if rebalancing needs pages that are not in memory; the root must then be discarded
+     */
+    public byte[] encode() {
+        return StoredRoot.encode(kind, header, writeTrees(), pages);
+    }
+
+    /**
+     * Removes and returns the new pages, so that a collection can be built with bounded memory. The caller must store
+     * them before it commits the root. Appending never needs them again; other operations get them from the context.
+     *
+     * @throws MissingPages as {@link #encode()} does
+     */
+    public List<Page> takePages() {
+        writeTrees();
+        List<Page> taken = pages.inlinePages();
+        pages.clearInlinePages();
+        return taken;
+    }
+
+    private PageWriter writeTrees() {
+        PageWriter out = new PageWriter();
+        out.writeList(trees, tree -> tree.write(out));
+        pages.retainReachable(out.references());
+        return out;
+    }
+}

@@ -1,0 +1,183 @@
+package io.murmur.datatypes.tree;
+
+import io.murmur.model.TypedValue;
+import io.murmur.model.TypedValue.Kind;
+import io.murmur.protocol.wire.MalformedException;
+import io.murmur.protocol.wire.WireReader;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * An encoded root of any type, for code that stores, copies or deletes pages. It is parsed lazily, so any method may
+ * throw {@link DamagedCollectionException}. Immutable.
+ *
+ * <p>The format is: the {@link TypedValue} header, the total size (8 bytes), the collection id, the next page number
+ * (varint), the type's header and the top levels of the trees (each with its length), and the list of inline pages.
+ */
+public final class StoredRoot {
+
+    private static final int ID_OFFSET = TypedValue.HEADER_BYTES + Long.BYTES;
+    private static final int FIXED_BYTES = ID_OFFSET + CollectionId.BYTES;
+
+    private final byte[] value;
+    private final Kind kind;
+    private final CollectionId id;
+    private final long nextPageNumber;
+    private final byte[] header;
+    private final int treesOffset;
+    private final int inlineOffset;
+
+    private StoredRoot(byte[] value, Kind kind) {
+        this.value = value;
+        this.kind = kind;
+        id = CollectionId.read(ByteBuffer.wrap(value, ID_OFFSET, CollectionId.BYTES));
+        WireReader in = new WireReader(value, FIXED_BYTES, value.length);
+        nextPageNumber = in.readVarint();
+        header = in.readBytes(value.length);
+        int treesLength = in.readCount(value.length);
+        if (treesLength >= in.remaining()) {
+            throw new MalformedException("truncated input");
+        }
+        treesOffset = in.position();
+        inlineOffset = treesOffset + treesLength;
+    }
+
+    /** Wraps a value for which {@link TypedValue#isPaged} is true. The array is not copied. */
+    public static StoredRoot of(byte[] value) {
+        Kind kind = TypedValue.kindOf(value);
+        if (kind == null || !kind.isPaged() || value.length < FIXED_BYTES) {
+            throw new DamagedCollectionException("the value is not a root");
+        }
+        try {
+            return new StoredRoot(value, kind);
+        } catch (MalformedException e) {
+            throw new DamagedCollectionException("malformed root (" + e.getMessage() + ")");
+        }
+    }
+
+    static byte[] encode(Kind kind, byte[] header, PageWriter trees, PageTable pages) {
+        PageWriter out = new PageWriter();
+        out.writeNumber(pages.nextNumber());
+        out.writeBytes(header);
+        out.writeBytes(trees.toByteArray());
+        writeInline(out, pages.inlinePages());
+        byte[] rest = out.toByteArray();
+        return ByteBuffer.allocate(FIXED_BYTES + rest.length)
+                .put(TypedValue.header(kind))
+                .putLong(trees.totalBytes() + FIXED_BYTES + header.length)
+                .put(pages.collection().bytes())
+                .put(rest)
+                .array();
+    }
+
+    private static void writeInline(PageWriter out, Collection<Page> pages) {
+        out.writeList(pages, page -> {
+            out.writeReference(page.name(), 0);
+            out.writeBytes(page.content());
+        });
+    }
+
+    public Kind kind() {
+        return kind;
+    }
+
+    public CollectionId id() {
+        return id;
+    }
+
+    /** Returns the {@linkplain Root#header() type's header}. */
+    public byte[] header() {
+        return header;
+    }
+
+    /** Returns a number that is above those of all existing pages, and not above that of any future page. */
+    public long nextPageNumber() {
+        return nextPageNumber;
+    }
+
+    /** Returns the size of the root, apart from a few length fields, and of all reachable pages. */
+    public long totalBytes() {
+        return ByteBuffer.wrap(value).getLong(TypedValue.HEADER_BYTES);
+    }
+
+    /** Returns the pages that are stored in the root itself, children before their parents. */
+    public List<Page> inlinePages() {
+        return new PageReader(id, value, inlineOffset, value.length)
+                .readAll(list -> list.readList(in -> new Page(in.readReference(), in.readBytes())));
+    }
+
+    /** Returns the number of bytes that the inline pages add to the root; 0 if there are none. */
+    public long inlineBytes() {
+        return value.length - inlineOffset - 1L;
+    }
+
+    /**
+     * Returns the root without the inline pages that are stored elsewhere. A page stays inline while one of its children
+     * does, so a stored page never refers to an inline page.
+     */
+    public byte[] without(Predicate<PageName> isStored) {
+        Map<PageName, Page> kept = new LinkedHashMap<>();
+        for (Page page : inlinePages()) {
+            if (!isStored.test(page.name())
+                    || (!kept.isEmpty() && page.references().stream().anyMatch(kept::containsKey))) {
+                kept.put(page.name(), page);
+            }
+        }
+        PageWriter out = new PageWriter();
+        writeInline(out, kept.values());
+        byte[] inline = out.toByteArray();
+        return ByteBuffer.allocate(inlineOffset + inline.length)
+                .put(value, 0, inlineOffset)
+                .put(inline)
+                .array();
+    }
+
+    /** Returns whether two roots differ at most in which pages are inline. */
+    public boolean hasSameContent(StoredRoot other) {
+        return Arrays.equals(value, 0, inlineOffset, other.value, 0, other.inlineOffset);
+    }
+
+    /**
+     * Returns the root of a copy. The caller stores each page of {@link #walk()} unchanged under its
+     * {@linkplain PageName#withCollection new name}.
+     */
+    public byte[] withId(CollectionId newId) {
+        return ByteBuffer.wrap(value.clone()).put(ID_OFFSET, newId.bytes()).array();
+    }
+
+    /** Returns the pages that the root refers to directly, whether inline or not. */
+    public List<PageName> references() {
+        PageReader in = treesReader();
+        in.readAll(StoredRoot::readTopLevels);
+        return in.references();
+    }
+
+    /** Starts a traversal of the reachable pages that are not inline. */
+    public PageWalk walk() {
+        Set<PageName> stored = new LinkedHashSet<>(references());
+        for (Page page : inlinePages().reversed()) {
+            stored.remove(page.name());
+            stored.addAll(page.references());
+        }
+        return new PageWalk(stored);
+    }
+
+    List<List<Subtree>> topLevels() {
+        return treesReader().readAll(StoredRoot::readTopLevels);
+    }
+
+    private PageReader treesReader() {
+        return new PageReader(id, value, treesOffset, inlineOffset);
+    }
+
+    private static List<List<Subtree>> readTopLevels(PageReader in) {
+        return in.readList(tree -> tree.readList(Subtree::read));
+    }
+}

@@ -1,0 +1,216 @@
+package io.murmur.datatypes.tree;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A child of a {@link Branch}. It is either <em>stored</em>, as a page and a {@link Patch} that the parent keeps, or
+ * <em>dirty</em>, as a node in memory. Opening a stored subtree applies the patch to a decoded copy of the page, so
+ * readers never see patches. Making that copy dirty moves the buffered changes one level down.
+ */
+final class Subtree {
+
+    private static final int HAS_SEPARATOR = 1;
+    private static final int IS_STORED = 2;
+    private static final int HAS_PATCH = 4;
+    private static final int FLAG_BITS = 3;
+
+    /** The share of removed elements above which a subtree is rewritten to release their pages. */
+    private static final double MAX_REMOVED_SHARE = 0.25;
+
+    /** A page, its size in bytes with all descendants, and the changes since it was written. */
+    private record Stored(PageName page, long totalBytes, Patch patch) {}
+
+    private final int height;
+    private byte[] separator;
+    private long count;
+
+    /** Null if the subtree is dirty. */
+    private @Nullable Stored stored;
+
+    /** The current content, or null if the subtree has not been opened. */
+    private @Nullable Node node;
+
+    private boolean isBalanced;
+
+    /** Creates a dirty subtree. */
+    Subtree(byte[] separator, Node node) {
+        this.separator = separator;
+        this.node = node;
+        this.height = node.height();
+        this.count = node.count();
+    }
+
+    private Subtree(byte[] separator, int height, Stored stored) {
+        this.separator = separator;
+        this.stored = stored;
+        this.height = height;
+        this.count = stored.patch().count();
+        this.isBalanced = true;
+    }
+
+    static Subtree empty(byte[] separator, int height) {
+        return new Subtree(
+                separator, height == 0 ? new Leaf(new ArrayList<>()) : new Branch(height, new ArrayList<>()));
+    }
+
+    static Subtree parentOf(List<Subtree> children) {
+        Subtree first = children.getFirst();
+        return new Subtree(first.separator, new Branch(first.height + 1, new ArrayList<>(children)));
+    }
+
+    static Subtree read(PageReader in) {
+        int flags = (int) in.readNumber();
+        byte[] separator = (flags & HAS_SEPARATOR) != 0 ? in.readBytes() : Element.EMPTY;
+        if ((flags & IS_STORED) == 0) {
+            return new Subtree(separator, new Leaf(in.readList(Element::new)));
+        }
+        PageName page = in.readReference();
+        long totalBytes = in.readNumber();
+        long storedCount = in.readNumber();
+        Patch patch = (flags & HAS_PATCH) != 0 ? Patch.read(in, storedCount) : new Patch(storedCount);
+        return new Subtree(separator, flags >>> FLAG_BITS, new Stored(page, totalBytes, patch));
+    }
+
+    /** Writes the reference and patch of a stored subtree, or the elements of a dirty leaf. */
+    void write(PageWriter out, PageTable pages) {
+        boolean hasPatch = stored != null && !stored.patch().isEmpty();
+        out.writeNumber((height << FLAG_BITS)
+                | (separator.length > 0 ? HAS_SEPARATOR : 0)
+                | (stored != null ? IS_STORED : 0)
+                | (hasPatch ? HAS_PATCH : 0));
+        if (separator.length > 0) {
+            out.writeBytes(separator);
+        }
+        if (stored == null) {
+            ((Leaf) open(pages)).writeElements(out, pages);
+            return;
+        }
+        out.writeReference(stored.page(), stored.totalBytes());
+        out.writeNumber(stored.totalBytes());
+        out.writeNumber(stored.patch().storedCount());
+        if (hasPatch) {
+            stored.patch().write(out, pages);
+        }
+    }
+
+    /** Turns a dirty subtree into new pages. */
+    void store(PageTable pages) {
+        if (stored == null) {
+            PageWriter out = new PageWriter();
+            open(pages).write(out, pages);
+            PageName page = pages.add(out.toByteArray(), !out.references().isEmpty());
+            stored = new Stored(page, out.totalBytes(), new Patch(count));
+            node = null;
+        }
+    }
+
+    /** Returns the current content, or throws {@link MissingPages}. */
+    Node open(PageTable pages) {
+        if (node == null) {
+            Stored source = Objects.requireNonNull(stored);
+            Node decoded = pages.get(source.page()).node();
+            if (decoded.height() != height || decoded.count() != source.patch().storedCount()) {
+                throw new DamagedCollectionException(source.page() + " does not match its parent");
+            }
+            source.patch().applyTo(decoded);
+            node = decoded;
+        }
+        return node;
+    }
+
+    /** Opens the subtree, or else adds its page to {@code missing} and returns false. */
+    boolean tryOpen(PageTable pages, Set<PageName> missing) {
+        try {
+            open(pages);
+            return true;
+        } catch (MissingPages e) {
+            missing.addAll(e.names());
+            return false;
+        }
+    }
+
+    /** Detaches the subtree from its page, and returns its content. */
+    Node makeDirty(PageTable pages) {
+        Node content = open(pages);
+        stored = null;
+        isBalanced = false;
+        return content;
+    }
+
+    /** Returns the content of a dirty subtree, or null for a stored one. */
+    @Nullable
+    Node dirtyNode() {
+        return stored == null ? node : null;
+    }
+
+    void insert(long rank, Element element) {
+        if (stored != null) {
+            stored.patch().insert(rank, element);
+        }
+        if (node != null) {
+            node.insert(rank, element);
+        }
+        count++;
+        isBalanced = false;
+    }
+
+    void remove(long from, long to) {
+        if (stored != null) {
+            stored.patch().remove(from, to);
+        }
+        if (node != null) {
+            node.remove(from, to);
+        }
+        count -= to - from;
+        isBalanced = false;
+    }
+
+    /** Appends the content of the next sibling. */
+    void merge(Subtree next, PageTable pages) {
+        makeDirty(pages).merge(next.open(pages), next.separator);
+        count += next.count;
+    }
+
+    /** Returns whether the patch hides so much stored data that the subtree should be rewritten. */
+    boolean hasExcessGarbage(TreeShape shape) {
+        if (stored == null) {
+            return false;
+        }
+        double share = stored.patch().removedShare();
+        return share > MAX_REMOVED_SHARE && share * stored.totalBytes() > MAX_REMOVED_SHARE * shape.pageBytes();
+    }
+
+    long patchBytes() {
+        return stored == null ? 0 : stored.patch().bytes();
+    }
+
+    /** Returns a key that is above all keys of the preceding siblings, and not above any key of this subtree. */
+    byte[] separator() {
+        return separator;
+    }
+
+    void setSeparator(byte[] separator) {
+        this.separator = separator;
+    }
+
+    int height() {
+        return height;
+    }
+
+    long count() {
+        return count;
+    }
+
+    /** Returns whether the subtree is unchanged since the {@link Balancer} last checked it. */
+    boolean isBalanced() {
+        return isBalanced;
+    }
+
+    void markBalanced() {
+        isBalanced = true;
+    }
+}

@@ -1,0 +1,25 @@
+package io.murmur.datatypes.tree;
+
+/**
+ * The target sizes of roots and pages. They are not part of the format: a tree can be read and changed with any shape.
+ *
+ * @param flatBytes the size above which a collection is converted to pages
+ * @param pageBytes the maximum size of a leaf with several entries, and of the changes buffered in a branch page
+ * @param rootBufferBytes the maximum size of the changes that the root buffers for one tree
+ * @param edgeBytes the size up to which the first and the last leaf stay in the root
+ * @param largeValueBytes the size above which a value gets its own page
+ * @param maxChildren the maximum number of children of a branch page; at least 4
+ */
+public record TreeShape(
+        int flatBytes, int pageBytes, int rootBufferBytes, int edgeBytes, int largeValueBytes, int maxChildren) {
+
+    public static final TreeShape DEFAULT = new TreeShape(4096, 4096, 1536, 768, 1024, 16);
+
+    /** Gives a few dozen elements a tree of several levels, for tests. */
+    public static final TreeShape TINY = new TreeShape(48, 64, 32, 24, 24, 4);
+
+    /** Returns how many adjacent subtrees of equal height move from the root to a new branch page. */
+    int groupSize() {
+        return Math.max(3, maxChildren / 2);
+    }
+}
