@@ -31,6 +31,7 @@ public final class StoredRoot {
     private final CollectionId id;
     private final long nextPageNumber;
     private final byte[] header;
+    private final int headerOffset;
     private final int treesOffset;
     private final int inlineOffset;
 
@@ -41,6 +42,7 @@ public final class StoredRoot {
         WireReader in = new WireReader(value, FIXED_BYTES, value.length);
         nextPageNumber = in.readVarint();
         header = in.readBytes(value.length);
+        headerOffset = in.position() - header.length;
         int treesLength = in.readCount(value.length);
         if (treesLength >= in.remaining()) {
             throw new MalformedException("truncated input");
@@ -95,6 +97,14 @@ public final class StoredRoot {
     /** Returns the {@linkplain Root#header() type's header}. */
     public byte[] header() {
         return header;
+    }
+
+    /** Returns the root with another header, which must have the same length. */
+    public byte[] withHeader(byte[] newHeader) {
+        if (newHeader.length != header.length) {
+            throw new IllegalArgumentException("the header must have " + header.length + " bytes");
+        }
+        return ByteBuffer.wrap(value.clone()).put(headerOffset, newHeader).array();
     }
 
     /** Returns a number that is above those of all existing pages, and not above that of any future page. */

@@ -1,0 +1,123 @@
+package io.murmur.datatypes.collection;
+
+import io.murmur.datatypes.tree.PageContext;
+import io.murmur.datatypes.tree.Root;
+import io.murmur.model.Cell;
+import io.murmur.model.TypedValue.Kind;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Base class of hashes and sets, whose elements (fields or members) can expire individually. Times are in milliseconds
+ * since the Unix epoch, or {@link Cell#NEVER}. Not thread-safe.
+ *
+ * @param <P> the data stored for each element name
+ */
+public abstract class ExpiringElements<P> extends NamedElements {
+
+    private TableLayout<P> layout;
+    private @Nullable List<FieldChange> recordedChanges;
+
+    ExpiringElements(TableLayout<P> layout, @Nullable Root root, PageContext pages) {
+        super(root, pages);
+        this.layout = layout;
+    }
+
+    abstract ElementCodec<P> codec();
+
+    abstract Kind pagedKind();
+
+    @Override
+    final TableLayout<P> layout() {
+        return layout;
+    }
+
+    @Override
+    final Root convertToPages(PageContext context) {
+        Root root = Root.create(pagedKind(), PagedTable.TREES, context);
+        layout = PagedTable.copyOf(layout, root, codec());
+        return root;
+    }
+
+    @Override
+    public final boolean isReusable() {
+        return super.isReusable() && !layout.hasExpiringElements();
+    }
+
+    /** Reads all elements, in the order of {@link #names()}. */
+    public final void forEach(BiConsumer<BinaryString, P> action) {
+        layout.forEach(action);
+    }
+
+    /** Returns an element's data, or null if the element does not exist. */
+    public final @Nullable P get(BinaryString name) {
+        return layout.get(name);
+    }
+
+    /** Returns an element's expiry time, or null if the element does not exist. */
+    public final @Nullable Long expiresAtMillis(BinaryString name) {
+        return layout.expiresAtMillis(name);
+    }
+
+    /** Stores an element, and returns whether it is new. */
+    final boolean put(BinaryString name, P element) {
+        onChanged(FieldChange.Kind.WRITTEN, name);
+        return layout.put(name, element);
+    }
+
+    /** Requests the pages for setting the expiry time of several elements at once. */
+    public final void prefetchForExpiry(Collection<BinaryString> names, long millis) {
+        prefetch(names);
+        prefetchForChange(names);
+        layout.prefetchForExpiry(names, millis);
+    }
+
+    /** Sets the expiry time of an existing element. {@link Cell#NEVER} makes it persistent. */
+    public final void expireAt(BinaryString name, long millis) {
+        layout.put(name, codec().element(codec().value(Objects.requireNonNull(get(name))), millis));
+        onChanged(millis == Cell.NEVER ? FieldChange.Kind.PERSISTED : FieldChange.Kind.EXPIRY_SET, name);
+    }
+
+    @Override
+    public final boolean remove(BinaryString name) {
+        boolean existed = layout.remove(name);
+        if (existed) {
+            onChanged(FieldChange.Kind.REMOVED, name);
+        }
+        return existed;
+    }
+
+    private void onChanged(FieldChange.Kind kind, BinaryString name) {
+        markChanged();
+        if (recordedChanges != null) {
+            recordedChanges.add(new FieldChange(kind, name.bytes()));
+        }
+    }
+
+    @Override
+    public final List<FieldChange> recordChanges() {
+        recordedChanges = new ArrayList<>();
+        return recordedChanges;
+    }
+
+    @Override
+    public final void stopRecording() {
+        if (recordedChanges != null && isChanged()) {
+            recordedChanges.addAll(
+                    0,
+                    layout.finishChanges().stream()
+                            .map(name -> new FieldChange(FieldChange.Kind.EXPIRED, name.bytes()))
+                            .toList());
+        }
+        recordedChanges = null;
+    }
+
+    @Override
+    final void beforeEncode() {
+        layout.finishChanges();
+    }
+}

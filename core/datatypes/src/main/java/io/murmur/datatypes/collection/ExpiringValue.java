@@ -1,0 +1,95 @@
+package io.murmur.datatypes.collection;
+
+import io.murmur.datatypes.tree.StoredRoot;
+import io.murmur.model.Cell;
+import io.murmur.model.TypedValue;
+import io.murmur.protocol.wire.WireReader;
+import io.murmur.protocol.wire.WireWriter;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * An encoded value and the expiry time of the cell that stores it.
+ *
+ * <p>A cell normally expires with its key. If all fields of a hash or all members of a set have a TTL, the cell must
+ * expire with the last of them, but {@code TTL} still reports the key's own time, and that time applies again when a
+ * persistent field is added. So hashes and expiring sets begin with a flag that marks this case. If it is set, the
+ * expiry times of the last element and of the key follow. A paged hash or set has these two times in the header of
+ * its root, which is otherwise empty.
+ *
+ * <p>All times are in milliseconds since the Unix epoch, or {@link Cell#NEVER}.
+ *
+ * @param bytes must not be modified
+ */
+public record ExpiringValue(byte[] bytes, long expiresAtMillis) {
+
+    private static final int FLAG_OFFSET = TypedValue.HEADER_BYTES;
+    private static final int TIMES_OFFSET = FLAG_OFFSET + 1;
+    private static final int TIMES_BYTES = 2 * Long.BYTES;
+    private static final byte[] NO_TIMES = {};
+
+    /** Combines an encoded value of any type with the expiry time of its key. */
+    public static ExpiringValue of(byte[] value, long keyExpiresAtMillis) {
+        byte[] times = timesOf(value);
+        if (times.length == 0) {
+            return new ExpiringValue(value, keyExpiresAtMillis);
+        }
+        long lastElement = ByteBuffer.wrap(times).getLong();
+        byte[] next = times(lastElement, keyExpiresAtMillis);
+        return new ExpiringValue(
+                TypedValue.isPaged(value)
+                        ? StoredRoot.of(value).withHeader(next)
+                        : ByteBuffer.wrap(value.clone()).put(TIMES_OFFSET, next).array(),
+                Math.min(keyExpiresAtMillis, lastElement));
+    }
+
+    /** Returns the expiry time of the key itself, regardless of its fields or members. */
+    public static long keyExpiresAtMillis(Cell.Live cell) {
+        byte[] times = timesOf(cell.value());
+        return times.length == 0
+                ? cell.expiresAtMillis()
+                : ByteBuffer.wrap(times).getLong(Long.BYTES);
+    }
+
+    /** Returns the two encoded times if all elements of the value expire, or else an empty array. */
+    private static byte[] timesOf(byte[] value) {
+        TypedValue.Kind kind = TypedValue.kindOf(value);
+        if (kind == TypedValue.Kind.PAGED_HASH || kind == TypedValue.Kind.PAGED_SET) {
+            return StoredRoot.of(value).header();
+        }
+        return (kind == TypedValue.Kind.HASH || kind == TypedValue.Kind.EXPIRING_SET) && value[FLAG_OFFSET] != 0
+                ? Arrays.copyOfRange(value, TIMES_OFFSET, TIMES_OFFSET + TIMES_BYTES)
+                : NO_TIMES;
+    }
+
+    private static byte[] times(long lastElementExpiresAtMillis, long keyExpiresAtMillis) {
+        return ByteBuffer.allocate(TIMES_BYTES)
+                .putLong(lastElementExpiresAtMillis)
+                .putLong(keyExpiresAtMillis)
+                .array();
+    }
+
+    /** Returns the header for the root of a paged hash or set. {@link #of} fills in the key's expiry time. */
+    static byte[] rootHeader(long lastElementExpiresAtMillis) {
+        return lastElementExpiresAtMillis == Cell.NEVER ? NO_TIMES : times(lastElementExpiresAtMillis, Cell.NEVER);
+    }
+
+    /**
+     * Writes the expiry header of a flat hash or set. If all elements expire, the header has the last element's expiry
+     * time and a placeholder for the key's, which {@link #of} fills in.
+     */
+    static void writeHeader(WireWriter out, long lastElementExpiresAtMillis) {
+        out.writeByte(lastElementExpiresAtMillis == Cell.NEVER ? 0 : 1);
+        if (lastElementExpiresAtMillis != Cell.NEVER) {
+            out.writeLong(lastElementExpiresAtMillis);
+            out.writeLong(Cell.NEVER);
+        }
+    }
+
+    static void skipHeader(WireReader in) {
+        if (in.readBoolean()) {
+            in.readLong();
+            in.readLong();
+        }
+    }
+}

@@ -1,0 +1,283 @@
+package io.murmur.datatypes.collection;
+
+import io.murmur.datatypes.tree.PagedTree;
+import io.murmur.datatypes.tree.Root;
+import io.murmur.model.Cell;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the elements of a hash or set in three trees. The live elements are all persistent ones followed by a suffix of
+ * the expiry index, so they can be counted and selected by rank without reading expired ones. Each change deletes a few
+ * expired elements.
+ *
+ * @param <P> the data stored for each name
+ */
+final class PagedTable<P> implements TableLayout<P> {
+
+    static final int TREES = 3;
+
+    /** The number of expired elements deleted for each changed one. More than one, so that a backlog shrinks. */
+    private static final int DELETIONS_PER_CHANGE = 2;
+
+    private final Root root;
+    /** Maps the {@link NameKey} of each persistent element to its value. */
+    private final PagedTree persistent;
+    /** Maps the {@link NameKey} of each other element to its expiry time and value. */
+    private final PagedTree expiring;
+    /** Has a {@link NumberKey} for each entry of {@link #expiring}. */
+    private final PagedTree byExpiry;
+
+    private final ElementCodec<P> codec;
+    private final long nowMillis;
+    private final List<BinaryString> overwrittenExpired = new ArrayList<>();
+    private long changeCount;
+
+    PagedTable(Root root, ElementCodec<P> codec, long nowMillis) {
+        this.root = root;
+        this.persistent = root.tree(0);
+        this.expiring = root.tree(1);
+        this.byExpiry = root.tree(2);
+        this.codec = codec;
+        this.nowMillis = nowMillis;
+    }
+
+    /** Fills an empty root with the elements of another table. */
+    static <P> PagedTable<P> copyOf(TableLayout<P> source, Root root, ElementCodec<P> codec) {
+        // The source has no expired elements.
+        PagedTable<P> table = new PagedTable<>(root, codec, Long.MIN_VALUE);
+        table.fill(source);
+        return table;
+    }
+
+    private void fill(TableLayout<P> source) {
+        List<Map.Entry<BinaryString, P>> withoutExpiry = new ArrayList<>();
+        List<Map.Entry<BinaryString, P>> withExpiry = new ArrayList<>();
+        source.forEach((name, element) ->
+                (codec.expiry(element) == Cell.NEVER ? withoutExpiry : withExpiry).add(Map.entry(name, element)));
+        Trees.fill(persistent, withoutExpiry, each -> NameKey.of(each.getKey()), each -> codec.value(each.getValue()));
+        Trees.fill(expiring, withExpiry, each -> NameKey.of(each.getKey()), each -> encodeExpiring(each.getValue()));
+        Trees.fill(
+                byExpiry,
+                withExpiry,
+                each -> NumberKey.of(codec.expiry(each.getValue()), each.getKey()),
+                each -> Trees.NO_VALUE);
+        root.setHeader(ExpiringValue.rootHeader(source.lastExpiresAtMillis()));
+    }
+
+    private byte[] encodeExpiring(P element) {
+        byte[] value = codec.value(element);
+        return ByteBuffer.allocate(Long.BYTES + value.length)
+                .putLong(codec.expiry(element))
+                .put(value)
+                .array();
+    }
+
+    private P decodeExpiring(byte[] stored) {
+        return codec.element(Arrays.copyOfRange(stored, Long.BYTES, stored.length), expiry(stored));
+    }
+
+    private static long expiry(byte[] stored) {
+        return ByteBuffer.wrap(stored).getLong();
+    }
+
+    /** Returns an entry of {@link #expiring}, or null if it is absent or has expired. */
+    private byte @Nullable [] unexpired(byte[] key) {
+        byte[] stored = expiring.get(key);
+        return stored != null && nowMillis < expiry(stored) ? stored : null;
+    }
+
+    private long expiredCount() {
+        return byExpiry.lowerBound(NumberKey.first(nowMillis + 1));
+    }
+
+    // ---- reads
+
+    @Override
+    public int size() {
+        return Math.toIntExact(persistent.size() + byExpiry.size() - expiredCount());
+    }
+
+    @Override
+    public boolean contains(BinaryString name) {
+        return expiresAtMillis(name) != null;
+    }
+
+    @Override
+    public @Nullable P get(BinaryString name) {
+        byte[] key = NameKey.of(name);
+        byte[] value = persistent.get(key);
+        if (value != null) {
+            return codec.element(value, Cell.NEVER);
+        }
+        byte[] stored = unexpired(key);
+        return stored == null ? null : decodeExpiring(stored);
+    }
+
+    @Override
+    public @Nullable Long expiresAtMillis(BinaryString name) {
+        byte[] key = NameKey.of(name);
+        if (persistent.contains(key)) {
+            return Cell.NEVER;
+        }
+        byte[] stored = unexpired(key);
+        return stored == null ? null : (Long) expiry(stored);
+    }
+
+    @Override
+    public List<BinaryString> names(int from, int to) {
+        long split = persistent.size();
+        long shift = expiredCount() - split;
+        List<BinaryString> names = Trees.keys(persistent, from, Math.min(to, split), NameKey::name);
+        names.addAll(Trees.keys(byExpiry, Math.max(from, split) + shift, to + shift, NumberKey::name));
+        return names;
+    }
+
+    @Override
+    public List<BinaryString> namesAt(long[] ranks) {
+        long split = persistent.size();
+        long shift = expiredCount() - split;
+        persistent.prefetchRanks(
+                Arrays.stream(ranks).filter(rank -> rank < split).toArray(), false);
+        byExpiry.prefetchRanks(
+                Arrays.stream(ranks)
+                        .filter(rank -> rank >= split)
+                        .map(rank -> rank + shift)
+                        .toArray(),
+                false);
+        return Trees.atRanks(
+                ranks,
+                rank -> rank < split
+                        ? NameKey.name(persistent.keyAt(rank))
+                        : NumberKey.name(byExpiry.keyAt(rank + shift)));
+    }
+
+    @Override
+    public void forEach(BiConsumer<BinaryString, P> action) {
+        List<byte[]> keys = NameKey.ofAll(Trees.keys(byExpiry, expiredCount(), byExpiry.size(), NumberKey::name));
+        expiring.prefetch(keys, true);
+        persistent
+                .range(0, persistent.size())
+                .forEach(entry -> action.accept(NameKey.name(entry.key()), codec.element(entry.value(), Cell.NEVER)));
+        keys.forEach(
+                key -> action.accept(NameKey.name(key), decodeExpiring(Objects.requireNonNull(expiring.get(key)))));
+    }
+
+    @Override
+    public ScanPage<BinaryString> scan(long cursor, int count) {
+        ScanPage<BinaryString> page = NameScan.ofPaged(List.of(persistent, expiring), cursor, count);
+        if (expiredCount() == 0) {
+            return page;
+        }
+        prefetch(page.elements(), false);
+        return new ScanPage<>(page.elements().stream().filter(this::contains).toList(), page.cursor());
+    }
+
+    @Override
+    public void prefetch(Collection<BinaryString> names, boolean withValues) {
+        List<byte[]> keys = NameKey.ofAll(names);
+        persistent.prefetch(keys, withValues);
+        expiring.prefetch(keys, true);
+    }
+
+    @Override
+    public boolean hasExpiringElements() {
+        return byExpiry.size() > 0;
+    }
+
+    @Override
+    public long lastExpiresAtMillis() {
+        return persistent.size() > 0 || !hasExpiringElements()
+                ? Cell.NEVER
+                : NumberKey.number(byExpiry.keyAt(byExpiry.size() - 1));
+    }
+
+    // ---- changes
+
+    @Override
+    public void prefetchForChange(Collection<BinaryString> names) {
+        prefetch(names, false);
+        if (hasExpiringElements()) {
+            List<byte[]> indexKeys = new ArrayList<>();
+            for (BinaryString name : names) {
+                byte[] stored = expiring.get(NameKey.of(name));
+                if (stored != null) {
+                    indexKeys.add(NumberKey.of(expiry(stored), name));
+                }
+            }
+            byExpiry.prefetch(indexKeys, false);
+        }
+    }
+
+    @Override
+    public void prefetchForExpiry(Collection<BinaryString> names, long expiresAtMillis) {
+        if (expiresAtMillis != Cell.NEVER) {
+            byExpiry.prefetch(
+                    names.stream()
+                            .map(name -> NumberKey.of(expiresAtMillis, name))
+                            .toList(),
+                    false);
+        }
+    }
+
+    @Override
+    public boolean put(BinaryString name, P element) {
+        changeCount++;
+        byte[] key = NameKey.of(name);
+        boolean existed = removeExpiring(name, key);
+        if (codec.expiry(element) == Cell.NEVER) {
+            existed |= !persistent.put(key, codec.value(element));
+        } else {
+            existed |= persistent.remove(key);
+            expiring.put(key, encodeExpiring(element));
+            byExpiry.put(NumberKey.of(codec.expiry(element), name), Trees.NO_VALUE);
+        }
+        return !existed;
+    }
+
+    @Override
+    public boolean remove(BinaryString name) {
+        changeCount++;
+        byte[] key = NameKey.of(name);
+        return persistent.remove(key) || removeExpiring(name, key);
+    }
+
+    /** Removes an element if it has an expiry time, and returns whether it was live. */
+    private boolean removeExpiring(BinaryString name, byte[] key) {
+        byte[] stored = expiring.get(key);
+        if (stored == null) {
+            return false;
+        }
+        expiring.remove(key);
+        byExpiry.remove(NumberKey.of(expiry(stored), name));
+        boolean isLive = nowMillis < expiry(stored);
+        if (!isLive) {
+            overwrittenExpired.add(name);
+        }
+        return isLive;
+    }
+
+    @Override
+    public List<BinaryString> finishChanges() {
+        long count = Math.min(expiredCount(), DELETIONS_PER_CHANGE * changeCount);
+        List<BinaryString> deleted = Trees.keys(byExpiry, 0, count, NumberKey::name);
+        if (count > 0) {
+            List<byte[]> keys = NameKey.ofAll(deleted);
+            expiring.prefetch(keys, false);
+            keys.forEach(expiring::remove);
+            byExpiry.removeRange(0, count);
+        }
+        deleted.addAll(overwrittenExpired);
+        overwrittenExpired.clear();
+        changeCount = 0;
+        root.setHeader(ExpiringValue.rootHeader(lastExpiresAtMillis()));
+        return deleted;
+    }
+}

@@ -1,0 +1,40 @@
+package io.murmur.datatypes.collection;
+
+import io.murmur.model.Cell;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the elements of a hash or set, and hides those that have expired.
+ *
+ * @param <P> the data stored for each name
+ */
+interface TableLayout<P> extends NameLayout {
+
+    @Nullable
+    P get(BinaryString name);
+
+    @Nullable
+    Long expiresAtMillis(BinaryString name);
+
+    /** Stores an element, and returns whether it is new. */
+    boolean put(BinaryString name, P element);
+
+    /** Removes an element, and returns whether it existed. */
+    boolean remove(BinaryString name);
+
+    void forEach(BiConsumer<BinaryString, P> action);
+
+    /** Requests the pages for indexing names under a new expiry time. */
+    default void prefetchForExpiry(Collection<BinaryString> names, long expiresAtMillis) {}
+
+    boolean hasExpiringElements();
+
+    /** Returns when the last element expires, or {@link Cell#NEVER} if any element is persistent. */
+    long lastExpiresAtMillis();
+
+    /** Completes a series of changes, and returns the names of the expired elements that are deleted with it. */
+    List<BinaryString> finishChanges();
+}
