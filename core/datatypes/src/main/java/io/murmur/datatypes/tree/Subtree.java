@@ -175,7 +175,7 @@ final class Subtree {
         count += next.count;
     }
 
-    /** Returns whether the patch hides so much stored data that the subtree should be rewritten. */
+    /** Returns whether the patch removes enough stored data to justify rewriting the subtree. */
     boolean hasExcessGarbage(TreeShape shape) {
         if (stored == null) {
             return false;
