@@ -1,5 +1,6 @@
 package io.murmur.benchmarks;
 
+import io.murmur.benchmarks.collections.CollectionsCommand;
 import io.murmur.benchmarks.cost.CostCommand;
 import io.murmur.benchmarks.failover.FailoverCommand;
 import io.murmur.benchmarks.hitratio.HitRatioCommand;
@@ -18,6 +19,7 @@ import picocli.CommandLine.Command;
         description = "Run a benchmark. See docs/benchmarks.md.",
         subcommands = {
             CostCommand.class,
+            CollectionsCommand.class,
             PeersCommand.class,
             CacheableCommand.class,
             NearCommand.class,

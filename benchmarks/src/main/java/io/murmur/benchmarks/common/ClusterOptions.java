@@ -3,6 +3,7 @@ package io.murmur.benchmarks.common;
 import io.murmur.client.MurmurClient;
 import io.murmur.node.demo.LocalCluster;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,6 +67,14 @@ public final class ClusterOptions {
      */
     public LocalCluster startBuild(Path home, String folder, int portOffset) throws IOException, InterruptedException {
         return start(home, data.resolve(folder), basePort + portOffset);
+    }
+
+    /** Rejects a {@code --baseline} folder that {@link #startBuild} could not start. */
+    public static void checkBaseline(@Nullable Path baseline) throws IOException {
+        if (baseline != null && !Files.isExecutable(baseline.resolve("murmur"))) {
+            throw new IOException(
+                    "there is no launcher 'murmur' in " + baseline + "; give --baseline a built checkout");
+        }
     }
 
     private static LocalCluster.Hosts launchedFrom(Path home) {

@@ -9,7 +9,6 @@ import io.murmur.benchmarks.common.ResultOptions;
 import io.murmur.benchmarks.common.Results;
 import io.murmur.node.demo.LocalCluster;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -133,10 +132,7 @@ public final class CostCommand implements Callable<Integer> {
         if (!(seconds > 0) || warmupTurns < 0) {
             throw new IOException("--seconds must be more than 0, and --warmup must not be negative");
         }
-        if (baseline != null && !Files.isExecutable(baseline.resolve("murmur"))) {
-            throw new IOException(
-                    "there is no launcher 'murmur' in " + baseline + "; give --baseline a built checkout");
-        }
+        ClusterOptions.checkBaseline(baseline);
     }
 
     private RedisProcesses peer(int port, Appending appending) throws IOException, InterruptedException {

@@ -1,10 +1,11 @@
 package io.murmur.datatypes.tree;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.List;
 import java.util.Random;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -105,7 +106,8 @@ class TreeCostTest {
     void readsOfManyEntriesNeedFewFetches() {
         int size = 5000;
         fixture.fill(size, (tree, i) -> tree.append(TreeFixture.key(i), new byte[1100]));
-        List<byte[]> keys = new Random(1).longs(500, 0, size).mapToObj(TreeFixture::key).toList();
+        List<byte[]> keys =
+                new Random(1).longs(500, 0, size).mapToObj(TreeFixture::key).toList();
 
         fixture.read(tree -> tree.range(0, size));
         assertThat(fixture.fetches()).isEqualTo(3);

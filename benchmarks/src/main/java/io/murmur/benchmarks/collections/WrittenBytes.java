@@ -1,0 +1,54 @@
+package io.murmur.benchmarks.collections;
+
+import io.murmur.node.demo.LocalCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+
+/**
+ * Bytes written, averaged over the nodes.
+ *
+ * @param log the size of the commit log records
+ * @param disk all writes to files, which Linux counts in whole memory pages
+ */
+record WrittenBytes(double log, double disk) {
+
+    static final WrittenBytes ZERO = new WrittenBytes(0, 0);
+
+    /** Returns the bytes that the nodes write while an action runs. */
+    static WrittenBytes during(LocalCluster nodes, Runnable action) throws IOException, InterruptedException {
+        WrittenBytes before = sinceStart(nodes);
+        action.run();
+        WrittenBytes after = sinceStart(nodes);
+        return new WrittenBytes(after.log - before.log, after.disk - before.disk);
+    }
+
+    private static WrittenBytes sinceStart(LocalCluster nodes) throws IOException, InterruptedException {
+        WrittenBytes total = ZERO;
+        for (int node = 0; node < nodes.size(); node++) {
+            String metrics = Objects.requireNonNullElse(nodes.getText(node, "/metrics"), "");
+            String io = Files.readString(
+                    Path.of("/proc", String.valueOf(nodes.process(node).pid()), "io"));
+            total = total.plus(
+                    new WrittenBytes(counter(metrics, "murmur_log_bytes_total"), counter(io, "write_bytes")));
+        }
+        return total.dividedBy(nodes.size());
+    }
+
+    private static double counter(String text, String name) throws IOException {
+        String found = text.lines()
+                .filter(line -> line.startsWith(name))
+                .findFirst()
+                .orElseThrow(() -> new IOException("a node does not report " + name + "; see its log in --data"));
+        return Double.parseDouble(found.substring(found.lastIndexOf(' ') + 1));
+    }
+
+    WrittenBytes plus(WrittenBytes other) {
+        return new WrittenBytes(log + other.log, disk + other.disk);
+    }
+
+    WrittenBytes dividedBy(int divisor) {
+        return new WrittenBytes(log / divisor, disk / divisor);
+    }
+}
