@@ -188,8 +188,7 @@ final class Handover {
      */
     private void scan(@Nullable Key after, Predicate<Entry> visitor, Consumer<Boolean> done) {
         int lastSlot = range.holdsClearMarks() ? range.firstSlot() : range.lastSlot();
-        context.scan()
-                .run(
+        context.scan().runFor(range.cache(),
                         range.firstSlot(),
                         lastSlot,
                         after,

@@ -149,7 +149,7 @@ final class LiveKeyCounts implements CellObserver {
             }
             int next = first + counts.size();
             lastScannedSlot = first;
-            scan.run(
+            scan.runFor(request.cache(),
                     first,
                     next - 1,
                     null,

@@ -39,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class MerkleDiff {
 
+    /** Limits the local keys that are compared at once, if the source lacks a long run of them. */
+    static final int MAX_COMPARED_KEYS = 1 << 14;
+
     private final SyncContext context;
     private final Scope scope;
     private final Mode mode;
@@ -140,12 +143,14 @@ final class MerkleDiff {
     // ---- planning
 
     private void compareSlots(List<SlotDigest> local) {
+source.allowScanOf(local);
         fetchSlotDigests(theirs -> {
             if (theirs.digests().size() != local.size()) {
                 source.failInvalidReply(theirs.digests().size() + " slots instead of " + local.size());
                 return;
             }
-            purgeBoundaryMillis = theirs.purgeBoundaryMillis();
+            source.allowScanOf(theirs.digests());
+purgeBoundaryMillis = theirs.purgeBoundaryMillis();
             // Clear marks are stored in the partition's first slot.
             boolean mayDifferInClears = !areClearsEqual
                     && !Digests.match(local.get(0), theirs.digests().get(0))
@@ -454,9 +459,17 @@ final class MerkleDiff {
                     if (isWithin && leaf.has(entry.key())) {
                         ours.put(entry.key(), Digest.of(entry.cell()));
                     }
-                    return isWithin;
-                },
-                () -> reconcile(leaf, upTo, theirs, ours),
+                    return isWithin && ours.size() < MAX_COMPARED_KEYS;
+},
+() -> {
+ if (ours.size() < MAX_COMPARED_KEYS) {
+   reconcile(leaf, upTo, theirs, ours);
+ } else {
+   Key last = ours.lastKey();
+   List<KeyDigest> covered = theirs.stream().takeWhile(their -> their.key().compareTo(last) <= 0).toList();
+   reconcile(leaf, last, covered, ours);
+ }
+},
                 () -> compare(leaf, after, upTo, theirs));
     }
 

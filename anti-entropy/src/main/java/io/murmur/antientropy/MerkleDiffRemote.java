@@ -1,5 +1,6 @@
 package io.murmur.antientropy;
 
+import java.util.List;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -16,6 +17,7 @@ final class MerkleDiffRemote {
     private final SyncCounters counters;
     private final Consumer<String> onFailure;
     private @Nullable SourceCall call;
+private long partitionBytes;
 
     /**
      * Creates the sender of a partition comparison's requests to the replica {@code source}.
@@ -34,6 +36,11 @@ final class MerkleDiffRemote {
         this.previousFailures = previousFailures;
         this.counters = counters;
         this.onFailure = onFailure;
+    }
+
+    /** Gives later requests the time to scan slots of the given sizes. */
+    void allowScanOf(List<SyncReply.SlotDigest> slots) {
+        partitionBytes = Math.max(partitionBytes, slots.stream().mapToLong(SyncReply.SlotDigest::bytes).sum());
     }
 
     void cancel() {
@@ -65,7 +72,8 @@ final class MerkleDiffRemote {
                 }
             }
         });
-        call.start();
+        call.allowScanOf(partitionBytes);
+call.start();
     }
 
     /**

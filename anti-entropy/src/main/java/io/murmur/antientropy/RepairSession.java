@@ -63,6 +63,7 @@ final class RepairSession {
         final List<NodeId> others;
         boolean isIncomplete;
         boolean hasPulled;
+long bytes;
 
         Partition(int number, long since, List<NodeId> others, boolean isIncomplete) {
             this.number = number;
@@ -226,6 +227,7 @@ final class RepairSession {
             switch (summary) {
                 case SlotDigestProvider.Result.Computed response -> {
                     SyncReply.SlotDigest root = response.root();
+partition.bytes = root.bytes();
                     roots.put(partition, new SyncRequest.Root(partition.number, root.sum(), root.entries()));
                 }
                 case SlotDigestProvider.Result.Cancelled ignored ->
@@ -251,6 +253,7 @@ final class RepairSession {
         long epoch = ring().epoch();
         request(
                 comparison.peer(),
+roots.keySet().stream().mapToLong(one -> one.bytes).max().orElseThrow(),
                 (long) WireBytes.PER_ROOT * payload.size(),
                 (long) WireBytes.PER_PARTITION * payload.size(),
                 (id, deadlineNanos) ->
@@ -288,8 +291,7 @@ final class RepairSession {
     }
 
     private void request(
-            NodeId other,
-            long sentBytes,
+            NodeId other, long scannedBytes, long sentBytes,
             long bytes,
             SourceCall.RequestFactory requestFactory,
             Consumer<SyncReply> onResult,
@@ -301,7 +303,8 @@ final class RepairSession {
             }
             next();
         });
-        call.start();
+        call.allowScanOf(scannedBytes);
+call.start();
     }
 
     // ---- repairing

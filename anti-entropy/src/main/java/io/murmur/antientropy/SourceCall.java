@@ -26,6 +26,9 @@ final class SourceCall implements PeerCalls.ReplyHandler {
 
     private static final int MAX_DOUBLINGS = 4;
 
+    /** The slowest scan that does not make a request time out. */
+    private static final long MIN_SCAN_BYTES_PER_SECOND = 8 << 20;
+
     private final SyncContext context;
     private final NodeId source;
     private final int timeoutDoublings;
@@ -35,7 +38,8 @@ final class SourceCall implements PeerCalls.ReplyHandler {
     private final SyncCounters counters;
     private final Consumer<Result> callback;
 
-    private int tries;
+    private Duration scanTime = Duration.ZERO;
+private int tries;
     private int overloadRetries;
     private boolean isReserved;
     private long id;
@@ -82,6 +86,11 @@ final class SourceCall implements PeerCalls.ReplyHandler {
         this.callback = callback;
     }
 
+    /** Extends the timeout, because the source may have to scan {@code bytes} of its data before it can reply. */
+    void allowScanOf(long bytes) {
+        scanTime = Duration.ofSeconds(bytes / MIN_SCAN_BYTES_PER_SECOND);
+    }
+
     void start() {
         Duration wait = context.throttle().reserve(sentBytes + expectedBytes, nowNanos());
         isReserved = true;
@@ -104,7 +113,7 @@ final class SourceCall implements PeerCalls.ReplyHandler {
             return;
         }
         id = context.environment().calls().open(this);
-        deadlineNanos = nowNanos()
+        deadlineNanos = nowNanos() + scanTime.toNanos()
                 + (context.settings().requestTimeout().toNanos() << Math.min(timeoutDoublings + tries, MAX_DOUBLINGS));
         isReserved = false;
         context.environment().network().send(source, requestFactory.of(id, deadlineNanos));

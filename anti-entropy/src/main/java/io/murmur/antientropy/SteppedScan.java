@@ -1,5 +1,7 @@
 package io.murmur.antientropy;
 
+import io.murmur.model.ClearMark;
+import java.util.function.UnaryOperator;
 import io.murmur.cluster.Storage.Entry;
 import io.murmur.cluster.Storage.ScanOutcome;
 import io.murmur.cluster.Storage.StorageFault;
@@ -82,6 +84,21 @@ final class SteppedScan {
             BooleanSupplier isActive,
             Predicate<Entry> visitor,
             Consumer<Result> callback) {
+        step(firstSlot, lastSlot, after, UnaryOperator.identity(), isActive, visitor, callback);
+    }
+
+    /**
+     * Like {@link #run}, but seeks past companion caches other than {@code cache}. The visitor still receives some
+     * entries of other caches.
+     */
+    void runFor(String cache, int firstSlot, int lastSlot, @Nullable Key after,
+            BooleanSupplier isActive, Predicate<Entry> visitor, Consumer<Result> callback) {
+        UnaryOperator<Key> seek = last -> last.cache().equals(cache) ? last : ClearMark.skipCompanion(last);
+        step(firstSlot, lastSlot, after, seek, isActive, visitor, callback);
+    }
+
+    private void step(int firstSlot, int lastSlot, @Nullable Key after, UnaryOperator<Key> seek,
+            BooleanSupplier isActive, Predicate<Entry> visitor, Consumer<Result> callback) {
         if (!isActive.getAsBoolean()) {
             callback.accept(new Result.Cancelled());
             return;
@@ -105,8 +122,8 @@ final class SteppedScan {
                         callback.accept(new Result.Completed());
                         return;
                     }
-                    Key last = entries.get(entries.size() - 1).key();
-                    timers.after(Duration.ZERO, () -> run(firstSlot, lastSlot, last, isActive, visitor, callback));
+                    Key last = seek.apply(entries.getLast().key());
+                    timers.after(Duration.ZERO, () -> step(firstSlot, lastSlot, last, seek, isActive, visitor, callback));
                 }
             }
         });

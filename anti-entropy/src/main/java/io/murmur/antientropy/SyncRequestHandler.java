@@ -449,7 +449,7 @@ final class SyncRequestHandler {
         private void heads(SyncRequest.Heads m, @Nullable Version cleared) {
             BoundedPage<Head> page = new BoundedPage<>(settings.pageBytes());
             Glob glob = m.pattern() == null ? null : new Glob(m.pattern());
-            scan.run(
+scan.runFor(m.cache(),
                     m.firstSlot(),
                     m.lastSlot(),
                     m.after(),

@@ -1,5 +1,6 @@
 package io.murmur.antientropy;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static io.murmur.antientropy.Rings.A;
 import static io.murmur.antientropy.Rings.B;
 import static io.murmur.antientropy.Rings.C;
@@ -123,6 +124,48 @@ class RepairSessionTest {
             assertThat(sync.storedCells(owner, partition)).isEqualTo(merged);
         }
         assertThat(outcome.keysPulled() + outcome.keysPushed()).isPositive();
+    }
+
+    /** Returns keys that share a slot and sort by their numbers. */
+    private Key inOneSlot(String cache, int number) {
+        return Key.of(cache, new String(threeReplicaKey(0).bytes(), UTF_8) + (1_000_000 + number));
+    }
+
+    @Test
+    void repairsLongRunOfKeysThatOnlyTheLeaderHas() {
+        for (int i = 0; i < MerkleDiff.MAX_COMPARED_KEYS + 10; i++) {
+            sync.write(A, inOneSlot("cache", 1 + i), recent(live(1, 1)));
+        }
+        sync.write(B, inOneSlot("cache", 0), recent(live(1, 1)));
+        sync.write(B, inOneSlot("cache", 100_000), recent(live(1, 1)));
+        sync.awaitWrites();
+        var merged = sync.mergeOf(partition, A, B);
+
+        assertThat(repair(A).completed()).containsExactly(partition);
+
+        assertThat(merged).hasSize(MerkleDiff.MAX_COMPARED_KEYS + 12);
+        assertThat(List.of(A, B, C)).allMatch(node -> sync.storedCells(node, partition).equals(merged));
+    }
+
+    @Test
+    void timeoutGrowsWithSizeOfPartition() {
+        for (int i = 0; i < 9; i++) {
+            writeToAll(inOneSlot("cache", i), recent(live(1, 1 << 20)));
+        }
+        sync.write(B, inOneSlot("cache", 9), recent(live(1, 1)));
+        sync.awaitWrites();
+        List<Duration> timeouts = new ArrayList<>();
+        sync.messageFilter = sent -> {
+            if (sent.message() instanceof SyncRequest request && !(request instanceof SyncRequest.Purge)) {
+                long now = Objects.requireNonNull(sync.environment.get(A)).clock().monotonicNanos();
+                timeouts.add(Duration.ofNanos(request.deadlineNanos() - now));
+            }
+            return true;
+        };
+
+        assertThat(repair(A).completed()).containsExactly(partition);
+
+        assertThat(timeouts).containsOnly(SETTINGS.requestTimeout().plusSeconds(1));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.murmur.model;
 
+import java.util.Arrays;
 /**
  * Creates and recognizes clear marks: range tombstones that record that a cache was cleared in a range of slots. A mark
  * is an ordinary cell under a special key, so it is replicated, hinted and repaired like any other. A replica hides,
@@ -34,6 +35,20 @@ public final class ClearMark {
      */
     public static Key purgedTombstonesKey(String cache) {
         return new Key(cache + SUFFIX, EMPTY);
+    }
+
+    /**
+     * Returns the key after which a scan resumes if it needs no cells of a {@link CompanionCache}, which can fill
+     * gigabytes of one slot. For a key of a companion, that is the position just before the companion's clear mark.
+     *
+     * @param last the last key that was scanned
+     */
+    public static Key skipCompanion(Key last) {
+        if (!CompanionCache.is(last.cache())) {
+            return last;
+        }
+        Key mark = key(last.cache(), last.slot(), last.slot());
+        return new Key(mark.cache(), Arrays.copyOf(mark.bytes(), LAST_SLOT_OFFSET));
     }
 
     /** Returns the cell of a clear mark that hides all cells up to the given version. */

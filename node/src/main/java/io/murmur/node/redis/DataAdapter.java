@@ -1,5 +1,6 @@
 package io.murmur.node.redis;
 
+import io.murmur.model.ClearMark;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.ChangeFunction;
@@ -193,7 +194,7 @@ public final class DataAdapter implements DataBackend {
                 }
             }
             if (page.more() && !page.entries().isEmpty()) {
-                continueAfter(page.entries().getLast().key());
+                continueAfter(ClearMark.skipCompanion(page.entries().getLast().key()));
             } else {
                 done.complete(true);
             }

@@ -1,5 +1,6 @@
 package io.murmur.cache.expiry;
 
+import io.murmur.model.ClearMark;
 import io.murmur.cache.feed.ChangeReporter;
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Storage;
@@ -210,7 +211,7 @@ public final class ExpiryNotifier implements CellObserver {
                     schedule(entry.key(), live, scheduledUntilMillis, scanMillis);
                 }
             }
-            Key last = page.entries().get(page.entries().size() - 1).key();
+            Key last = ClearMark.skipCompanion(page.entries().getLast().key());
             runLater(
                     Duration.ofNanos(PAUSE_FACTOR * (environment.clock().monotonicNanos() - startNanos)),
                     () -> page(last, scanMillis, callback));

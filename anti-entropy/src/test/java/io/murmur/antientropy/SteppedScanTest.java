@@ -1,0 +1,42 @@
+package io.murmur.antientropy;
+
+import java.util.ArrayList;
+import io.murmur.model.ClearMark;
+import io.murmur.model.CompanionCache;
+import java.time.Duration;
+import io.murmur.model.Key;
+import java.util.List;
+import java.util.Objects;
+import io.murmur.model.Slots;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+class SteppedScanTest {
+
+    private static final int PAGES = 2000;
+    private static final String COMPANION = CompanionCache.of("cache");
+
+    private final SyncWorld sync = new SyncWorld(1, Rings.THREE);
+
+    @Test
+    void seeksPastUnwantedCompanionWithoutMissingOtherKeys() {
+        int slot = Key.of("cache", "{a}").slot();
+        List<Key> others = List.of(Key.of("cache", "{a}"), ClearMark.key(COMPANION, slot, slot), Key.of("cache-2", "a"));
+        others.forEach(key -> sync.write(Rings.A, key, SyncWorld.live(1, 0)));
+        for (int i = 0; i < PAGES; i++) {
+            sync.write(Rings.A, Key.of(COMPANION, "{a}" + i), SyncWorld.live(2, 1));
+        }
+        sync.awaitWrites();
+
+        assertThat(scanFor("cache")).containsSubsequence(others).hasSizeLessThan(20);
+        assertThat(scanFor(COMPANION)).hasSize(PAGES + others.size());
+    }
+
+    private List<Key> scanFor(String cache) {
+        List<Key> visited = new ArrayList<>();
+        List<SteppedScan.Result> results = new ArrayList<>();
+        new SteppedScan(sync.storage(Rings.A)::scan, Objects.requireNonNull(sync.environment.get(Rings.A)).timers())
+                .runFor(cache, 0, Slots.COUNT - 1, null, () -> true, entry -> visited.add(entry.key()), results::add);
+        sync.await(() -> !results.isEmpty(), Duration.ofMinutes(1));
+        return visited;
+    }
+}
