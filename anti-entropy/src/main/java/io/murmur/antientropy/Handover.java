@@ -188,7 +188,9 @@ final class Handover {
      */
     private void scan(@Nullable Key after, Predicate<Entry> visitor, Consumer<Boolean> done) {
         int lastSlot = range.holdsClearMarks() ? range.firstSlot() : range.lastSlot();
-        context.scan().runFor(range.cache(),
+        context.scan()
+                .runFor(
+                        range.cache(),
                         range.firstSlot(),
                         lastSlot,
                         after,

@@ -149,7 +149,8 @@ final class LiveKeyCounts implements CellObserver {
             }
             int next = first + counts.size();
             lastScannedSlot = first;
-            scan.runFor(request.cache(),
+            scan.runFor(
+                    request.cache(),
                     first,
                     next - 1,
                     null,

@@ -143,14 +143,14 @@ final class MerkleDiff {
     // ---- planning
 
     private void compareSlots(List<SlotDigest> local) {
-source.allowScanOf(local);
+        source.allowScanOf(local);
         fetchSlotDigests(theirs -> {
             if (theirs.digests().size() != local.size()) {
                 source.failInvalidReply(theirs.digests().size() + " slots instead of " + local.size());
                 return;
             }
             source.allowScanOf(theirs.digests());
-purgeBoundaryMillis = theirs.purgeBoundaryMillis();
+            purgeBoundaryMillis = theirs.purgeBoundaryMillis();
             // Clear marks are stored in the partition's first slot.
             boolean mayDifferInClears = !areClearsEqual
                     && !Digests.match(local.get(0), theirs.digests().get(0))
@@ -460,16 +460,18 @@ purgeBoundaryMillis = theirs.purgeBoundaryMillis();
                         ours.put(entry.key(), Digest.of(entry.cell()));
                     }
                     return isWithin && ours.size() < MAX_COMPARED_KEYS;
-},
-() -> {
- if (ours.size() < MAX_COMPARED_KEYS) {
-   reconcile(leaf, upTo, theirs, ours);
- } else {
-   Key last = ours.lastKey();
-   List<KeyDigest> covered = theirs.stream().takeWhile(their -> their.key().compareTo(last) <= 0).toList();
-   reconcile(leaf, last, covered, ours);
- }
-},
+                },
+                () -> {
+                    if (ours.size() < MAX_COMPARED_KEYS) {
+                        reconcile(leaf, upTo, theirs, ours);
+                    } else {
+                        Key last = ours.lastKey();
+                        List<KeyDigest> covered = theirs.stream()
+                                .takeWhile(their -> their.key().compareTo(last) <= 0)
+                                .toList();
+                        reconcile(leaf, last, covered, ours);
+                    }
+                },
                 () -> compare(leaf, after, upTo, theirs));
     }
 

@@ -1,9 +1,9 @@
 package io.murmur.antientropy;
 
-import java.util.List;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +17,7 @@ final class MerkleDiffRemote {
     private final SyncCounters counters;
     private final Consumer<String> onFailure;
     private @Nullable SourceCall call;
-private long partitionBytes;
+    private long partitionBytes;
 
     /**
      * Creates the sender of a partition comparison's requests to the replica {@code source}.
@@ -40,7 +40,9 @@ private long partitionBytes;
 
     /** Gives later requests the time to scan slots of the given sizes. */
     void allowScanOf(List<SyncReply.SlotDigest> slots) {
-        partitionBytes = Math.max(partitionBytes, slots.stream().mapToLong(SyncReply.SlotDigest::bytes).sum());
+        partitionBytes = Math.max(
+                partitionBytes,
+                slots.stream().mapToLong(SyncReply.SlotDigest::bytes).sum());
     }
 
     void cancel() {
@@ -73,7 +75,7 @@ private long partitionBytes;
             }
         });
         call.allowScanOf(partitionBytes);
-call.start();
+        call.start();
     }
 
     /**

@@ -63,7 +63,7 @@ final class RepairSession {
         final List<NodeId> others;
         boolean isIncomplete;
         boolean hasPulled;
-long bytes;
+        long bytes;
 
         Partition(int number, long since, List<NodeId> others, boolean isIncomplete) {
             this.number = number;
@@ -227,7 +227,7 @@ long bytes;
             switch (summary) {
                 case SlotDigestProvider.Result.Computed response -> {
                     SyncReply.SlotDigest root = response.root();
-partition.bytes = root.bytes();
+                    partition.bytes = root.bytes();
                     roots.put(partition, new SyncRequest.Root(partition.number, root.sum(), root.entries()));
                 }
                 case SlotDigestProvider.Result.Cancelled ignored ->
@@ -253,7 +253,7 @@ partition.bytes = root.bytes();
         long epoch = ring().epoch();
         request(
                 comparison.peer(),
-roots.keySet().stream().mapToLong(one -> one.bytes).max().orElseThrow(),
+                roots.keySet().stream().mapToLong(one -> one.bytes).max().orElseThrow(),
                 (long) WireBytes.PER_ROOT * payload.size(),
                 (long) WireBytes.PER_PARTITION * payload.size(),
                 (id, deadlineNanos) ->
@@ -291,7 +291,9 @@ roots.keySet().stream().mapToLong(one -> one.bytes).max().orElseThrow(),
     }
 
     private void request(
-            NodeId other, long scannedBytes, long sentBytes,
+            NodeId other,
+            long scannedBytes,
+            long sentBytes,
             long bytes,
             SourceCall.RequestFactory requestFactory,
             Consumer<SyncReply> onResult,
@@ -304,7 +306,7 @@ roots.keySet().stream().mapToLong(one -> one.bytes).max().orElseThrow(),
             next();
         });
         call.allowScanOf(scannedBytes);
-call.start();
+        call.start();
     }
 
     // ---- repairing

@@ -39,7 +39,7 @@ final class SourceCall implements PeerCalls.ReplyHandler {
     private final Consumer<Result> callback;
 
     private Duration scanTime = Duration.ZERO;
-private int tries;
+    private int tries;
     private int overloadRetries;
     private boolean isReserved;
     private long id;
@@ -113,7 +113,8 @@ private int tries;
             return;
         }
         id = context.environment().calls().open(this);
-        deadlineNanos = nowNanos() + scanTime.toNanos()
+        deadlineNanos = nowNanos()
+                + scanTime.toNanos()
                 + (context.settings().requestTimeout().toNanos() << Math.min(timeoutDoublings + tries, MAX_DOUBLINGS));
         isReserved = false;
         context.environment().network().send(source, requestFactory.of(id, deadlineNanos));

@@ -1,17 +1,17 @@
 package io.murmur.antientropy;
 
-import io.murmur.model.ClearMark;
-import java.util.function.UnaryOperator;
 import io.murmur.cluster.Storage.Entry;
 import io.murmur.cluster.Storage.ScanOutcome;
 import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.cluster.Timers;
+import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,14 +91,26 @@ final class SteppedScan {
      * Like {@link #run}, but seeks past companion caches other than {@code cache}. The visitor still receives some
      * entries of other caches.
      */
-    void runFor(String cache, int firstSlot, int lastSlot, @Nullable Key after,
-            BooleanSupplier isActive, Predicate<Entry> visitor, Consumer<Result> callback) {
+    void runFor(
+            String cache,
+            int firstSlot,
+            int lastSlot,
+            @Nullable Key after,
+            BooleanSupplier isActive,
+            Predicate<Entry> visitor,
+            Consumer<Result> callback) {
         UnaryOperator<Key> seek = last -> last.cache().equals(cache) ? last : ClearMark.skipCompanion(last);
         step(firstSlot, lastSlot, after, seek, isActive, visitor, callback);
     }
 
-    private void step(int firstSlot, int lastSlot, @Nullable Key after, UnaryOperator<Key> seek,
-            BooleanSupplier isActive, Predicate<Entry> visitor, Consumer<Result> callback) {
+    private void step(
+            int firstSlot,
+            int lastSlot,
+            @Nullable Key after,
+            UnaryOperator<Key> seek,
+            BooleanSupplier isActive,
+            Predicate<Entry> visitor,
+            Consumer<Result> callback) {
         if (!isActive.getAsBoolean()) {
             callback.accept(new Result.Cancelled());
             return;
@@ -123,7 +135,8 @@ final class SteppedScan {
                         return;
                     }
                     Key last = seek.apply(entries.getLast().key());
-                    timers.after(Duration.ZERO, () -> step(firstSlot, lastSlot, last, seek, isActive, visitor, callback));
+                    timers.after(
+                            Duration.ZERO, () -> step(firstSlot, lastSlot, last, seek, isActive, visitor, callback));
                 }
             }
         });

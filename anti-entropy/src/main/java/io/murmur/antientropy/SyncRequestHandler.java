@@ -449,7 +449,8 @@ final class SyncRequestHandler {
         private void heads(SyncRequest.Heads m, @Nullable Version cleared) {
             BoundedPage<Head> page = new BoundedPage<>(settings.pageBytes());
             Glob glob = m.pattern() == null ? null : new Glob(m.pattern());
-scan.runFor(m.cache(),
+            scan.runFor(
+                    m.cache(),
                     m.firstSlot(),
                     m.lastSlot(),
                     m.after(),

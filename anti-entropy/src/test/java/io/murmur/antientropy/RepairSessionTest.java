@@ -1,6 +1,5 @@
 package io.murmur.antientropy;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static io.murmur.antientropy.Rings.A;
 import static io.murmur.antientropy.Rings.B;
 import static io.murmur.antientropy.Rings.C;
@@ -11,6 +10,7 @@ import static io.murmur.antientropy.Rings.key;
 import static io.murmur.antientropy.SyncWorld.SETTINGS;
 import static io.murmur.antientropy.SyncWorld.any;
 import static io.murmur.antientropy.SyncWorld.live;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.antientropy.SyncWorld.SyncMutant;
@@ -144,7 +144,8 @@ class RepairSessionTest {
         assertThat(repair(A).completed()).containsExactly(partition);
 
         assertThat(merged).hasSize(MerkleDiff.MAX_COMPARED_KEYS + 12);
-        assertThat(List.of(A, B, C)).allMatch(node -> sync.storedCells(node, partition).equals(merged));
+        assertThat(List.of(A, B, C))
+                .allMatch(node -> sync.storedCells(node, partition).equals(merged));
     }
 
     @Test
@@ -157,7 +158,8 @@ class RepairSessionTest {
         List<Duration> timeouts = new ArrayList<>();
         sync.messageFilter = sent -> {
             if (sent.message() instanceof SyncRequest request && !(request instanceof SyncRequest.Purge)) {
-                long now = Objects.requireNonNull(sync.environment.get(A)).clock().monotonicNanos();
+                long now =
+                        Objects.requireNonNull(sync.environment.get(A)).clock().monotonicNanos();
                 timeouts.add(Duration.ofNanos(request.deadlineNanos() - now));
             }
             return true;

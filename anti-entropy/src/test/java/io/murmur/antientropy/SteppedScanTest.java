@@ -1,15 +1,17 @@
 package io.murmur.antientropy;
 
-import java.util.ArrayList;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.murmur.model.ClearMark;
 import io.murmur.model.CompanionCache;
-import java.time.Duration;
 import io.murmur.model.Key;
+import io.murmur.model.Slots;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import io.murmur.model.Slots;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+
 class SteppedScanTest {
 
     private static final int PAGES = 2000;
@@ -20,7 +22,8 @@ class SteppedScanTest {
     @Test
     void seeksPastUnwantedCompanionWithoutMissingOtherKeys() {
         int slot = Key.of("cache", "{a}").slot();
-        List<Key> others = List.of(Key.of("cache", "{a}"), ClearMark.key(COMPANION, slot, slot), Key.of("cache-2", "a"));
+        List<Key> others =
+                List.of(Key.of("cache", "{a}"), ClearMark.key(COMPANION, slot, slot), Key.of("cache-2", "a"));
         others.forEach(key -> sync.write(Rings.A, key, SyncWorld.live(1, 0)));
         for (int i = 0; i < PAGES; i++) {
             sync.write(Rings.A, Key.of(COMPANION, "{a}" + i), SyncWorld.live(2, 1));
@@ -34,7 +37,9 @@ class SteppedScanTest {
     private List<Key> scanFor(String cache) {
         List<Key> visited = new ArrayList<>();
         List<SteppedScan.Result> results = new ArrayList<>();
-        new SteppedScan(sync.storage(Rings.A)::scan, Objects.requireNonNull(sync.environment.get(Rings.A)).timers())
+        new SteppedScan(
+                        sync.storage(Rings.A)::scan,
+                        Objects.requireNonNull(sync.environment.get(Rings.A)).timers())
                 .runFor(cache, 0, Slots.COUNT - 1, null, () -> true, entry -> visited.add(entry.key()), results::add);
         sync.await(() -> !results.isEmpty(), Duration.ofMinutes(1));
         return visited;

@@ -68,6 +68,23 @@ class CompanionCacheTest {
     }
 
     @Test
+    void backupPauseDelaysItsWrites() {
+        adopt(ClusterVersion.V3);
+        bench.shard.decisionPause().start(Duration.ofSeconds(5), () -> {});
+        assertThat(isAccepted("made")).isTrue();
+        bench.sent.clear();
+
+        bench.receive(
+                SECOND,
+                new PeerRequest.Write(
+                        256, 1, bench.inFiveSeconds(), Key.of(NAME, "page"), ShardTestBench.live(WALL_MILLIS, "")));
+        assertThat(bench.sent).isEmpty();
+
+        assertThat(bench.shard.decisionPause().end()).isTrue();
+        assertThat(bench.sent.getLast().message()).isInstanceOf(PeerReply.WriteReply.class);
+    }
+
+    @Test
     void closesWithItsParent() {
         adopt(ClusterVersion.V3, "made");
 

@@ -1,6 +1,7 @@
 package io.murmur.model;
 
 import java.util.Arrays;
+
 /**
  * Creates and recognizes clear marks: range tombstones that record that a cache was cleared in a range of slots. A mark
  * is an ordinary cell under a special key, so it is replicated, hinted and repaired like any other. A replica hides,

@@ -1,6 +1,5 @@
 package io.murmur.node.redis;
 
-import io.murmur.model.ClearMark;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.ChangeFunction;
@@ -10,6 +9,7 @@ import io.murmur.engine.Engine;
 import io.murmur.engine.EngineShard;
 import io.murmur.engine.ReplicaInspector;
 import io.murmur.model.Cell;
+import io.murmur.model.ClearMark;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.Level;

@@ -5,6 +5,7 @@ import io.murmur.cluster.Storage;
 import io.murmur.cluster.Timers;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
+import io.murmur.model.CompanionCache;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
 import java.time.Duration;
@@ -12,13 +13,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Pauses transaction commits on a shard's replica, so that a backup contains each transaction completely or not at all.
- * Requests that store a {@code TransactionDecision} are delayed, as if by a slow network; all others are served. Use it
- * only on the shard's thread.
+ * Requests that store a {@code TransactionDecision} are delayed, as if by a slow network. Use it only on the
+ * shard's thread.
  *
  * <p>All nodes of a backup pause from before the first snapshot until after the last, and every majority of replicas
  * includes one of them. A transaction that takes effect before the last snapshot was therefore decided before the
  * first, and the backup has its locks and decision, or its final values. Any other transaction leaves at most locks,
  * from which {@code BackupValueResolver} recovers the previous values.
+ *
+ * <p>Writes of collection pages are delayed too. A root keeps its new pages inline until a majority has stored them, so
+ * each page of a root in the backup is inline, or was stored before the pause. Pages are deleted only when they have
+ * been unreachable for longer than a pause lasts.
  */
 public final class DecisionPause implements CellObserver {
 
@@ -60,7 +65,10 @@ public final class DecisionPause implements CellObserver {
         });
     }
 
-    /** Ends the pause. Returns false if a decision was stored meanwhile, by a repair or after the pause timed out. */
+    /**
+     * Ends the pause. Returns false if a repair stored a decision meanwhile, or a decision or page changed after the
+     * pause timed out.
+     */
     public boolean end() {
         boolean wasIntact = isIntact;
         isIntact = false;
@@ -80,7 +88,12 @@ public final class DecisionPause implements CellObserver {
     boolean delays(PeerRequest request) {
         return timeoutTimer != null
                 && ((request instanceof PeerRequest.Accept accept && isDecision(accept.cell()))
-                        || (request instanceof PeerRequest.Write write && isDecision(write.cell())));
+                        || (request instanceof PeerRequest.Write write
+                                && (isDecision(write.cell()) || isPage(write.key(), write.cell()))));
+    }
+
+    private static boolean isPage(Key key, Cell cell) {
+        return CompanionCache.is(key.cache()) && cell instanceof Cell.Live;
     }
 
     private static boolean isDecision(Cell cell) {
@@ -94,7 +107,8 @@ public final class DecisionPause implements CellObserver {
 
     @Override
     public void overwritten(Key key, Cell written, boolean isRead) {
-        if (isIntact && isDecision(written)) {
+        // A repair may store pages during the pause, because that does not count as an acknowledgement.
+        if (isIntact && (isDecision(written) || (timeoutTimer == null && CompanionCache.is(key.cache())))) {
             isIntact = false;
         }
     }

@@ -1,11 +1,11 @@
 package io.murmur.cache.expiry;
 
-import io.murmur.model.ClearMark;
 import io.murmur.cache.feed.ChangeReporter;
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Storage;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
+import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
 import io.murmur.model.Level;
