@@ -1,0 +1,256 @@
+package io.murmur.datatypes.stream;
+
+import io.murmur.datatypes.collection.StoredCollection;
+import io.murmur.datatypes.collection.WrongTypeException;
+import io.murmur.datatypes.tree.PageContext;
+import io.murmur.datatypes.tree.Root;
+import io.murmur.model.Cell;
+import io.murmur.model.TypedValue;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A stream: entries in the order of their IDs, and consumer groups. Unlike other collections, it continues to exist when
+ * it is empty. Not thread-safe. Any method may throw {@link io.murmur.datatypes.tree.MissingPages}, after which the object
+ * must be discarded.
+ */
+public final class EntryStream implements StoredCollection {
+
+    /** The index of the tree that maps an ID to the entry's fields. */
+    private static final int ENTRIES = 0;
+
+    /** Maps a group's name to its position. */
+    static final int GROUPS = 1;
+
+    /** Maps (group, consumer) to a {@link GroupConsumer}. */
+    static final int CONSUMERS = 2;
+
+    /** Maps (group, ID) to a {@link PendingEntry}. */
+    static final int PENDING = 3;
+
+    /** Indexes the pending entries by (group, consumer, ID). */
+    static final int PENDING_BY_CONSUMER = 4;
+
+    private static final int TREE_COUNT = 5;
+
+    private final Root root;
+    private final Section entries;
+    private final boolean isStored;
+    private final Set<StreamEvent> events = EnumSet.noneOf(StreamEvent.class);
+    private StreamHistory history;
+    private boolean isChanged;
+
+    private EntryStream(Root root, boolean isStored) {
+        this.root = root;
+        this.isStored = isStored;
+        this.entries = section(ENTRIES);
+        this.history = isStored ? StreamHistory.decode(root.header()) : StreamHistory.EMPTY;
+    }
+
+    /** Returns a stream that does not {@linkplain #exists exist} until it is changed. */
+    public static EntryStream empty(PageContext pages) {
+        return new EntryStream(Root.create(TypedValue.Kind.STREAM, TREE_COUNT, pages), false);
+    }
+
+    /**
+     * Decodes a cell, or returns an {@link #empty} stream if the cell is null.
+     *
+     * @throws WrongTypeException if the cell has another type
+     */
+    public static EntryStream of(Cell.@Nullable Live cell, long nowMillis, PageContext pages) {
+        if (cell == null) {
+            return empty(pages);
+        }
+        if (!isStream(cell)) {
+            throw new WrongTypeException();
+        }
+        return new EntryStream(Root.decode(cell.value(), pages), true);
+    }
+
+    public static boolean isStream(Cell.Live cell) {
+        return TypedValue.kindOf(cell.value()) == TypedValue.Kind.STREAM;
+    }
+
+    @Override
+    public int size() {
+        return (int) Math.min(length(), Integer.MAX_VALUE);
+    }
+
+    @Override
+    public boolean exists() {
+        return isStored || !events.isEmpty();
+    }
+
+    @Override
+    public boolean isChanged() {
+        return isChanged;
+    }
+
+    @Override
+    public byte[] encode() {
+        root.setHeader(history.encode());
+        isChanged = false;
+        return root.encode();
+    }
+
+    /** Returns the kinds of change since the stream was decoded. */
+    public List<StreamEvent> events() {
+        return List.copyOf(events);
+    }
+
+    public long length() {
+        return entries.size();
+    }
+
+    public StreamHistory history() {
+        return history;
+    }
+
+    /** Replaces the history. Its last ID must not be less than {@link #newestId}. */
+    public void setHistory(StreamHistory replacement) {
+        history = replacement;
+        record(StreamEvent.HISTORY_SET);
+    }
+
+    /** Returns the ID that a new entry must exceed. Its entry may have been deleted. */
+    public StreamId lastId() {
+        return history.lastId();
+    }
+
+    /** Returns the smallest ID of an existing entry, or {@link StreamId#MIN} if the stream is empty. */
+    public StreamId oldestId() {
+        return length() == 0 ? StreamId.MIN : entries.idAt(0);
+    }
+
+    /** Returns the greatest ID of an existing entry, or {@link StreamId#MIN} if the stream is empty. */
+    public StreamId newestId() {
+        return length() == 0 ? StreamId.MIN : entries.idAt(length() - 1);
+    }
+
+    /** Generates the ID for a new entry. IDs increase even if the clock goes back, until {@link StreamId#MAX} is used. */
+    public StreamId nextId(long nowMillis) {
+        StreamId current = new StreamId(nowMillis, 0);
+        return current.isAfter(lastId()) ? current : lastId().next();
+    }
+
+    /**
+     * Appends an entry.
+     *
+     * @param fields alternating names and values
+     * @throws IllegalArgumentException if the ID does not exceed {@link #lastId}
+     */
+    public void add(StreamId id, List<byte[]> fields) {
+        if (!id.isAfter(lastId())) {
+            throw new IllegalArgumentException("ID " + id + " must exceed the stream's last ID " + lastId());
+        }
+        entries.append(id.bytes(), StreamEntry.encode(fields));
+        history = new StreamHistory(id, history.maxDeletedId(), history.entriesAdded() + 1);
+        record(StreamEvent.ADDED);
+    }
+
+    /** Requests the pages of several entries together. Call it before a loop over the IDs. */
+    public void prefetch(List<StreamId> ids, boolean withFields) {
+        entries.prefetch(ids, withFields);
+    }
+
+    public @Nullable StreamEntry get(StreamId id) {
+        return entries.get(id.bytes(), StreamEntry::decode);
+    }
+
+    public boolean contains(StreamId id) {
+        return entries.contains(id.bytes());
+    }
+
+    /** Returns the number of entries with smaller IDs. */
+    public long countBefore(StreamId id) {
+        return entries.countBefore(id);
+    }
+
+    /** Returns the oldest {@code limit} entries between two IDs, both inclusive. */
+    public List<StreamEntry> range(StreamId first, StreamId last, long limit) {
+        return entries.range(first, last, limit, StreamEntry::decode);
+    }
+
+    /** Returns the newest {@code limit} entries between two IDs, both inclusive, starting with the newest. */
+    public List<StreamEntry> reverseRange(StreamId first, StreamId last, long limit) {
+        long to = entries.countUpTo(last);
+        return entries.range(Math.max(countBefore(first), to - limit), to, limit, StreamEntry::decode)
+                .reversed();
+    }
+
+    /** Returns the oldest {@code limit} entries with greater IDs. */
+    public List<StreamEntry> after(StreamId id, long limit) {
+        return lastId().isAfter(id) ? range(id.next(), StreamId.MAX, limit) : List.of();
+    }
+
+    /** Deletes an entry, and returns whether it existed. It remains pending in groups that have not acknowledged it. */
+    public boolean delete(StreamId id) {
+        if (!entries.remove(id.bytes())) {
+            return false;
+        }
+        if (id.isAfter(history.maxDeletedId())) {
+            history = new StreamHistory(lastId(), id, history.entriesAdded());
+        }
+        record(StreamEvent.DELETED);
+        return true;
+    }
+
+    /** Removes the oldest entries without reading them. The count must not exceed the length. */
+    public void removeOldest(long count) {
+        if (count > 0) {
+            entries.removeFirst(count);
+            record(StreamEvent.TRIMMED);
+        }
+    }
+
+    /** Returns a group, or null if it does not exist. Use only one object for a group at a time. */
+    public @Nullable ConsumerGroup group(byte[] name) {
+        return section(GROUPS).get(name, (key, position) -> ConsumerGroup.decode(this, key, position));
+    }
+
+    /** Returns all groups, ordered by name. */
+    public List<ConsumerGroup> groups() {
+        return section(GROUPS).all((name, position) -> ConsumerGroup.decode(this, name, position));
+    }
+
+    public long groupCount() {
+        return section(GROUPS).size();
+    }
+
+    /**
+     * Creates a group that does not exist yet.
+     *
+     * @param name at most {@link ConsumerGroup#MAX_NAME_BYTES} long
+     * @param lastDelivered the group receives the entries after this ID
+     * @param entriesRead see {@link ConsumerGroup#entriesRead}
+     */
+    public ConsumerGroup createGroup(byte[] name, StreamId lastDelivered, long entriesRead) {
+        ConsumerGroup group = new ConsumerGroup(this, name, lastDelivered, entriesRead);
+        group.storePosition();
+        record(StreamEvent.GROUP_CREATED);
+        return group;
+    }
+
+    /** Deletes a group with its consumers and pending entries, and returns whether it existed. */
+    public boolean destroyGroup(byte[] name) {
+        if (!section(GROUPS).remove(name)) {
+            return false;
+        }
+        for (int tree : List.of(CONSUMERS, PENDING, PENDING_BY_CONSUMER)) {
+            section(tree).part(name).clear();
+        }
+        record(StreamEvent.GROUP_DESTROYED);
+        return true;
+    }
+
+    Section section(int tree) {
+        return new Section(root.tree(tree), () -> isChanged = true);
+    }
+
+    void record(StreamEvent event) {
+        events.add(event);
+        isChanged = true;
+    }
+}

@@ -1,0 +1,31 @@
+package io.murmur.datatypes.stream;
+
+import io.murmur.protocol.wire.WireReader;
+import io.murmur.protocol.wire.WireWriter;
+
+/**
+ * Records that an entry was delivered to a consumer and has not been acknowledged. The entry may have been deleted.
+ *
+ * @param deliveredMillis the time of the last delivery
+ */
+public record PendingEntry(StreamId id, byte[] consumer, long deliveredMillis, long deliveryCount) {
+
+    /** Returns the time since the last delivery. It is never negative, although the clocks of nodes differ. */
+    public long idleMillis(long nowMillis) {
+        return Math.max(0, nowMillis - deliveredMillis);
+    }
+
+    static PendingEntry decode(byte[] key, byte[] value) {
+        WireReader in = new WireReader(value);
+        return new PendingEntry(
+                StreamId.of(key), in.readBytes(ConsumerGroup.MAX_NAME_BYTES), in.readVarint(), in.readVarint());
+    }
+
+    byte[] encode() {
+        WireWriter out = new WireWriter();
+        out.writeBytes(consumer, ConsumerGroup.MAX_NAME_BYTES);
+        out.writeVarint(deliveredMillis);
+        out.writeVarint(deliveryCount);
+        return out.toByteArray();
+    }
+}

@@ -1,0 +1,159 @@
+package io.murmur.datatypes.stream;
+
+import io.murmur.datatypes.tree.PagedTree;
+import io.murmur.protocol.wire.WireWriter;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A view of the elements of a tree whose keys share a prefix, so that all groups or consumers of a stream can use one
+ * tree. Keys in arguments and results omit the prefix. Not thread-safe.
+ */
+final class Section {
+
+    private final PagedTree tree;
+    private final byte[] prefix;
+    private final Runnable onChange;
+
+    /** Creates a view of a whole tree. */
+    Section(PagedTree tree, Runnable onChange) {
+        this(tree, new byte[0], onChange);
+    }
+
+    private Section(PagedTree tree, byte[] prefix, Runnable onChange) {
+        this.tree = tree;
+        this.prefix = prefix;
+        this.onChange = onChange;
+    }
+
+    /** Returns a named part of this section. Parts never overlap, because the name is preceded by its length. */
+    Section part(byte[] name) {
+        WireWriter out = new WireWriter();
+        out.writeBytes(name, name.length);
+        return new Section(tree, fullKey(out.toByteArray()), onChange);
+    }
+
+    long size() {
+        return end() - start();
+    }
+
+    boolean contains(byte[] key) {
+        return tree.contains(fullKey(key));
+    }
+
+    <T> @Nullable T get(byte[] key, BiFunction<byte[], byte[], T> decoder) {
+        byte[] value = tree.get(fullKey(key));
+        return value == null ? null : decoder.apply(key, value);
+    }
+
+    /** Returns the ID at an index, counted from the start of the section. */
+    StreamId idAt(long index) {
+        return StreamId.of(shortKey(tree.keyAt(start() + index)));
+    }
+
+    /** Returns the number of smaller IDs. */
+    long countBefore(StreamId id) {
+        return tree.lowerBound(fullKey(id.bytes())) - start();
+    }
+
+    /** Returns the number of smaller or equal IDs. */
+    long countUpTo(StreamId id) {
+        return id.equals(StreamId.MAX) ? size() : countBefore(id.next());
+    }
+
+    /** Returns at most {@code limit} elements from index {@code from}, inclusive, to {@code to}, exclusive. */
+    <T> List<T> range(long from, long to, long limit, BiFunction<byte[], byte[], T> decoder) {
+        long count = Math.min(to - from, limit);
+        if (count <= 0) {
+            return List.of();
+        }
+        long first = start() + from;
+        return tree.range(first, first + count).stream()
+                .map(element -> decoder.apply(shortKey(element.key()), element.value()))
+                .toList();
+    }
+
+    /** Returns at most {@code limit} elements between two IDs, both inclusive. */
+    <T> List<T> range(StreamId first, StreamId last, long limit, BiFunction<byte[], byte[], T> decoder) {
+        return range(countBefore(first), countUpTo(last), limit, decoder);
+    }
+
+    <T> List<T> all(BiFunction<byte[], byte[], T> decoder) {
+        return range(0, size(), Long.MAX_VALUE, decoder);
+    }
+
+    void prefetch(List<StreamId> ids, boolean withValues) {
+        tree.prefetch(ids.stream().map(id -> fullKey(id.bytes())).toList(), withValues);
+    }
+
+    /** Requests the pages of one ID in each of several parts together. */
+    <T> void prefetchInParts(List<T> items, Function<T, byte[]> name, Function<T, StreamId> id) {
+        tree.prefetch(
+                items.stream()
+                        .map(item ->
+                                part(name.apply(item)).fullKey(id.apply(item).bytes()))
+                        .toList(),
+                false);
+    }
+
+    void put(byte[] key, byte[] value) {
+        tree.put(fullKey(key), value);
+        onChange.run();
+    }
+
+    /** Adds an element whose key exceeds all keys of the tree. */
+    void append(byte[] key, byte[] value) {
+        tree.append(fullKey(key), value);
+        onChange.run();
+    }
+
+    boolean remove(byte[] key) {
+        boolean isRemoved = tree.remove(fullKey(key));
+        if (isRemoved) {
+            onChange.run();
+        }
+        return isRemoved;
+    }
+
+    void removeFirst(long count) {
+        if (count > 0) {
+            long start = start();
+            tree.removeRange(start, start + count);
+            onChange.run();
+        }
+    }
+
+    void clear() {
+        removeFirst(size());
+    }
+
+    private long start() {
+        return prefix.length == 0 ? 0 : tree.lowerBound(prefix);
+    }
+
+    private long end() {
+        for (int length = prefix.length; length > 0; length--) {
+            if (prefix[length - 1] != (byte) 0xFF) {
+                byte[] successor = Arrays.copyOf(prefix, length);
+                successor[length - 1]++;
+                return tree.lowerBound(successor);
+            }
+        }
+        return tree.size();
+    }
+
+    private byte[] fullKey(byte[] key) {
+        return ByteBuffer.allocate(prefix.length + key.length)
+                .put(prefix)
+                .put(key)
+                .array();
+    }
+
+    private byte[] shortKey(byte[] fullKey) {
+        return Arrays.copyOfRange(fullKey, prefix.length, fullKey.length);
+    }
+}
