@@ -1,5 +1,7 @@
 package io.murmur.node;
 
+import io.murmur.datatypes.store.PageSettings;
+import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.antientropy.SyncSettings;
 import io.murmur.engine.Cleanup;
 import io.murmur.engine.EngineSettings;
@@ -27,6 +29,9 @@ final class EngineConfiguration {
 
     /** The cost of requesting one change report, expressed as the number of key reads that cost about the same. */
     private static final int MIN_KEYS_PER_REPORT = 4;
+
+    /** The system property with which tests give even small collections several levels of pages. */
+    private static final String TINY_PAGES_PROPERTY = "murmur.test.tiny-pages";
 
     private final NodeConfiguration configuration;
     private final Caches caches;
@@ -61,7 +66,8 @@ final class EngineConfiguration {
                 configuration.hints(),
                 INSPECTION_TIMEOUT,
                 MIN_KEYS_PER_REPORT,
-                Collections.max(List.of(Cleanup.MIN_DELAY, configuration.readTimeout(), configuration.writeTimeout())));
+                Collections.max(List.of(Cleanup.MIN_DELAY, configuration.readTimeout(), configuration.writeTimeout())),
+PageSettings.of(Boolean.getBoolean(TINY_PAGES_PROPERTY) ? TreeShape.TINY : TreeShape.DEFAULT, HeapShares.ofThisJvm(configuration.shards()).pageCacheBytes()));
     }
 
     /** Returns the shard that a slot belongs to. */

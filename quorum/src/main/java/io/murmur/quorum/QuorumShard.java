@@ -404,6 +404,11 @@ public final class QuorumShard {
         context.limits().setFull(cache, isFull);
     }
 
+    /** Returns whether writes that would make a cache grow are rejected. Thread-safe. */
+    public boolean isFull(String cache) {
+        return context.limits().isFull(cache);
+    }
+
     /** Returns whether an atomic operation in flight may miss a cell that this shard's replica holds. */
     public boolean isUnsettled(Key key, Cell held) {
         return replica.isUnsettled(key, held);

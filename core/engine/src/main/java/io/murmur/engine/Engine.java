@@ -1,5 +1,6 @@
 package io.murmur.engine;
 
+import io.murmur.datatypes.store.PageStore;
 import io.murmur.antientropy.BootstrapTask;
 import io.murmur.cache.eviction.SizeLimitShares;
 import io.murmur.cache.feed.ChangeJournals;
@@ -96,6 +97,7 @@ public final class Engine implements Receiver {
     private final ShardRouter router;
     private final KeyCountEstimator keyCountEstimator;
     private final Cleanup cleanup;
+    private final PageStore pages;
     private final @Nullable Membership membership;
     private final RingSource rings;
     private final ChangeTracker changes;
@@ -159,9 +161,10 @@ public final class Engine implements Receiver {
                 settings.membership().caches());
         this.keyCountEstimator = new KeyCountEstimator(settings.self().id(), clock, shards, this::ring);
         this.cleanup = new Cleanup(settings, control, testHooks.cleanup(new ShardCleanupSteps(shards, store)));
+        this.pages = new PageStore(settings.pages(), testHooks.pageCluster(new ShardPageCluster(router, rings)), clock, settings.self().id());
         SizeLimitShares shares = new SizeLimitShares();
         for (int index = 0; index < environment.shards().size(); index++) {
-            shards.add(new EngineShard(index, settings, environment, testHooks, rings, clocks, shares, store));
+            shards.add(new EngineShard(index, settings, environment, testHooks, rings, clocks, shares, store, pages));
         }
         for (EngineShard shard : shards) {
             shard.quorum().setRouter(testHooks.tagRouter(router.from(shard)));
@@ -303,7 +306,10 @@ public final class Engine implements Receiver {
     }
 
     private void drain(Runnable callback) {
-        EngineShard.queryAll(shards, shard -> shard.quorum().pendingCalls())
+        EngineShard.queryAll(shards, shard -> {
+shard.sweeper().stop();
+return shard.quorum().pendingCalls();
+})
                 .thenAcceptAsync(
                         pending -> {
                             if (pending.stream().allMatch(calls -> calls == 0)) {
@@ -677,6 +683,11 @@ public final class Engine implements Receiver {
     /** Returns the cleanup of data that this node no longer owns. */
     public Cleanup cleanup() {
         return cleanup;
+    }
+
+    /** Returns the store for the pages of large collections. */
+    public PageStore pages() {
+        return pages;
     }
 
     /** Returns the storage of all shards. */

@@ -1,5 +1,6 @@
 package io.murmur.engine;
 
+import io.murmur.datatypes.store.PageSettings;
 import io.murmur.antientropy.SyncSettings;
 import io.murmur.handoff.HintSettings;
 import io.murmur.model.ring.Member;
@@ -31,4 +32,4 @@ public record EngineSettings(
         boolean hintsEnabled,
         Duration inspectionTimeout,
         int minKeysPerReport,
-        Duration cleanupDelay) {}
+        Duration cleanupDelay, PageSettings pages) {}

@@ -1,5 +1,8 @@
 package io.murmur.engine;
 
+import io.murmur.protocol.Origin;
+import io.murmur.datatypes.store.PageStore;
+import io.murmur.datatypes.store.PageSweeper;
 import io.murmur.antientropy.RepairStorage;
 import io.murmur.antientropy.SyncEnvironment;
 import io.murmur.antientropy.SyncShard;
@@ -64,10 +67,12 @@ public final class EngineShard {
     private final PeerCalls calls;
     private final QuorumShard quorum;
     private final CacheShard cache;
+    private final PageSweeper sweeper;
     private final SyncShard sync;
     private final ShardHints hints;
     private final ReplicaInspector replicaInspector;
     private final boolean isAntiEntropyEnabled;
+    private final boolean isSweepingEnabled;
     private boolean hasRing;
     private int requestCount;
     private long synchronousLatencyNanos;
@@ -81,7 +86,7 @@ public final class EngineShard {
             RingSource rings,
             ClockMonitor clocks,
             SizeLimitShares shares,
-            ReplicaStore store) {
+            ReplicaStore store, PageStore pages) {
         ShardEnvironment shardEnvironment = environment.shards().get(index);
         NodeId self = settings.self().id();
         this.index = index;
@@ -127,6 +132,7 @@ public final class EngineShard {
                 .max()
                 .orElseThrow());
         this.cache = new CacheShard(quorumEnvironment, quorumSettings, quorum, shares);
+        this.sweeper = new PageSweeper(pages, quorumEnvironment, quorumSettings, loop);
         this.sync = new SyncShard(
                 new SyncEnvironment(
                         self,
@@ -143,7 +149,7 @@ public final class EngineShard {
                                         index,
                                         testHooks
                                                 .observer(observer)
-                                                .and(cache.expiries())
+                                                .and(cache.expiries()).and(testHooks.sweepObserver(sweeper))
                                                 .and(quorum.decisionPause())
                                                 .and(cache.changeReporter()))),
                         shardEnvironment.liveness(),
@@ -161,6 +167,7 @@ public final class EngineShard {
                         rings),
                 settings.inspectionTimeout());
         this.isAntiEntropyEnabled = testHooks.isAntiEntropyEnabled();
+ this.isSweepingEnabled = testHooks.isSweepingEnabled();
     }
 
     /** Returns this shard's zero-based index. Thread-safe. */
@@ -204,6 +211,12 @@ public final class EngineShard {
                 callerLoop,
                 callback,
                 done -> quorum.change(key, level, sinceNanos, deadlineNanos, change, done));
+    }
+
+    /** Changes a key of this shard at most once; see {@link QuorumShard#changeOnce}. Thread-safe. */
+    <R> void changeOnce(Key key, Level level, long sinceNanos, long deadlineNanos, Origin origin,
+            ChangeFunction<R> change, Executor callerLoop, Consumer<CasOutcome<R>> callback) {
+        run(Operation.CHANGE, sinceNanos, callerLoop, callback, done -> quorum.changeOnce(key, level, deadlineNanos, change, origin, done));
     }
 
     /** Lists keys of this shard; see {@link QuorumShard#keys}. Thread-safe. */
@@ -280,6 +293,10 @@ public final class EngineShard {
         });
     }
 
+    PageSweeper sweeper() {
+return sweeper;
+}
+
     Storage storage() {
         return storage;
     }
@@ -315,6 +332,9 @@ public final class EngineShard {
             if (isAntiEntropyEnabled) {
                 sync.start();
             }
+if (isSweepingEnabled) {
+sweeper.start();
+}
             hints.open(sync::markForRepair);
         }
     }
@@ -335,6 +355,7 @@ public final class EngineShard {
      * durable.
      */
     void stopHints(Runnable callback) {
+        sweeper.stop();
         quorum.hintLateReplicas();
         hints.stop(callback);
     }

@@ -1,5 +1,6 @@
 package io.murmur.engine;
 
+import io.murmur.datatypes.store.PageCluster;
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Hints;
 import io.murmur.cluster.RingSource;
@@ -66,5 +67,20 @@ public interface EngineTestHooks {
     /** Wraps the component that bootstraps partitions. */
     default PartitionSyncs syncs(PartitionSyncs syncs) {
         return syncs;
+    }
+
+    /** Wraps the cluster operations of the page store. */
+    default PageCluster pageCluster(PageCluster cluster) {
+        return cluster;
+    }
+
+    /** Wraps the observer through which the page sweeper learns of writes. */
+    default CellObserver sweepObserver(CellObserver observer) {
+        return observer;
+    }
+
+    /** Returns whether unreachable pages are deleted. */
+    default boolean isSweepingEnabled() {
+        return true;
     }
 }

@@ -1,5 +1,6 @@
 package io.murmur.model;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -67,6 +68,11 @@ public final class TypedValue {
     public static boolean isPaged(byte[] value) {
         Kind kind = kindOf(value);
         return kind != null && kind.isPaged();
+    }
+
+    /** Returns the size of a value in bytes, including the pages that it refers to if it is a root. */
+    public static long totalBytes(byte[] value) {
+        return isPaged(value) && value.length >= HEADER_BYTES + Long.BYTES ? ByteBuffer.wrap(value).getLong(HEADER_BYTES) : value.length;
     }
 
     /** Returns whether the value is a Redis collection. A backup restore may write these unmodified. */

@@ -33,6 +33,11 @@ public record HeapShares(long heapBytes, int shards) {
         return heapBytes / 2;
     }
 
+    /** Returns the size of the cache for pages of large collections. The page sweeper may use as much again. */
+    public long pageCacheBytes() {
+        return heapBytes / 16;
+    }
+
     /** Returns the cap on the default size of one memtable. */
     public long memtableBytes() {
         return heapBytes / 3 / MEMTABLES_PER_SHARD / shards;

@@ -1,5 +1,6 @@
 package io.murmur.quorum.call;
 
+import java.util.concurrent.ConcurrentHashMap;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit.Eviction;
 import io.murmur.model.Cell;
@@ -31,7 +32,7 @@ public final class CallLimits {
     private final QuorumCounters counters;
 
     /** Caches that exceed their size limit and cannot evict enough. */
-    private final Set<String> fullCaches = new HashSet<>();
+    private final Set<String> fullCaches = ConcurrentHashMap.newKeySet();
 
     CallLimits(QuorumSettings settings, QuorumCounters counters) {
         this.settings = settings;
@@ -45,6 +46,11 @@ public final class CallLimits {
         } else {
             fullCaches.remove(cache);
         }
+    }
+
+    /** Returns whether writes that would make {@code cache} grow are rejected. Thread-safe. */
+    public boolean isFull(String cache) {
+        return fullCaches.contains(cache);
     }
 
     public @Nullable Failure rejection(AtomicOperation operation) {
@@ -73,7 +79,9 @@ public final class CallLimits {
     public @Nullable Failure replacementRejection(Key key, byte[] value, Cell.@Nullable Live current) {
         // A full cache still accepts a change that does not grow the value, such as a new TTL.
         boolean isNoLarger = current != null && value.length <= current.value().length;
-        if (isNoLarger || isExempt(key.cache(), value)) {
+        // The page store checks roots, whose length does not show whether the collection grows.
+        boolean isRoot = TypedValue.isPaged(value) && value.length <= Limits.VALUE_CEILING_BYTES;
+        if (isNoLarger || isRoot || isExempt(key.cache(), value)) {
             return null;
         }
         // Change-feed consumers must be able to commit their position, or they could not free capacity.

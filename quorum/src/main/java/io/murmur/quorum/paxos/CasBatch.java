@@ -222,6 +222,10 @@ final class CasBatch {
                         operation.call().origin() != null && operation.step() instanceof ChangeFunction.Step.Keep<?>);
     }
 
+    boolean hasFence() {
+        return Iterables.any(applied, operation -> operation.call().isFence());
+    }
+
     boolean expectsFollowUp() {
         return Iterables.any(applied, operation -> operation.call().expectsFollowUp());
     }

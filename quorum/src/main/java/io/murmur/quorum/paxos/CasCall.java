@@ -74,6 +74,10 @@ public final class CasCall<R> {
         return change.isRewrite();
     }
 
+    boolean isFence() {
+        return change.isFence();
+    }
+
     /** Returns whether other operations are blocked until this one completes. */
     boolean isUrgent() {
         return TransactionStep.isUrgent(change);
@@ -127,7 +131,7 @@ public final class CasCall<R> {
         /** Returns the record that replicas store to deduplicate retries, or null if none is needed. */
         PeerReply.@Nullable AppliedOperation deduplicationRecord() {
             Origin origin = call.origin;
-            if (origin == null || (step instanceof ChangeFunction.Step.Keep<?> && !origin.isRetry())) {
+            if (origin == null || (step instanceof ChangeFunction.Step.Keep<?> && !origin.isRetry()) || !call.change.isFinal(step.result())) {
                 return null;
             }
             return new PeerReply.AppliedOperation(origin.version(), true, call.change.encodeResult(step.result()));

@@ -327,7 +327,7 @@ final class CasProposer implements PendingOperation {
 
     /** Confirms a batch that changes nothing in the same way as a SERIAL read, without a promise. */
     private boolean tryConfirm(CasBatch batch, @Nullable Cell local, ReplicaPlan plan) {
-        if (batch.hasIds()
+        if (batch.hasIds() || batch.hasFence()
                 || !context.replica().isSettled(key, local)
                 || (local != null && context.limits().expiredWithinClockSkew(local, context.wallMillis()))) {
             return false;
@@ -559,7 +559,7 @@ final class CasProposer implements PendingOperation {
             start();
         } else if (!batch.isChanged()
                 && doubts.isEmpty()
-                && batch.hasNoPossibleDuplicates()
+                && batch.hasNoPossibleDuplicates() && !batch.hasFence()
                 && round.canSkipAccept(current)) {
             completeReadOnly(batch, current);
         } else {

@@ -1,5 +1,7 @@
 package io.murmur.scenarios;
 
+import io.murmur.datatypes.store.PageSettings;
+import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.antientropy.SyncSettings;
 import io.murmur.cache.eviction.CacheUsage;
 import io.murmur.cluster.CellObserver;
@@ -97,6 +99,9 @@ final class MurmurProcess implements SimulatedProcess {
 
     /** So short that cleanups run between ring changes, and are interrupted by them. */
     private static final Duration CLEANUP_DELAY = Duration.ofSeconds(1);
+
+    /** So small and short that pages are fetched, written ahead and swept during a run. */
+    static final PageSettings PAGES = new PageSettings(TreeShape.TINY, 4_000, 800, Duration.ofSeconds(2), Duration.ofSeconds(8));
 
     private final NodeEnvironment environment;
     private final Mutant mutant;
@@ -386,6 +391,11 @@ final class MurmurProcess implements SimulatedProcess {
         public boolean isAntiEntropyEnabled() {
             return profile.hasAntiEntropy();
         }
+
+        @Override
+        public boolean isSweepingEnabled() {
+            return false;
+        }
     }
 
     private static final class DelayedCatchUp implements PartitionSyncs.Handle {
@@ -460,7 +470,7 @@ final class MurmurProcess implements SimulatedProcess {
                 MAX_REQUEST_TIMEOUT,
                 // Include values in the change feed even though few keys change.
                 0,
-                CLEANUP_DELAY);
+                CLEANUP_DELAY, PAGES);
     }
 
     private Membership.Settings membership() {

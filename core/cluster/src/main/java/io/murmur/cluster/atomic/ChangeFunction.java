@@ -43,6 +43,19 @@ public interface ChangeFunction<R> {
         return false;
     }
 
+    /**
+     * Returns whether the cell is rewritten even if it is unchanged, so that no earlier operation with an unknown
+     * outcome can take effect afterwards.
+     */
+    default boolean isFence() {
+        return false;
+    }
+
+    /** Returns false if the caller resubmits the operation after this result, so that retries must not receive it. */
+    default boolean isFinal(R result) {
+        return true;
+    }
+
     /** Returns whether this shard will soon change the key again, so that the next ballot is worth preparing. */
     default boolean expectsFollowUp() {
         return false;

@@ -1,5 +1,6 @@
 package io.murmur.datatypes.tree;
 
+import com.google.common.primitives.Bytes;
 import io.murmur.model.TypedValue;
 import io.murmur.model.TypedValue.Kind;
 import io.murmur.protocol.wire.MalformedException;
@@ -114,7 +115,7 @@ public final class StoredRoot {
 
     /** Returns the size of the root, apart from a few length fields, and of all reachable pages. */
     public long totalBytes() {
-        return ByteBuffer.wrap(value).getLong(TypedValue.HEADER_BYTES);
+        return TypedValue.totalBytes(value);
     }
 
     /** Returns the pages that are stored in the root itself, children before their parents. */
@@ -160,6 +161,20 @@ public final class StoredRoot {
      */
     public byte[] withId(CollectionId newId) {
         return ByteBuffer.wrap(value.clone()).put(ID_OFFSET, newId.bytes()).array();
+    }
+
+    /** Returns a root whose future pages have numbers above {@code number}, which is at least the next page number. */
+    public byte[] withPageNumbersAbove(long number) {
+        WireReader in = new WireReader(value, FIXED_BYTES, value.length);
+        in.readVarint();
+        PageWriter next = new PageWriter();
+        next.writeNumber((number | 1) + 1);
+        return Bytes.concat(Arrays.copyOf(value, FIXED_BYTES), next.toByteArray(), Arrays.copyOfRange(value, in.position(), value.length));
+    }
+
+    /** Returns the number of entries in all trees. */
+    public long entryCount() {
+        return topLevels().stream().flatMap(List::stream).mapToLong(Subtree::count).sum();
     }
 
     /** Returns the pages that the root refers to directly, whether inline or not. */

@@ -18,6 +18,11 @@ public record TreeShape(
     /** Gives a few dozen elements a tree of several levels, for tests. */
     public static final TreeShape TINY = new TreeShape(48, 64, 32, 24, 24, 4);
 
+    /** Returns a shape under which collections stay flat, as they must before cluster version 3. */
+    public TreeShape withoutPaging() {
+        return new TreeShape(Integer.MAX_VALUE, pageBytes, rootBufferBytes, edgeBytes, largeValueBytes, maxChildren);
+    }
+
     /** Returns how many adjacent subtrees of equal height move from the root to a new branch page. */
     int groupSize() {
         return Math.max(3, maxChildren / 2);

@@ -1,5 +1,7 @@
 package io.murmur.node.http.endpoints;
 
+import io.murmur.datatypes.store.PageCounter;
+import io.murmur.datatypes.store.PageStore;
 import com.google.common.collect.Maps;
 import io.murmur.antientropy.SyncStatistics;
 import io.murmur.cache.eviction.CacheUsage;
@@ -110,6 +112,7 @@ final class Metrics implements HttpEndpointGroup {
         cluster(scrape, endpoints);
         store(scrape, node.store().counters());
         cleanup(scrape, node.engine().cleanup());
+        pages(scrape, node.engine().pages());
         File data = node.configuration().data().toFile();
         scrape.gauge("murmur_disk_size_bytes", "Size of the data directory's file system.", data.getTotalSpace());
         scrape.gauge(
@@ -536,6 +539,13 @@ final class Metrics implements HttpEndpointGroup {
         void gauge(String name, String help, ToLongFunction<T> value) {
             scrape.gauge(name, help, sums.of(value));
         }
+    }
+
+    private static void pages(Scrape scrape, PageStore pages) {
+        scrape.counter("murmur_pages_fetched_total", "Pages of large collections read from replicas.", pages.count(PageCounter.FETCHED));
+        scrape.counter("murmur_pages_written_total", "Pages of large collections written to replicas.", pages.count(PageCounter.WRITTEN));
+        scrape.counter("murmur_pages_deleted_total", "Unreachable pages of large collections deleted.", pages.count(PageCounter.DELETED));
+        scrape.counter("murmur_pages_missing_total", "Commands that failed because a page is missing or damaged.", pages.count(PageCounter.MISSING));
     }
 
     private static void cleanup(Scrape scrape, Cleanup cleanup) {

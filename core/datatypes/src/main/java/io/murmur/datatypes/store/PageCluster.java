@@ -1,0 +1,42 @@
+package io.murmur.datatypes.store;
+
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import java.util.function.Consumer;
+import java.util.concurrent.Executor;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import java.util.List;
+import io.murmur.cluster.Loop;
+import org.jspecify.annotations.Nullable;
+import io.murmur.protocol.Origin;
+import io.murmur.cluster.atomic.TransactionFunction;
+/** The cluster operations that a {@link PageStore} uses. Thread-safe. Times are on the monotonic clock. */
+public interface PageCluster {
+    /** Returns the cluster version of the current ring. */
+    int version();
+
+    /** Returns the event loop of a key's shard. */
+    Loop loopOf(Key key);
+
+    /** Returns whether the key's cache rejects growth. */
+    boolean isFull(Key key);
+
+    /** Runs an internal request whose keys are all in the slot of {@code key}. The callback runs on any event loop. */
+    void call(Key key, ClientRequest request, Consumer<ClientReply> callback);
+
+    /** Runs an internal atomic operation. The callback runs on any event loop. */
+    <R> void step(Key key, Level level, long deadlineNanos, ChangeFunction<R> step, Consumer<CasOutcome<R>> callback);
+
+    /** Runs a client's atomic operation, at most once per {@code origin} if that is not null. */
+    <R> void change(
+            Key key, Level level, long sinceNanos, long deadlineNanos, @Nullable Origin origin,
+            ChangeFunction<R> function, Executor callerLoop, Consumer<CasOutcome<R>> callback);
+
+    /** Runs a client's transaction on sorted and distinct keys. */
+    <R> void changeAll(
+            List<Key> keys, Level level, long sinceNanos, long deadlineNanos,
+            TransactionFunction<R> function, Executor callerLoop, Consumer<CasOutcome<R>> callback);
+}

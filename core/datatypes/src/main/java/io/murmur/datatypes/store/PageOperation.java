@@ -1,0 +1,218 @@
+package io.murmur.datatypes.store;
+
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.model.Limits;
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.model.Cell;
+import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.datatypes.tree.CollectionId;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import io.murmur.datatypes.tree.DamagedCollectionException;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import io.murmur.protocol.Failure;
+import java.util.function.Function;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import java.util.List;
+import io.murmur.datatypes.tree.MissingPages;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import io.murmur.protocol.Origin;
+import io.murmur.datatypes.tree.Page;
+import io.murmur.datatypes.tree.PageContext;
+import io.murmur.datatypes.tree.PageName;
+import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.datatypes.tree.TreeShape;
+/**
+ * Gives one command access to large collections. Its functions are synchronous, and let {@link MissingPages} propagate.
+ * The operation then changes nothing, fetches the pages and runs the function again.
+ *
+ * <p>Not thread-safe: start one request at a time, on the caller's event loop. Callbacks run there too. Times are on the
+ * monotonic clock. A missing or damaged page is reported as {@link Failure.StorageFailed}.
+ */
+public final class PageOperation {
+    /** Maximum size of the pages that one command reads, and of those that it adds to a collection. */
+    public static final int MAX_BYTES = 64 << 20;
+
+    private final PageStore store;
+    private final Executor loop;
+    private @Nullable PinnedPages pinned;
+    private @Nullable FreshIds ids;
+
+    PageOperation(PageStore store, Executor loop) {
+        this.store = store;
+        this.loop = loop;
+    }
+
+    /** Returns the context in which this operation's functions decode or create the collection at a key. */
+    public PageContext pages(Key key) {
+        return new PageContext() {
+            @Override
+            public TreeShape shape() {
+                return store.cluster().version() >= ClusterVersion.V3 ? store.settings().shape() : store.settings().shape().withoutPaging();
+            }
+
+            @Override
+            public byte @Nullable [] page(PageName name) {
+                return pinned().get(key, name);
+            }
+
+            @Override
+            public CollectionId newId() {
+                if (ids == null) {
+                    ids = new FreshIds(store);
+                }
+                return ids.next(key);
+            }
+        };
+    }
+
+    /**
+     * Changes a key atomically. The function may store the key's changed root, a new root, or an uploaded one.
+     *
+     * @param origin the identity of the operation if its client may retry it, otherwise null
+     */
+    public <R> void change(Key key, Level level, long sinceNanos, long deadlineNanos, @Nullable Origin origin,
+            ChangeFunction<R> function, Consumer<CasOutcome<R>> callback) {
+        new PagedChange<R>(this, level, deadlineNanos, callback) {
+            @Override
+            void submit() {
+                store.cluster().change(key, level, sinceNanos, deadlineNanos, origin, wrap(key, function), loop, this);
+            }
+        }.submit();
+    }
+
+    /**
+     * Runs a transaction. In addition to what {@link #change} allows, it may move a root to another key of its cache.
+     *
+     * @param keys the keys, sorted and distinct
+     */
+    public <R> void changeAll(List<Key> keys, Level level, long sinceNanos, long deadlineNanos,
+            TransactionFunction<R> function, Consumer<CasOutcome<R>> callback) {
+        new PagedChange<R>(this, level, deadlineNanos, callback) {
+            @Override
+            void submit() {
+                store.cluster().changeAll(keys, level, sinceNanos, deadlineNanos, wrap(keys, function), loop, this);
+            }
+        }.submit();
+    }
+
+    /**
+     * Applies a pure function to a cell that the caller has read. Completes synchronously if no page must be fetched. If
+     * the cell is so old that a page has been deleted, the function receives the key's current value instead.
+     */
+    public <R> void read(Key key, Cell.@Nullable Live cell, long deadlineNanos, Function<Cell.@Nullable Live, R> reader,
+            Consumer<CasOutcome<R>> callback) {
+        CasOutcome<R> outcome;
+        try {
+            outcome = new CasOutcome.Done<>(reader.apply(cell), cell == null ? null : cell.version(), 0);
+        } catch (DamagedCollectionException e) {
+            outcome = new CasOutcome.Failed<>(PageException.failureOf(e));
+        } catch (MissingPages missing) {
+            PageRequests requests = requests(deadlineNanos);
+            requests.whenDone(
+                    pinned().fetch(missing.names(), requests).thenCompose(areFound ->
+                            areFound ? CompletableFuture.completedFuture(Optional.ofNullable(cell)) : requests.step(key, Level.EACH_QUORUM, new RootSteps.Read(false))),
+                    current -> read(key, current.orElse(null), deadlineNanos, reader, callback),
+                    failure -> callback.accept(new CasOutcome.Failed<>(failure)));
+            return;
+        }
+        callback.accept(outcome);
+    }
+
+    /**
+     * Fetches pages for a caller that reruns its own function. A page that no replica has fails the second fetch.
+     *
+     * @param callback receives null if the function should run again
+     */
+    public void fetch(MissingPages missing, long deadlineNanos, Consumer<@Nullable Failure> callback) {
+        PageRequests requests = requests(deadlineNanos);
+        report(requests, pinned().fetch(missing.names(), requests), callback);
+    }
+
+    /** Releases the pages used so far, which then no longer count towards {@link #MAX_BYTES}. */
+    public void unpin() {
+        pinned = null;
+    }
+
+    /**
+     * Starts uploading a collection of any size, and returns its id. Continue on any node with {@link #writePages}, and
+     * store the root with {@link #change}. An upload expires after a pause of {@link PageSettings#uploadLease}.
+     */
+    public void beginUpload(Key key, Level serial, long deadlineNanos, Consumer<CasOutcome<CollectionId>> callback) {
+        PageRequests requests = requests(deadlineNanos);
+        CollectionId id = store.newId(key);
+        OwnerRecord.Create create = new OwnerRecord.Create(key, store.settings().uploadLease());
+        reportResult(requests, requests.changeOwner(key, id, serial, create).thenApply(done -> id), callback);
+    }
+
+    /**
+     * Writes one or more pages of an upload. Idempotent.
+     *
+     * @param callback receives null on success
+     */
+    public void writePages(Key key, Level serial, List<Page> pages, long deadlineNanos, Consumer<@Nullable Failure> callback) {
+        PageRequests requests = requests(deadlineNanos);
+if (store.cluster().isFull(key)) {
+callback.accept(new Failure.CacheFull(key.cache()));
+return;
+}
+        CollectionId id = pages.getFirst().name().collection();
+        report(requests,
+                requests.renewUpload(key, id, serial, store.settings().uploadLease())
+                        .thenCompose(done -> requests.write(key.cache(), serial, pages)),
+                callback);
+    }
+
+    /**
+     * Reads pages of one collection in the given order, without caching them, and fails if one is missing. Returns only
+     * the first pages if they exceed about 8 MiB.
+     */
+    public void readPages(Key key, List<PageName> names, long deadlineNanos, Consumer<CasOutcome<List<Page>>> callback) {
+        PageRequests requests = requests(deadlineNanos);
+        reportResult(requests, requests.readFirst(key, names, Limits.VALUE_CEILING_BYTES), callback);
+    }
+
+    /**
+     * Keeps the pages of a root that was read less than {@link PageSettings#grace} ago, even if the key is deleted.
+     *
+     * @param callback receives null on success
+     */
+    public void retain(Key key, Level serial, CollectionId id, Duration duration, long deadlineNanos, Consumer<@Nullable Failure> callback) {
+        PageRequests requests = requests(deadlineNanos);
+        report(requests, requests.changeOwner(key, id, serial, new OwnerRecord.Retain(duration)), callback);
+    }
+
+    private static void report(PageRequests requests, CompletableFuture<?> future, Consumer<@Nullable Failure> callback) {
+        requests.whenDone(future, done -> callback.accept(null), callback::accept);
+    }
+
+    private static <R> void reportResult(PageRequests requests, CompletableFuture<R> future, Consumer<CasOutcome<R>> callback) {
+        requests.whenDone(future,
+                result -> callback.accept(new CasOutcome.Done<>(result, null, 0)),
+                failure -> callback.accept(new CasOutcome.Failed<>(failure)));
+    }
+
+    PageRequests requests(long deadlineNanos) {
+        return new PageRequests(store, loop, deadlineNanos);
+    }
+
+    PinnedPages pinned() {
+        if (pinned == null) {
+            pinned = new PinnedPages(store);
+        }
+        return pinned;
+    }
+
+    void startRun(boolean isRerun) {
+        if (ids != null) {
+            ids.startRun(isRerun);
+        }
+    }
+
+    boolean hasCreated(CollectionId id) {
+        return ids != null && ids.contains(id);
+    }
+}

@@ -1,0 +1,23 @@
+package io.murmur.datatypes.store;
+
+import java.time.Duration;
+import io.murmur.datatypes.tree.TreeShape;
+/**
+ * Settings of a {@link PageStore}.
+ *
+ * @param cacheBytes the memory for cached pages on this node
+ * @param maxInlineBytes the size of new pages above which a change stores them before it commits
+ * @param grace the minimum time for which an unreachable page remains readable
+ * @param uploadLease the maximum time between two steps of an upload
+ */
+public record PageSettings(TreeShape shape, long cacheBytes, int maxInlineBytes, Duration grace, Duration uploadLease) {
+    /** Returns the production settings for a page shape and a cache size. */
+    public static PageSettings of(TreeShape shape, long cacheBytes) {
+        return new PageSettings(shape, cacheBytes, 1 << 20, Duration.ofSeconds(30), Duration.ofMinutes(10));
+    }
+
+    /** Returns the size of a root's inline pages above which changes that add pages wait for a flush. */
+    int maxBacklogBytes() {
+        return maxInlineBytes / 4;
+    }
+}

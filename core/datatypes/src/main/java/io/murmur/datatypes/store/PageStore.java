@@ -1,0 +1,71 @@
+package io.murmur.datatypes.store;
+
+import java.util.concurrent.atomic.AtomicLong;
+import io.murmur.model.Clock;
+import io.murmur.datatypes.tree.CollectionId;
+import java.util.concurrent.Executor;
+import com.google.common.hash.Hashing;
+import io.murmur.model.Key;
+import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+import io.murmur.model.NodeId;
+import java.util.stream.Stream;
+/** Stores the pages of large collections in the cluster. Each node has one. Thread-safe. */
+public final class PageStore {
+    private final PageSettings settings;
+    private final PageCluster cluster;
+    private final Clock clock;
+    private final PageCache cache;
+    private final PageFlusher flusher = new PageFlusher(this);
+    private final long processId;
+    private final AtomicLong lastId = new AtomicLong();
+    private final List<LongAdder> counters = Stream.generate(LongAdder::new).limit(PageCounter.values().length).toList();
+
+    /** Creates the store of the node {@code self}. */
+    public PageStore(PageSettings settings, PageCluster cluster, Clock clock, NodeId self) {
+        this.settings = settings;
+        this.cluster = cluster;
+        this.clock = clock;
+        this.cache = new PageCache(settings.cacheBytes());
+        this.processId = Hashing.sha256().newHasher().putLong(self.high()).putLong(self.low())
+                .putLong(clock.wallMillis()).putLong(clock.monotonicNanos()).hash().asLong();
+    }
+
+    /** Creates the page access of one command, whose callbacks run on {@code callerLoop}. */
+    public PageOperation newOperation(Executor callerLoop) {
+        return new PageOperation(this, callerLoop);
+    }
+
+    /** Returns the number of events since this node started. */
+    public long count(PageCounter counter) {
+        return counters.get(counter.ordinal()).sum();
+    }
+
+    void add(PageCounter counter, int events) {
+        counters.get(counter.ordinal()).add(events);
+    }
+
+    CollectionId newId(Key key) {
+        return new CollectionId(key.slot(), processId, lastId.incrementAndGet());
+    }
+
+PageSettings settings() {
+        return settings;
+    }
+
+    PageCluster cluster() {
+        return cluster;
+    }
+
+    Clock clock() {
+        return clock;
+    }
+
+    PageCache cache() {
+        return cache;
+    }
+
+    PageFlusher flusher() {
+        return flusher;
+    }
+}

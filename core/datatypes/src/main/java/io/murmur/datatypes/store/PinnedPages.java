@@ -1,0 +1,79 @@
+package io.murmur.datatypes.store;
+
+import io.murmur.datatypes.tree.CollectionId;
+import java.util.stream.Collectors;
+import java.util.concurrent.CompletableFuture;
+import io.murmur.protocol.Failure;
+import java.util.HashMap;
+import java.util.HashSet;
+import io.murmur.model.Key;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import io.murmur.datatypes.tree.Page;
+import io.murmur.datatypes.tree.PageName;
+import java.util.Set;
+/** The pages that one command has used. They stay in memory, so that every rerun gets further. Not thread-safe. */
+final class PinnedPages {
+    private final PageStore store;
+    private final Map<PageName, byte[]> contents = new HashMap<>();
+    private final Map<CollectionId, Key> keys = new HashMap<>();
+    private final Set<PageName> notFound = new HashSet<>();
+    private long bytes;
+
+    PinnedPages(PageStore store) {
+        this.store = store;
+    }
+
+    /** Returns a page of the collection at {@code key}, or null if it must be fetched. */
+    byte @Nullable [] get(Key key, PageName name) {
+        byte[] content = contents.get(name);
+        if (content != null) {
+            return content;
+        }
+        content = store.cache().get(name);
+        if (content != null && tryPin(name, content)) {
+            return content;
+        }
+        keys.put(name.collection(), key);
+        return null;
+    }
+
+    private boolean tryPin(PageName name, byte[] content) {
+        if (bytes + content.length > PageOperation.MAX_BYTES) {
+            return false;
+        }
+        bytes += content.length;
+        contents.put(name, content);
+        return true;
+    }
+
+    /**
+     * Fetches and pins pages, and returns whether all were found. A page that is not found fails only the next fetch,
+     * because the root may have been stale.
+     */
+    CompletableFuture<Boolean> fetch(List<PageName> names, PageRequests requests) {
+        if (notFound.containsAll(names)) {
+            store.add(PageCounter.MISSING, 1);
+            return CompletableFuture.failedFuture(PageException.missing(keyOf(names.getFirst()), names.getFirst()));
+        }
+        Map<CollectionId, List<PageName>> byCollection = names.stream().distinct()
+                .collect(Collectors.groupingBy(PageName::collection, LinkedHashMap::new, Collectors.toList()));
+        return PageRequests.inSequence(byCollection.values(), group -> requests.read(keyOf(group.getFirst()).cache(), group, this::add, () -> false))
+                .thenApply(done -> !notFound.addAll(names.stream().filter(name -> !contents.containsKey(name)).toList()));
+    }
+
+    private void add(Page page) {
+        if (!tryPin(page.name(), page.content())) {
+            throw new PageException(new Failure.BadRequest("the command reads more than " + (PageOperation.MAX_BYTES >> 20)
+                    + " MiB of '" + keyOf(page.name()) + "'; use a scan or smaller ranges"));
+        }
+        store.cache().put(page.name(), page.content());
+    }
+
+    private Key keyOf(PageName name) {
+        return Objects.requireNonNull(keys.get(name.collection()), "the page was requested through another operation");
+    }
+}

@@ -1,0 +1,111 @@
+package io.murmur.datatypes.store;
+
+import io.murmur.model.Cell;
+import io.murmur.model.TypedValue;
+import static io.murmur.datatypes.store.PageRequests.bytesOf;
+import io.murmur.datatypes.tree.CollectionId;
+import java.util.concurrent.CompletableFuture;
+import io.murmur.protocol.Failure;
+import java.util.HashMap;
+import java.util.HashSet;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import io.murmur.datatypes.tree.Page;
+import io.murmur.datatypes.tree.PageName;
+import java.util.Set;
+import io.murmur.datatypes.tree.StoredRoot;
+/** Decides whether the roots of one change can be committed, and keeps them small. Not thread-safe. */
+final class RootAdmission {
+    private final PageOperation operation;
+    private final PageRequests requests;
+    private final PageStore store;
+    private final Level level;
+
+    /** The uncommitted collections that are leased until the change's deadline, with the key in their owner record. */
+    private final Map<CollectionId, Key> leased = new HashMap<>();
+
+    private final Set<PageName> written = new HashSet<>();
+
+    /** A root and the key that holds it. */
+    record Placed(Key key, StoredRoot root) {}
+
+    RootAdmission(PageOperation operation, PageRequests requests, Level level) {
+        this.operation = operation;
+        this.requests = requests;
+        this.store = requests.store();
+        this.level = level;
+    }
+
+    /**
+     * Returns the value to commit for a root, which omits the inline pages that are durable.
+     *
+     * @param replaced the key's cell before the change
+     * @param previous the root with the same id before the change, or null if there was none
+     * @param unflushed receives the remaining inline pages
+     * @throws Postponed if pages or a lease must be written first
+     * @throws PageException if the change is too large, or the cache is full
+     */
+    byte[] admit(Placed next, byte[] value, Cell replaced, @Nullable Placed previous, Map<Key, List<Page>> unflushed) {
+if (store.cluster().isFull(next.key) && grows(next.root, replaced, previous)) {
+throw new PageException(new Failure.CacheFull(next.key.cache()));
+}
+        CollectionId id = next.root.id();
+        boolean isUploaded = previous == null && (leased.containsKey(id) || !operation.hasCreated(id));
+        if (isUploaded && !next.key.equals(leased.get(id))) {
+            throw new Postponed(() -> requests.renewUpload(next.key, id, level, requests.remainingTime())
+                    .thenRun(() -> leased.put(id, next.key)));
+        }
+        List<Page> inline = next.root.inlinePages();
+        if (inline.isEmpty()) {
+            return value;
+        }
+        List<Page> pending = inline.stream().filter(page -> !isDurable(page.name())).toList();
+        long firstNew = previous == null ? 0 : previous.root.nextPageNumber();
+        List<Page> backlog = pending.stream().filter(page -> page.name().number() < firstNew).toList();
+        long addedBytes = bytesOf(pending) - bytesOf(backlog);
+        if (addedBytes > PageOperation.MAX_BYTES) {
+            throw new PageException(new Failure.BadRequest("the command writes more than " + (PageOperation.MAX_BYTES >> 20)
+                    + " MiB to '" + next.key + "'; split it into smaller commands"));
+        }
+        if (previous != null && addedBytes > 0 && bytesOf(backlog) > store.settings().maxBacklogBytes()) {
+            throw new Postponed(() -> store.flusher().flush(previous.key, level, backlog)
+                    .thenRunAsync(() -> markWritten(backlog), requests.loop()));
+        }
+        if (addedBytes > store.settings().maxInlineBytes()) {
+            throw new Postponed(() -> writeAhead(next, previous, pending));
+        }
+        unflushed.put(next.key, pending);
+        return pending.size() == inline.size() ? value : next.root.without(this::isDurable);
+    }
+
+    /** Accepts removals, which add a few bytes while they are buffered, or convert a flat collection. */
+    private static boolean grows(StoredRoot next, Cell replaced, @Nullable Placed previous) {
+        if (previous == null) {
+            return !(replaced instanceof Cell.Live live && TypedValue.isCollection(live.value()) && !TypedValue.isPaged(live.value()));
+        }
+        return next.totalBytes() > previous.root.totalBytes() && next.entryCount() >= previous.root.entryCount();
+    }
+
+    /** Writes the pages of an uncommitted root. The next run produces them again, unless its input has changed. */
+    private CompletableFuture<Void> writeAhead(Placed next, @Nullable Placed previous, List<Page> pages) {
+        CollectionId id = next.root.id();
+        Key key = previous == null ? next.key : previous.key;
+return requests.changeOwner(key, id, level, new OwnerRecord.Create(key, requests.remainingTime()))
+                .thenCompose(done -> requests.write(key.cache(), level, pages))
+                .thenRun(() -> {
+                    leased.put(id, key);
+                    markWritten(pages);
+                });
+    }
+
+    private void markWritten(List<Page> pages) {
+        pages.forEach(page -> written.add(page.name()));
+    }
+
+    private boolean isDurable(PageName name) {
+        return written.contains(name) || store.cache().isDurable(name);
+    }
+}

@@ -1,0 +1,60 @@
+package io.murmur.datatypes.store;
+
+import java.util.Optional;
+import io.murmur.model.Cell;
+import io.murmur.cluster.atomic.ChangeFunction;
+import org.jspecify.annotations.Nullable;
+import io.murmur.datatypes.tree.Page;
+import io.murmur.datatypes.tree.PageName;
+import java.util.function.Predicate;
+import io.murmur.datatypes.tree.StoredRoot;
+import io.murmur.model.TypedValue;
+/** The atomic operations with which the store maintains roots. Clients see none of them as a change. */
+public final class RootSteps {
+    private RootSteps() {}
+
+    /** Returns the root in a cell, or null if it has none. */
+    static @Nullable StoredRoot rootOf(@Nullable Cell cell) {
+        return cell instanceof Cell.Live live && TypedValue.isPaged(live.value()) ? StoredRoot.of(live.value()) : null;
+    }
+
+    /** Drops the inline copies of durable pages, and returns whether there were any. */
+    public record DropInline(Predicate<PageName> isDurable) implements ChangeFunction<Boolean> {
+        @Override
+        public Step<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
+            StoredRoot root = rootOf(current);
+            return current != null && root != null && root.inlinePages().stream().map(Page::name).anyMatch(isDurable)
+                    ? new Step.Put<>(root.without(isDurable), current.expiresAtMillis(), true)
+                    : new Step.Keep<>(false);
+        }
+
+        @Override
+        public boolean isRewrite() {
+            return true;
+        }
+    }
+
+    /** Reads a committed value, and waits while a transaction has locked it. */
+    public record Read(boolean isFence) implements ChangeFunction<Optional<Cell.Live>> {
+        @Override
+        public Step<Optional<Cell.Live>> apply(Cell.@Nullable Live current, long wallMillis) {
+            return new Step.Keep<>(Optional.ofNullable(current));
+        }
+    }
+
+    /** Raises the next page number above that of an uncommitted page, which thereby becomes garbage. */
+    public record SkipNumbers(PageName last) implements ChangeFunction<Boolean> {
+        @Override
+        public Step<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
+            StoredRoot root = rootOf(current);
+            return current != null && root != null && root.id().equals(last.collection()) && root.nextPageNumber() <= last.number()
+                    ? new Step.Put<>(root.withPageNumbersAbove(last.number()), current.expiresAtMillis(), true)
+                    : new Step.Keep<>(false);
+        }
+
+        @Override
+        public boolean isRewrite() {
+            return true;
+        }
+    }
+}
