@@ -1,8 +1,8 @@
 package io.murmur.node;
 
+import io.murmur.antientropy.SyncSettings;
 import io.murmur.datatypes.store.PageSettings;
 import io.murmur.datatypes.tree.TreeShape;
-import io.murmur.antientropy.SyncSettings;
 import io.murmur.engine.Cleanup;
 import io.murmur.engine.EngineSettings;
 import io.murmur.engine.Membership;
@@ -67,7 +67,9 @@ final class EngineConfiguration {
                 INSPECTION_TIMEOUT,
                 MIN_KEYS_PER_REPORT,
                 Collections.max(List.of(Cleanup.MIN_DELAY, configuration.readTimeout(), configuration.writeTimeout())),
-PageSettings.of(Boolean.getBoolean(TINY_PAGES_PROPERTY) ? TreeShape.TINY : TreeShape.DEFAULT, HeapShares.ofThisJvm(configuration.shards()).pageCacheBytes()));
+                PageSettings.of(
+                        Boolean.getBoolean(TINY_PAGES_PROPERTY) ? TreeShape.TINY : TreeShape.DEFAULT,
+                        HeapShares.ofThisJvm(configuration.shards()).pageCacheBytes()));
     }
 
     /** Returns the shard that a slot belongs to. */

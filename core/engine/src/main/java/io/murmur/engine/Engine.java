@@ -1,6 +1,5 @@
 package io.murmur.engine;
 
-import io.murmur.datatypes.store.PageStore;
 import io.murmur.antientropy.BootstrapTask;
 import io.murmur.cache.eviction.SizeLimitShares;
 import io.murmur.cache.feed.ChangeJournals;
@@ -29,6 +28,7 @@ import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.cluster.message.VersionMessage;
 import io.murmur.cluster.message.WritesStored;
+import io.murmur.datatypes.store.PageStore;
 import io.murmur.engine.EngineEnvironment.ControlEnvironment;
 import io.murmur.engine.clock.ClockMonitor;
 import io.murmur.membership.DiskRingStore;
@@ -161,7 +161,11 @@ public final class Engine implements Receiver {
                 settings.membership().caches());
         this.keyCountEstimator = new KeyCountEstimator(settings.self().id(), clock, shards, this::ring);
         this.cleanup = new Cleanup(settings, control, testHooks.cleanup(new ShardCleanupSteps(shards, store)));
-        this.pages = new PageStore(settings.pages(), testHooks.pageCluster(new ShardPageCluster(router, rings)), clock, settings.self().id());
+        this.pages = new PageStore(
+                settings.pages(),
+                testHooks.pageCluster(new ShardPageCluster(router, rings)),
+                clock,
+                settings.self().id());
         SizeLimitShares shares = new SizeLimitShares();
         for (int index = 0; index < environment.shards().size(); index++) {
             shards.add(new EngineShard(index, settings, environment, testHooks, rings, clocks, shares, store, pages));
@@ -307,9 +311,9 @@ public final class Engine implements Receiver {
 
     private void drain(Runnable callback) {
         EngineShard.queryAll(shards, shard -> {
-shard.sweeper().stop();
-return shard.quorum().pendingCalls();
-})
+                    shard.sweeper().stop();
+                    return shard.quorum().pendingCalls();
+                })
                 .thenAcceptAsync(
                         pending -> {
                             if (pending.stream().allMatch(calls -> calls == 0)) {

@@ -1,7 +1,7 @@
 package io.murmur.engine;
 
-import io.murmur.datatypes.store.PageSettings;
 import io.murmur.antientropy.SyncSettings;
+import io.murmur.datatypes.store.PageSettings;
 import io.murmur.handoff.HintSettings;
 import io.murmur.model.ring.Member;
 import io.murmur.quorum.common.QuorumSettings;
@@ -32,4 +32,5 @@ public record EngineSettings(
         boolean hintsEnabled,
         Duration inspectionTimeout,
         int minKeysPerReport,
-        Duration cleanupDelay, PageSettings pages) {}
+        Duration cleanupDelay,
+        PageSettings pages) {}

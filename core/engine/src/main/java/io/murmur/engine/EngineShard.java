@@ -1,8 +1,5 @@
 package io.murmur.engine;
 
-import io.murmur.protocol.Origin;
-import io.murmur.datatypes.store.PageStore;
-import io.murmur.datatypes.store.PageSweeper;
 import io.murmur.antientropy.RepairStorage;
 import io.murmur.antientropy.SyncEnvironment;
 import io.murmur.antientropy.SyncShard;
@@ -19,6 +16,8 @@ import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.message.PeerCalls;
+import io.murmur.datatypes.store.PageStore;
+import io.murmur.datatypes.store.PageSweeper;
 import io.murmur.engine.EngineEnvironment.ShardEnvironment;
 import io.murmur.engine.Latencies.Operation;
 import io.murmur.engine.clock.ClockMonitor;
@@ -31,6 +30,7 @@ import io.murmur.model.Slots;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Message;
+import io.murmur.protocol.Origin;
 import io.murmur.quorum.QuorumShard;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumSettings;
@@ -86,7 +86,8 @@ public final class EngineShard {
             RingSource rings,
             ClockMonitor clocks,
             SizeLimitShares shares,
-            ReplicaStore store, PageStore pages) {
+            ReplicaStore store,
+            PageStore pages) {
         ShardEnvironment shardEnvironment = environment.shards().get(index);
         NodeId self = settings.self().id();
         this.index = index;
@@ -149,7 +150,8 @@ public final class EngineShard {
                                         index,
                                         testHooks
                                                 .observer(observer)
-                                                .and(cache.expiries()).and(testHooks.sweepObserver(sweeper))
+                                                .and(cache.expiries())
+                                                .and(testHooks.sweepObserver(sweeper))
                                                 .and(quorum.decisionPause())
                                                 .and(cache.changeReporter()))),
                         shardEnvironment.liveness(),
@@ -167,7 +169,7 @@ public final class EngineShard {
                         rings),
                 settings.inspectionTimeout());
         this.isAntiEntropyEnabled = testHooks.isAntiEntropyEnabled();
- this.isSweepingEnabled = testHooks.isSweepingEnabled();
+        this.isSweepingEnabled = testHooks.isSweepingEnabled();
     }
 
     /** Returns this shard's zero-based index. Thread-safe. */
@@ -214,9 +216,21 @@ public final class EngineShard {
     }
 
     /** Changes a key of this shard at most once; see {@link QuorumShard#changeOnce}. Thread-safe. */
-    <R> void changeOnce(Key key, Level level, long sinceNanos, long deadlineNanos, Origin origin,
-            ChangeFunction<R> change, Executor callerLoop, Consumer<CasOutcome<R>> callback) {
-        run(Operation.CHANGE, sinceNanos, callerLoop, callback, done -> quorum.changeOnce(key, level, deadlineNanos, change, origin, done));
+    <R> void changeOnce(
+            Key key,
+            Level level,
+            long sinceNanos,
+            long deadlineNanos,
+            Origin origin,
+            ChangeFunction<R> change,
+            Executor callerLoop,
+            Consumer<CasOutcome<R>> callback) {
+        run(
+                Operation.CHANGE,
+                sinceNanos,
+                callerLoop,
+                callback,
+                done -> quorum.changeOnce(key, level, deadlineNanos, change, origin, done));
     }
 
     /** Lists keys of this shard; see {@link QuorumShard#keys}. Thread-safe. */
@@ -294,8 +308,8 @@ public final class EngineShard {
     }
 
     PageSweeper sweeper() {
-return sweeper;
-}
+        return sweeper;
+    }
 
     Storage storage() {
         return storage;
@@ -332,9 +346,9 @@ return sweeper;
             if (isAntiEntropyEnabled) {
                 sync.start();
             }
-if (isSweepingEnabled) {
-sweeper.start();
-}
+            if (isSweepingEnabled) {
+                sweeper.start();
+            }
             hints.open(sync::markForRepair);
         }
     }

@@ -1,10 +1,10 @@
 package io.murmur.engine;
 
-import io.murmur.datatypes.store.PageCluster;
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Hints;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
+import io.murmur.datatypes.store.PageCluster;
 import io.murmur.membership.PartitionSyncs;
 import io.murmur.model.Clock;
 import io.murmur.quorum.call.RequestRouter;

@@ -72,7 +72,9 @@ public final class TypedValue {
 
     /** Returns the size of a value in bytes, including the pages that it refers to if it is a root. */
     public static long totalBytes(byte[] value) {
-        return isPaged(value) && value.length >= HEADER_BYTES + Long.BYTES ? ByteBuffer.wrap(value).getLong(HEADER_BYTES) : value.length;
+        return isPaged(value) && value.length >= HEADER_BYTES + Long.BYTES
+                ? ByteBuffer.wrap(value).getLong(HEADER_BYTES)
+                : value.length;
     }
 
     /** Returns whether the value is a Redis collection. A backup restore may write these unmodified. */

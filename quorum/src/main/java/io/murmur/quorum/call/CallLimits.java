@@ -1,6 +1,5 @@
 package io.murmur.quorum.call;
 
-import java.util.concurrent.ConcurrentHashMap;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit.Eviction;
 import io.murmur.model.Cell;
@@ -19,8 +18,8 @@ import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.common.QuorumSettings;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Admission control: checks a request against the size, TTL and concurrency limits before any work starts. */

@@ -131,7 +131,9 @@ public final class CasCall<R> {
         /** Returns the record that replicas store to deduplicate retries, or null if none is needed. */
         PeerReply.@Nullable AppliedOperation deduplicationRecord() {
             Origin origin = call.origin;
-            if (origin == null || (step instanceof ChangeFunction.Step.Keep<?> && !origin.isRetry()) || !call.change.isFinal(step.result())) {
+            if (origin == null
+                    || (step instanceof ChangeFunction.Step.Keep<?> && !origin.isRetry())
+                    || !call.change.isFinal(step.result())) {
                 return null;
             }
             return new PeerReply.AppliedOperation(origin.version(), true, call.change.encodeResult(step.result()));

@@ -327,7 +327,8 @@ final class CasProposer implements PendingOperation {
 
     /** Confirms a batch that changes nothing in the same way as a SERIAL read, without a promise. */
     private boolean tryConfirm(CasBatch batch, @Nullable Cell local, ReplicaPlan plan) {
-        if (batch.hasIds() || batch.hasFence()
+        if (batch.hasIds()
+                || batch.hasFence()
                 || !context.replica().isSettled(key, local)
                 || (local != null && context.limits().expiredWithinClockSkew(local, context.wallMillis()))) {
             return false;
@@ -559,7 +560,8 @@ final class CasProposer implements PendingOperation {
             start();
         } else if (!batch.isChanged()
                 && doubts.isEmpty()
-                && batch.hasNoPossibleDuplicates() && !batch.hasFence()
+                && batch.hasNoPossibleDuplicates()
+                && !batch.hasFence()
                 && round.canSkipAccept(current)) {
             completeReadOnly(batch, current);
         } else {

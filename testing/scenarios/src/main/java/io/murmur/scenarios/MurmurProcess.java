@@ -1,7 +1,5 @@
 package io.murmur.scenarios;
 
-import io.murmur.datatypes.store.PageSettings;
-import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.antientropy.SyncSettings;
 import io.murmur.cache.eviction.CacheUsage;
 import io.murmur.cluster.CellObserver;
@@ -24,6 +22,11 @@ import io.murmur.cluster.message.RingMessage;
 import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.datatypes.store.PageCluster;
+import io.murmur.datatypes.store.PageCounter;
+import io.murmur.datatypes.store.PageOperation;
+import io.murmur.datatypes.store.PageSettings;
+import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.engine.CleanupSteps;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineEnvironment;
@@ -44,6 +47,7 @@ import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.Caches;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
@@ -77,6 +81,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 import java.util.function.LongConsumer;
@@ -101,7 +106,8 @@ final class MurmurProcess implements SimulatedProcess {
     private static final Duration CLEANUP_DELAY = Duration.ofSeconds(1);
 
     /** So small and short that pages are fetched, written ahead and swept during a run. */
-    static final PageSettings PAGES = new PageSettings(TreeShape.TINY, 4_000, 800, Duration.ofSeconds(2), Duration.ofSeconds(8));
+    static final PageSettings PAGES =
+            new PageSettings(TreeShape.TINY, 4_000, 800, Duration.ofSeconds(2), Duration.ofSeconds(8));
 
     private final NodeEnvironment environment;
     private final Mutant mutant;
@@ -126,6 +132,7 @@ final class MurmurProcess implements SimulatedProcess {
 
     private record RequestId(NodeId from, long id) {}
 
+    private BiConsumer<Object, Runnable> pageGate = (request, send) -> send.run();
     private boolean hasStarted;
     private boolean isStopping;
     private @Nullable ClientRequest currentRequest;
@@ -191,6 +198,21 @@ final class MurmurProcess implements SimulatedProcess {
     /** Returns the engine, for scenarios that call it directly. */
     Engine engine() {
         return engine;
+    }
+
+    /** Returns whether this node accepts commands that create paged collections. */
+    boolean servesPages() {
+        Ring ring = engine.ring();
+        return ring != null && ring.version() >= ClusterVersion.V3 && !isStopping;
+    }
+
+    PageOperation newPageOperation() {
+        return engine.pages().newOperation(environment.shard());
+    }
+
+    /** Sets the {@link InterceptedPageCluster#gate}. */
+    void setPageGate(BiConsumer<Object, Runnable> gate) {
+        pageGate = gate;
     }
 
     long monotonicNanos() {
@@ -394,7 +416,17 @@ final class MurmurProcess implements SimulatedProcess {
 
         @Override
         public boolean isSweepingEnabled() {
-            return false;
+            return profile.hasCollections();
+        }
+
+        @Override
+        public CellObserver sweepObserver(CellObserver observer) {
+            return mutant.mutateSweepObserver(observer);
+        }
+
+        @Override
+        public PageCluster pageCluster(PageCluster cluster) {
+            return new InterceptedPageCluster(cluster, mutant, (request, send) -> pageGate.accept(request, send));
         }
     }
 
@@ -470,7 +502,8 @@ final class MurmurProcess implements SimulatedProcess {
                 MAX_REQUEST_TIMEOUT,
                 // Include values in the change feed even though few keys change.
                 0,
-                CLEANUP_DELAY, PAGES);
+                CLEANUP_DELAY,
+                mutant.mutatePageSettings(PAGES));
     }
 
     private Membership.Settings membership() {
@@ -572,6 +605,10 @@ final class MurmurProcess implements SimulatedProcess {
                         .sum(),
                 "processes that removed unowned data",
                 Math.min(1, engine.cleanup().freedBytes()),
+                "pages fetched",
+                engine.pages().count(PageCounter.FETCHED),
+                "pages deleted",
+                engine.pages().count(PageCounter.DELETED),
                 "values evicted",
                 engine.shards().stream()
                         .flatMap(shard -> shard.cache().usageByCache().values().stream())

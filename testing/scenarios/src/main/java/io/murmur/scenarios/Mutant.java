@@ -7,6 +7,7 @@ import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.message.ClockMessage.Reading;
 import io.murmur.cluster.message.DigestsCompared;
 import io.murmur.cluster.message.PeerCalls;
@@ -22,6 +23,10 @@ import io.murmur.cluster.message.TrackingMessage.AsOf;
 import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.cluster.message.VersionMessage;
 import io.murmur.cluster.message.WritesStored;
+import io.murmur.datatypes.store.OwnerRecord;
+import io.murmur.datatypes.store.PageKeys;
+import io.murmur.datatypes.store.PageSettings;
+import io.murmur.datatypes.store.RootSteps;
 import io.murmur.engine.CleanupSteps;
 import io.murmur.membership.IdentityVerifier;
 import io.murmur.membership.PartitionSyncs;
@@ -980,6 +985,158 @@ enum Mutant {
         }
     },
 
+    /** A page counts as durable once one replica has it. */
+    WRITE_PAGES_AT_ONE(Scenario.COLLECTIONS) {
+        @Override
+        ClientRequest mutatePageRequest(ClientRequest request) {
+            return request instanceof ClientRequest.PutAll put
+                    ? new ClientRequest.PutAll(
+                            0, 0, put.deadlineNanos(), put.entries(), put.timeToLiveMillis(), Level.ONE)
+                    : request;
+        }
+    },
+
+    /** A page counts as missing if the nearest replica lacks it. */
+    READ_PAGES_AT_ONE(Scenario.COLLECTIONS) {
+        @Override
+        ClientRequest mutatePageRequest(ClientRequest request) {
+            return request instanceof ClientRequest.GetAll get
+                    ? new ClientRequest.GetAll(0, 0, get.deadlineNanos(), get.keys(), Level.ONE)
+                    : request;
+        }
+    },
+
+    /** A rewrite drops inline pages that have not been written. */
+    DROP_UNWRITTEN_PAGES(Scenario.COLLECTIONS) {
+        @Override
+        ChangeFunction<?> mutateStep(ChangeFunction<?> step) {
+            return step instanceof RootSteps.DropInline ? new RootSteps.DropInline(name -> true) : step;
+        }
+    },
+
+    /** Pages are written without an owner record. */
+    SKIP_OWNER_RECORD(Scenario.COLLECTIONS) {
+        @Override
+        ChangeFunction<?> mutateStep(ChangeFunction<?> step) {
+            return step instanceof OwnerRecord.Create ? skipped() : step;
+        }
+    },
+
+    /** A flush replaces the owner record of a renamed collection. */
+    FLUSH_OVERWRITES_OWNER(Scenario.COLLECTIONS) {
+        @Override
+        ChangeFunction<?> mutateStep(ChangeFunction<?> step) {
+            return step instanceof OwnerRecord.Create create
+                    ? (ChangeFunction<Boolean>) (current, now) -> create.apply(null, now)
+                    : step;
+        }
+    },
+
+    /** A rename leaves the owner record unchanged. */
+    RENAME_KEEPS_OWNER(Scenario.COLLECTIONS) {
+        @Override
+        <R> TransactionFunction<R> mutateTransaction(List<Key> keys, TransactionFunction<R> function) {
+            return (cells, now) -> {
+                TransactionFunction.Changed<R> changed = function.apply(cells, now);
+                TransactionFunction.Extension<R> more = changed.extension();
+                if (more != null) {
+                    return TransactionFunction.Changed.needing(
+                            more.keys(), mutateTransaction(more.keys(), more.function()));
+                }
+                List<Cell> next = IntStream.range(0, keys.size())
+                        .mapToObj(i -> (CompanionCache.is(keys.get(i).cache()) ? cells : changed.next()).get(i))
+                        .toList();
+                return new TransactionFunction.Changed<>(next, changed.result());
+            };
+        }
+    },
+
+    /** The sweeper deletes an owner record that has changed since it was read. */
+    RETIRE_CHANGED_OWNER(Scenario.COLLECTIONS) {
+        @Override
+        ChangeFunction<?> mutateStep(ChangeFunction<?> step) {
+            return step instanceof OwnerRecord.Retire
+                    ? (ChangeFunction<Boolean>) (current, now) -> new ChangeFunction.Step.Remove<>(true)
+                    : step;
+        }
+    },
+
+    /** The sweeper trusts the absence of a root that a minority of the replicas has accepted. */
+    SKIP_ROOT_FENCE(Scenario.COLLECTIONS) {
+        @Override
+        ChangeFunction<?> mutateStep(ChangeFunction<?> step) {
+            return step instanceof RootSteps.Read ? new RootSteps.Read(false) : step;
+        }
+    },
+
+    /** The sweeper treats an upload like a deleted collection. */
+    UPLOAD_WITHOUT_LEASE(Scenario.COLLECTIONS) {
+        @Override
+        ChangeFunction<?> mutateStep(ChangeFunction<?> step) {
+            return step instanceof OwnerRecord.Renew renew ? new OwnerRecord.Renew(renew.key(), Duration.ZERO) : step;
+        }
+    },
+
+    /** An uploaded root is committed without checking its owner record. */
+    COMMIT_EXPIRED_UPLOAD(Scenario.COLLECTIONS) {
+        @Override
+        ChangeFunction<?> mutateStep(ChangeFunction<?> step) {
+            return step instanceof OwnerRecord.Renew ? skipped() : step;
+        }
+    },
+
+    /** Pages that a failed change has written ahead never become garbage. */
+    KEEP_UNCOMMITTED_PAGES(Scenario.COLLECTIONS) {
+        @Override
+        ChangeFunction<?> mutateStep(ChangeFunction<?> step) {
+            return step instanceof RootSteps.SkipNumbers ? skipped() : step;
+        }
+    },
+
+    /** The sweeper ignores the roots of other regions. */
+    SWEEP_IN_ONE_REGION(Scenario.COLLECTIONS) {
+        @Override
+        Level mutatePageStepLevel(Level level) {
+            return Level.LOCAL_SERIAL;
+        }
+    },
+
+    /** Unreachable pages are deleted without waiting for their readers. */
+    SWEEP_WITHOUT_GRACE(Scenario.COLLECTIONS) {
+        @Override
+        PageSettings mutatePageSettings(PageSettings settings) {
+            return new PageSettings(
+                    settings.shape(),
+                    settings.cacheBytes(),
+                    settings.maxInlineBytes(),
+                    Duration.ZERO,
+                    settings.uploadLease());
+        }
+    },
+
+    /** The sweeper does not notice page writes. */
+    IGNORE_LATE_PAGES(Scenario.COLLECTIONS) {
+        @Override
+        CellObserver mutateSweepObserver(CellObserver observer) {
+            return new CellObserver() {
+                @Override
+                public void changed(Key key, @Nullable Cell previous, Cell current) {
+                    overwritten(key, current, true);
+                }
+
+                @Override
+                public void overwritten(Key key, Cell written, boolean isVisible) {
+                    if (PageKeys.nameOf(key) == null) {
+                        observer.overwritten(key, written, isVisible);
+                    }
+                }
+
+                @Override
+                public void changed(int firstSlot, int lastSlot) {}
+            };
+        }
+    },
+
     /** A guest does not report the keys that it has assumed to be absent, unless it has changed them. */
     HIDE_GUESSED_KEYS(Scenario.TRANSACTIONS) {
         @Override
@@ -1898,6 +2055,8 @@ enum Mutant {
         CUTS,
         /** {@link io.murmur.simulation.TransactionScenario}. */
         TRANSACTIONS,
+        /** {@link CollectionLoad}. */
+        COLLECTIONS,
         /** {@link io.murmur.simulation.TagScenario}. */
         TAGS,
         /** {@link #CHANGES} with changing replication factors. */
@@ -1923,6 +2082,7 @@ enum Mutant {
                 case LOCKS -> SimulationProfile.locks(mutant);
                 case REPLICAS -> SimulationProfile.replicas(mutant);
                 case TRANSACTIONS -> SimulationProfile.transactions(mutant);
+                case COLLECTIONS -> SimulationProfile.collections(mutant);
                 case TAGS -> SimulationProfile.tags(mutant);
                 case REGIONS -> SimulationProfile.regions(mutant);
                 case CUTS -> SimulationProfile.cuts(mutant);
@@ -1964,9 +2124,37 @@ enum Mutant {
         return rings;
     }
 
-    /** Returns the atomic operation that a transaction runs instead of {@code step}. */
+    /** Returns the atomic operation that a transaction or the page store runs instead of {@code step}. */
     ChangeFunction<?> mutateStep(ChangeFunction<?> step) {
         return step;
+    }
+
+    /** Returns the level at which the page store runs an atomic operation. */
+    Level mutatePageStepLevel(Level level) {
+        return level;
+    }
+
+    /** Returns the request with which the page store reads or writes pages. */
+    ClientRequest mutatePageRequest(ClientRequest request) {
+        return request;
+    }
+
+    /** Returns the transaction that the page store submits. */
+    <R> TransactionFunction<R> mutateTransaction(List<Key> keys, TransactionFunction<R> function) {
+        return function;
+    }
+
+    PageSettings mutatePageSettings(PageSettings settings) {
+        return settings;
+    }
+
+    CellObserver mutateSweepObserver(CellObserver observer) {
+        return observer;
+    }
+
+    /** Returns an atomic operation that reports success without changing anything. */
+    private static ChangeFunction<Boolean> skipped() {
+        return (current, wallMillis) -> new ChangeFunction.Step.Keep<>(true);
     }
 
     /** Returns the key on which a transaction runs a step. */

@@ -30,6 +30,7 @@ import picocli.CommandLine.Parameters;
             "With --locks leases must not overlap, fencing tokens must increase, and limiters must keep their limit.",
             "With --cuts one node is isolated repeatedly. All nodes must serve one second after each cut ends.",
             "With --transactions transfers across slots must keep their sum and be strictly serializable.",
+            "With --collections paged lists must be linearizable, and no page may be missing or orphaned.",
             "With --tags no read may find an entry whose tag was invalidated.",
             "With --regions operations at LOCAL_SERIAL must be linearizable, even if the regions are cut apart.",
             "With --identity nodes must reject another cluster with the same name, and a copied data directory.",
@@ -79,6 +80,9 @@ final class SimulationCommand implements Callable<Integer> {
             description = "Run transactions across slots, also during ring changes and upgrades.")
     private boolean transactions;
 
+    @Option(names = "--collections", description = "Use tiny pages, also during ring changes, upgrades and eviction.")
+    private boolean collections;
+
     @Option(names = "--regions", description = "Run atomic operations in one of two regions.")
     private boolean regions;
 
@@ -120,6 +124,7 @@ final class SimulationCommand implements Callable<Integer> {
                 + (locks ? " --locks" : "")
                 + (cuts ? " --cuts" : "") + (replicas ? " --replicas" : "")
                 + (transactions ? " --transactions" : "") + (tags ? " --tags" : "")
+                + (collections ? " --collections" : "")
                 + (regions ? " --regions" : "") + (identity ? " --identity" : "")
                 + (upgrade ? " --upgrade" : "") + (bounded ? " --bounded" : "")
                 + (clientCaching ? " --kept" : "")
@@ -143,6 +148,9 @@ final class SimulationCommand implements Callable<Integer> {
         }
         if (transactions) {
             return new SeedRunner(command, SimulationProfile.transactions(mutant), System.out);
+        }
+        if (collections) {
+            return new SeedRunner(command, SimulationProfile.collections(mutant), System.out);
         }
         if (tags) {
             return new SeedRunner(command, SimulationProfile.tags(mutant), System.out);

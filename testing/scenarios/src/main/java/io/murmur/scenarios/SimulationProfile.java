@@ -66,6 +66,12 @@ enum SimulationProfile {
     /** Atomic operations run at LOCAL_SERIAL, and plain writes at LOCAL_QUORUM. */
     REGIONAL(BRIEF.hintWindow, BRIEF.purgeAfter, 0),
 
+    /** Like {@link #BRIEF}, and unreachable pages are deleted. */
+    PAGED(BRIEF.hintWindow, BRIEF.purgeAfter, 0),
+
+    /** Like {@link #PAGED}, with a size limit that the roots alone would not reach. */
+    PAGED_BYTES(new CacheSizeLimit(3_000, Long.MAX_VALUE, CacheSizeLimit.Eviction.LFU)),
+
     /** Clients cache values until they receive an invalidation. */
     KEPT(BRIEF.hintWindow, BRIEF.purgeAfter, 0),
 
@@ -155,6 +161,10 @@ enum SimulationProfile {
     /** Returns the hint store to use, which discards all hints for {@link #ROUNDS_ALONE}. */
     Hints hints(Hints real) {
         return this == ROUNDS_ALONE ? Hints.NONE : real;
+    }
+
+    boolean hasCollections() {
+        return this == PAGED || this == PAGED_BYTES;
     }
 
     /** Returns whether anti-entropy is enabled. */
@@ -266,6 +276,28 @@ enum SimulationProfile {
                         seed, of(seed).scenario(), MurmurProcess.upgrading(mutant, of(seed)), transcript);
             default ->
                 TransactionScenario.run(seed, of(seed).scenario(), MurmurProcess.with(mutant, of(seed)), transcript);
+        };
+    }
+
+    /**
+     * Returns the scenario with large collections. Caches evict in every third seed. Of five seeds, one changes the ring,
+     * and another also upgrades.
+     */
+    static SeedRunner.Scenario collections(Mutant mutant) {
+        return (seed, transcript) -> {
+            SimulationProfile profile = seed % 3 == 0 ? PAGED_BYTES : PAGED;
+            ScenarioSettings settings = profile.scenario();
+            return switch ((int) (seed % 5)) {
+                case 0 ->
+                    ChangeScenario.run(
+                            seed, settings, MurmurProcess.changing(mutant, profile), CollectionLoad::new, transcript);
+                case 4 ->
+                    UpgradeScenario.run(
+                            seed, settings, MurmurProcess.upgrading(mutant, profile), CollectionLoad::new, transcript);
+                default ->
+                    ClusterScenario.run(
+                            seed, settings, MurmurProcess.with(mutant, profile), CollectionLoad::new, transcript);
+            };
         };
     }
 

@@ -43,6 +43,7 @@ class SimulationTest {
                 new Run("--cuts", SimulationProfile.cuts(NONE), 20, 100),
                 new Run("--replicas", SimulationProfile.replicas(NONE), 2, 66),
                 new Run("--transactions", SimulationProfile.transactions(NONE), 2, 100),
+                new Run("--collections", SimulationProfile.collections(NONE), 2, 60),
                 new Run("--tags", SimulationProfile.tags(NONE), 4, 100),
                 new Run("--regions", SimulationProfile.regions(NONE), 5, 150),
                 new Run("--identity", Mutant.Scenario.IDENTITY.with(NONE), 40, 200),

@@ -202,7 +202,8 @@ public final class ChangeScenario {
         return run(seed, settings, factory, PlainLoad::new, transcript);
     }
 
-    static Outcome run(
+    /** Runs the scenario for one random seed, with the given workload. */
+    public static Outcome run(
             long seed,
             ScenarioSettings settings,
             ClusterFactory factory,

@@ -99,7 +99,8 @@ public final class ClusterScenario {
         return run(seed, settings, factory, PlainLoad::new, transcript);
     }
 
-    static Outcome run(
+    /** Runs the scenario for one random seed, with the given workload. */
+    public static Outcome run(
             long seed,
             ScenarioSettings settings,
             ProcessFactory factory,

@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** The client workload of a simulation run, together with the checks on its history. */
-interface Load {
+public interface Load {
 
     /** Starts all clients. */
     void start();

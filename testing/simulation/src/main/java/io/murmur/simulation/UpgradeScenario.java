@@ -29,7 +29,8 @@ public final class UpgradeScenario {
         return run(seed, settings, factory, seed % 2 == 0 ? AtomicLoad::new : PlainLoad::new, transcript);
     }
 
-    static Outcome run(
+    /** Runs the scenario for one random seed, with the given workload. */
+    public static Outcome run(
             long seed,
             ScenarioSettings settings,
             InstalledBuilds.Factory factory,

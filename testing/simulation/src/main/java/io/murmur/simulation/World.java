@@ -460,7 +460,8 @@ public final class World {
         return counts.all();
     }
 
-    void count(String name) {
+    /** Counts an event for the summary of a run. */
+    public void count(String name) {
         counts.add(name);
     }
 

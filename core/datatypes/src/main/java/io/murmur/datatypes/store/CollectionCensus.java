@@ -1,14 +1,15 @@
 package io.murmur.datatypes.store;
 
-import java.util.BitSet;
-import io.murmur.model.Cell;
-import io.murmur.datatypes.tree.CollectionId;
-import java.util.concurrent.Executor;
-import io.murmur.model.Key;
-import org.jspecify.annotations.Nullable;
-import java.util.function.Predicate;
-import io.murmur.model.ring.Ring;
 import io.murmur.cluster.Storage;
+import io.murmur.datatypes.tree.CollectionId;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.ring.Ring;
+import java.util.BitSet;
+import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Finds the collections in local storage, one partition after another. It seeks past their pages and past other caches.
  * Confined to the shard's thread.
@@ -75,7 +76,9 @@ final class CollectionCensus {
         if (id != null && !onFound.test(key)) {
             return false;
         }
-        Key skipTo = id == null ? PageKeys.first(Key.baseCache(key.cache()), key.slot()) : PageKeys.before(key.cache(), id, Long.MAX_VALUE);
+        Key skipTo = id == null
+                ? PageKeys.first(Key.baseCache(key.cache()), key.slot())
+                : PageKeys.before(key.cache(), id, Long.MAX_VALUE);
         after = skipTo.compareTo(key) > 0 ? skipTo : key;
         return true;
     }

@@ -1,24 +1,25 @@
 package io.murmur.datatypes.store;
 
-import io.murmur.model.Cell;
-import io.murmur.datatypes.tree.CollectionId;
-import io.murmur.model.CompanionCache;
-import java.util.concurrent.CompletableFuture;
-import io.murmur.protocol.Failure;
-import java.util.function.Function;
-import io.murmur.model.Key;
-import io.murmur.model.Level;
-import java.util.List;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import com.google.common.collect.Lists;
 import io.murmur.cluster.Loop;
-import org.jspecify.annotations.Nullable;
+import io.murmur.cluster.Storage;
+import io.murmur.datatypes.tree.CollectionId;
+import io.murmur.datatypes.tree.PageName;
+import io.murmur.datatypes.tree.StoredRoot;
+import io.murmur.model.Cell;
+import io.murmur.model.CompanionCache;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.Version;
+import io.murmur.protocol.Failure;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import io.murmur.datatypes.tree.PageName;
-import io.murmur.cluster.Storage;
-import io.murmur.datatypes.tree.StoredRoot;
-import io.murmur.model.Version;
-import static java.util.concurrent.CompletableFuture.completedFuture;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes the garbage of one collection in rounds, which must be a grace period apart. Each round deletes what the
@@ -68,7 +69,8 @@ final class CollectionSweep {
     }
 
     /** Returns the root if the last round left no garbage, so that the next round may start at any time. */
-    @Nullable Clean clean() {
+    @Nullable
+    Clean clean() {
         return isWrittenDuringRound ? null : clean;
     }
 
@@ -83,17 +85,22 @@ final class CollectionSweep {
         if (known == null) {
             return sweep();
         }
-        return requests().get(known.key).thenCompose(cell ->
-                cell.isPresent() && cell.get().lastChange().equals(known.lastChange) ? completedFuture(null) : sweep());
+        return requests()
+                .get(known.key)
+                .thenCompose(cell -> cell.isPresent() && cell.get().lastChange().equals(known.lastChange)
+                        ? completedFuture(null)
+                        : sweep());
     }
 
     private CompletableFuture<Void> sweep() {
         clean = null;
         isDeleted = false;
         isWrittenDuringRound = false;
-        return read(ownerKey, false).thenCompose(cell -> cell.isPresent()
-                ? sweepOwned(cell.get())
-                : read(ownerKey, true).thenCompose(fenced -> fenced.isEmpty() ? deleteAll() : completedFuture(null)));
+        return read(ownerKey, false)
+                .thenCompose(cell -> cell.isPresent()
+                        ? sweepOwned(cell.get())
+                        : read(ownerKey, true)
+                                .thenCompose(fenced -> fenced.isEmpty() ? deleteAll() : completedFuture(null)));
     }
 
     private CompletableFuture<Void> sweepOwned(Cell.Live ownerCell) {
@@ -111,17 +118,22 @@ final class CollectionSweep {
             }
             retirement = new OwnerRecord.Retire(ownerCell);
             return wasAbsent
-                    ? requests().step(ownerKey, LEVEL, retirement).thenCompose(isRetired -> isRetired ? deleteAll() : completedFuture(null))
+                    ? requests()
+                            .step(ownerKey, LEVEL, retirement)
+                            .thenCompose(isRetired -> isRetired ? deleteAll() : completedFuture(null))
                     : completedFuture(null);
         });
     }
 
     /** Checks the owner record after each scan, because a new collection may have created it since the last check. */
     private CompletableFuture<Void> deleteAll() {
-        return scan(0, Long.MAX_VALUE, names -> read(ownerKey, false).thenCompose(owner -> {
-                    isWrittenDuringRound |= owner.isPresent();
-                    return owner.isEmpty() ? requests().delete(cache, names) : completedFuture(null);
-                }))
+        return scan(
+                        0,
+                        Long.MAX_VALUE,
+                        names -> read(ownerKey, false).thenCompose(owner -> {
+                            isWrittenDuringRound |= owner.isPresent();
+                            return owner.isEmpty() ? requests().delete(cache, names) : completedFuture(null);
+                        }))
                 .thenRun(() -> isDeleted = true);
     }
 
@@ -129,7 +141,8 @@ final class CollectionSweep {
         store.flusher().start(key, Level.SERIAL, root.inlinePages());
         Reachability.Reader reader = names -> requests().readFirst(key, names, Long.MAX_VALUE);
         Reachability before = previous;
-        CompletableFuture<Reachability> marking = before == null || hasLatePage ? Reachability.of(root, reader) : before.advanceTo(root, reader);
+        CompletableFuture<Reachability> marking =
+                before == null || hasLatePage ? Reachability.of(root, reader) : before.advanceTo(root, reader);
         return marking.thenCompose(now -> deleteGarbage(before, now).thenCompose(done -> {
             previous = now;
             if (now.firstNumber() == 0) {
@@ -146,7 +159,11 @@ final class CollectionSweep {
         }
         scannedNumber = before.nextNumber();
         Function<List<PageName>, CompletableFuture<Void>> delete = names -> requests()
-                .delete(cache, names.stream().filter(name -> !before.mayUse(name) && !now.mayUse(name)).toList());
+                .delete(
+                        cache,
+                        names.stream()
+                                .filter(name -> !before.mayUse(name) && !now.mayUse(name))
+                                .toList());
         return PageRequests.inSequence(Lists.partition(before.replaced(), PageRequests.MAX_BATCH), delete)
                 .thenCompose(done -> scan(before.firstNumber(), before.nextNumber(), delete));
     }
@@ -155,17 +172,22 @@ final class CollectionSweep {
     private CompletableFuture<Void> finish(Key key, Cell.Live cell, StoredRoot root) {
         return scan(root.nextPageNumber(), Long.MAX_VALUE, names -> {
                     isWrittenDuringRound = true;
-                    return requests().step(key, LEVEL, new RootSteps.SkipNumbers(names.getLast())).thenRun(() -> {});
+                    return requests()
+                            .step(key, LEVEL, new RootSteps.SkipNumbers(names.getLast()))
+                            .thenRun(() -> {});
                 })
                 .thenRun(() -> clean = new Clean(key, cell.lastChange(), cell.expiresAtMillis(), root.totalBytes()));
     }
 
     /** Runs an action on batches of the local replica's pages whose numbers are in {@code [from, to)}. */
     private CompletableFuture<Void> scan(long from, long to, Function<List<PageName>, CompletableFuture<Void>> action) {
-        return from == to ? completedFuture(null) : scan(PageKeys.before(cache, id, from), PageKeys.before(cache, id, to), 8, action);
+        return from == to
+                ? completedFuture(null)
+                : scan(PageKeys.before(cache, id, from), PageKeys.before(cache, id, to), 8, action);
     }
 
-    private CompletableFuture<Void> scan(Key after, Key end, int limit, Function<List<PageName>, CompletableFuture<Void>> action) {
+    private CompletableFuture<Void> scan(
+            Key after, Key end, int limit, Function<List<PageName>, CompletableFuture<Void>> action) {
         CompletableFuture<Storage.ScanOutcome> scanned = new CompletableFuture<>();
         storage.scan(id.slot(), id.slot(), after, limit, outcome -> loop.execute(() -> scanned.complete(outcome)));
         return scanned.thenCompose(outcome -> {
@@ -174,12 +196,15 @@ final class CollectionSweep {
             }
             Storage.ScanOutcome.Page page = (Storage.ScanOutcome.Page) outcome;
             List<PageName> names = page.entries().stream()
-                    .filter(entry -> entry.cell() instanceof Cell.Live && entry.key().compareTo(end) < 0)
+                    .filter(entry ->
+                            entry.cell() instanceof Cell.Live && entry.key().compareTo(end) < 0)
                     .map(entry -> Objects.requireNonNull(PageKeys.nameOf(entry.key())))
                     .toList();
             CompletableFuture<Void> handled = names.isEmpty() ? completedFuture(null) : action.apply(names);
             Key last = page.more() ? page.entries().getLast().key() : end;
-            return last.compareTo(end) < 0 ? handled.thenCompose(done -> scan(last, end, PageRequests.MAX_BATCH, action)) : handled;
+            return last.compareTo(end) < 0
+                    ? handled.thenCompose(done -> scan(last, end, PageRequests.MAX_BATCH, action))
+                    : handled;
         });
     }
 

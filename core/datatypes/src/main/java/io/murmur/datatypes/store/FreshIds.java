@@ -1,13 +1,14 @@
 package io.murmur.datatypes.store;
 
-import java.util.ArrayList;
 import io.murmur.datatypes.tree.CollectionId;
+import io.murmur.model.Key;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import io.murmur.model.Key;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+
 /**
  * Issues the ids of the collections that one command creates. Each run of a change gets the same ids, so that it
  * produces the pages that an earlier run has stored. Not thread-safe.

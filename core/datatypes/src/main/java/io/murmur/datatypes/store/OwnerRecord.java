@@ -1,13 +1,14 @@
 package io.murmur.datatypes.store;
 
-import java.util.Arrays;
-import java.nio.ByteBuffer;
-import io.murmur.model.Cell;
 import io.murmur.cluster.atomic.ChangeFunction;
-import java.time.Duration;
+import io.murmur.model.Cell;
 import io.murmur.model.Key;
-import org.jspecify.annotations.Nullable;
 import io.murmur.model.Version;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Names the key that holds a collection's root. It is written before the first page, and deleted only when the root can
  * never return, so pages without an owner record are garbage. The nested types are its atomic operations, which return
@@ -23,7 +24,9 @@ public record OwnerRecord(byte[] key, long leaseEndMillis) {
 
     static OwnerRecord of(Cell.Live cell) {
         byte[] value = cell.value();
-        return new OwnerRecord(Arrays.copyOfRange(value, HEADER_BYTES, value.length), ByteBuffer.wrap(value).getLong(1));
+        return new OwnerRecord(
+                Arrays.copyOfRange(value, HEADER_BYTES, value.length),
+                ByteBuffer.wrap(value).getLong(1));
     }
 
     /** Returns the cell that replaces {@code current} when the root moves to {@code key}. */
@@ -33,7 +36,11 @@ public record OwnerRecord(byte[] key, long leaseEndMillis) {
     }
 
     private byte[] encode() {
-        return ByteBuffer.allocate(HEADER_BYTES + key.length).put(FORMAT).putLong(leaseEndMillis).put(key).array();
+        return ByteBuffer.allocate(HEADER_BYTES + key.length)
+                .put(FORMAT)
+                .putLong(leaseEndMillis)
+                .put(key)
+                .array();
     }
 
     private static ChangeFunction.Step<Boolean> put(byte[] key, long leaseEndMillis) {
@@ -44,7 +51,9 @@ public record OwnerRecord(byte[] key, long leaseEndMillis) {
     public record Create(Key key, Duration lease) implements ChangeFunction<Boolean> {
         @Override
         public Step<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
-            return current == null ? put(key.bytes(), lease.isZero() ? 0 : wallMillis + lease.toMillis()) : new Step.Keep<>(true);
+            return current == null
+                    ? put(key.bytes(), lease.isZero() ? 0 : wallMillis + lease.toMillis())
+                    : new Step.Keep<>(true);
         }
     }
 

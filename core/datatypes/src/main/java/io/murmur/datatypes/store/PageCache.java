@@ -1,10 +1,10 @@
 package io.murmur.datatypes.store;
 
+import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import org.jspecify.annotations.Nullable;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;
-import com.google.common.cache.Cache;
+import org.jspecify.annotations.Nullable;
 
 /** Caches pages, which are immutable and so need no invalidation. Thread-safe. */
 final class PageCache {
@@ -12,7 +12,8 @@ final class PageCache {
     private static final int MAX_DURABLE_NAMES = 16_384;
 
     private final Cache<PageName, byte[]> contents;
-    private final Cache<PageName, Boolean> durable = CacheBuilder.newBuilder().maximumSize(MAX_DURABLE_NAMES).build();
+    private final Cache<PageName, Boolean> durable =
+            CacheBuilder.newBuilder().maximumSize(MAX_DURABLE_NAMES).build();
 
     PageCache(long maxBytes) {
         contents = CacheBuilder.newBuilder()

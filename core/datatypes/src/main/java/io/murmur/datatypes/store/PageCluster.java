@@ -1,18 +1,19 @@
 package io.murmur.datatypes.store;
 
+import io.murmur.cluster.Loop;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.ChangeFunction;
-import io.murmur.protocol.ClientReply;
-import io.murmur.protocol.ClientRequest;
-import java.util.function.Consumer;
-import java.util.concurrent.Executor;
+import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.model.Key;
 import io.murmur.model.Level;
-import java.util.List;
-import io.murmur.cluster.Loop;
-import org.jspecify.annotations.Nullable;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Origin;
-import io.murmur.cluster.atomic.TransactionFunction;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
 /** The cluster operations that a {@link PageStore} uses. Thread-safe. Times are on the monotonic clock. */
 public interface PageCluster {
     /** Returns the cluster version of the current ring. */
@@ -32,11 +33,22 @@ public interface PageCluster {
 
     /** Runs a client's atomic operation, at most once per {@code origin} if that is not null. */
     <R> void change(
-            Key key, Level level, long sinceNanos, long deadlineNanos, @Nullable Origin origin,
-            ChangeFunction<R> function, Executor callerLoop, Consumer<CasOutcome<R>> callback);
+            Key key,
+            Level level,
+            long sinceNanos,
+            long deadlineNanos,
+            @Nullable Origin origin,
+            ChangeFunction<R> function,
+            Executor callerLoop,
+            Consumer<CasOutcome<R>> callback);
 
     /** Runs a client's transaction on sorted and distinct keys. */
     <R> void changeAll(
-            List<Key> keys, Level level, long sinceNanos, long deadlineNanos,
-            TransactionFunction<R> function, Executor callerLoop, Consumer<CasOutcome<R>> callback);
+            List<Key> keys,
+            Level level,
+            long sinceNanos,
+            long deadlineNanos,
+            TransactionFunction<R> function,
+            Executor callerLoop,
+            Consumer<CasOutcome<R>> callback);
 }

@@ -1,13 +1,14 @@
 package io.murmur.datatypes.store;
 
-import java.util.concurrent.CompletionException;
 import io.murmur.datatypes.tree.DamagedCollectionException;
-import io.murmur.protocol.Failure;
+import io.murmur.datatypes.tree.PageName;
 import io.murmur.model.Key;
+import io.murmur.protocol.Failure;
+import io.murmur.quorum.common.QuorumFailures;
+import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import io.murmur.datatypes.tree.PageName;
-import io.murmur.quorum.common.QuorumFailures;
+
 /** Carries a {@link Failure} through a chain of futures. Has no stack trace. */
 final class PageException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -21,12 +22,14 @@ final class PageException extends RuntimeException {
     }
 
     static PageException missing(Key key, PageName name) {
-        return new PageException(damaged("page " + name.number() + " of the collection '" + key + "' is missing or damaged"));
+        return new PageException(
+                damaged("page " + name.number() + " of the collection '" + key + "' is missing or damaged"));
     }
 
     private static Failure damaged(String detail) {
         return new Failure.StorageFailed(
-                detail + "; run 'murmur repair', and if the error remains, restore or delete the key", Failure.Effect.NONE);
+                detail + "; run 'murmur repair', and if the error remains, restore or delete the key",
+                Failure.Effect.NONE);
     }
 
     /** Returns the failure to report. It has no effect, because only a committed root makes pages visible. */
@@ -36,6 +39,9 @@ final class PageException extends RuntimeException {
             return QuorumFailures.withoutEffect(exception.failure);
         }
         LOG.error("cannot process the pages of a collection", thrown);
-        return damaged(cause instanceof DamagedCollectionException ? String.valueOf(cause.getMessage()) : String.valueOf(cause));
+        return damaged(
+                cause instanceof DamagedCollectionException
+                        ? String.valueOf(cause.getMessage())
+                        : String.valueOf(cause));
     }
 }

@@ -1,21 +1,22 @@
 package io.murmur.datatypes.store;
 
-import io.murmur.datatypes.tree.CollectionId;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.time.Duration;
-import java.util.HashMap;
-import io.murmur.model.Key;
-import io.murmur.model.Level;
-import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import io.murmur.cluster.Loop;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
+import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * Writes the inline pages of committed roots as cells. The next change through this node then drops the inline copies,
  * or else a rewrite does. A failed flush loses nothing, and the next change or sweep repeats it. Thread-safe.
@@ -47,7 +48,9 @@ final class PageFlusher {
         }
         Target target = new Target(key, pages.getFirst().name().collection(), serial);
         return CompletableFuture.completedFuture(pages)
-                .thenComposeAsync(all -> flushes.computeIfAbsent(target, Flush::new).add(all), store.cluster().loopOf(key)::run);
+                .thenComposeAsync(
+                        all -> flushes.computeIfAbsent(target, Flush::new).add(all),
+                        store.cluster().loopOf(key)::run);
     }
 
     /** The recent flushes of one collection. Confined to its key's event loop. */
@@ -68,20 +71,25 @@ final class PageFlusher {
             lastUseNanos = store.clock().monotonicNanos();
             inFlight.values().removeIf(CompletableFuture::isDone);
             List<Page> unwritten = pages.stream()
-                    .filter(page -> !inFlight.containsKey(page.name()) && !store.cache().isDurable(page.name()))
+                    .filter(page ->
+                            !inFlight.containsKey(page.name()) && !store.cache().isDurable(page.name()))
                     .toList();
             if (!unwritten.isEmpty()) {
                 CompletableFuture<Void> written = write(unwritten);
                 unwritten.forEach(page -> inFlight.put(page.name(), written));
             }
-            return CompletableFuture.allOf(pages.stream().map(page -> inFlight.get(page.name()))
-                    .filter(Objects::nonNull).distinct().toArray(CompletableFuture<?>[]::new));
+            return CompletableFuture.allOf(pages.stream()
+                    .map(page -> inFlight.get(page.name()))
+                    .filter(Objects::nonNull)
+                    .distinct()
+                    .toArray(CompletableFuture<?>[]::new));
         }
 
         private CompletableFuture<Void> write(List<Page> pages) {
             PageRequests requests = PageRequests.inBackground(store, loop);
             if (owner == null || owner.isCompletedExceptionally()) {
-                owner = requests.changeOwner(target.key, target.id, target.serial, new OwnerRecord.Create(target.key, Duration.ZERO));
+                owner = requests.changeOwner(
+                        target.key, target.id, target.serial, new OwnerRecord.Create(target.key, Duration.ZERO));
             }
             return owner.thenCompose(exists -> requests.write(target.key.cache(), target.serial, pages));
         }

@@ -1,13 +1,14 @@
 package io.murmur.datatypes.store;
 
-import java.nio.ByteBuffer;
 import com.google.common.primitives.Bytes;
 import io.murmur.datatypes.tree.CollectionId;
+import io.murmur.datatypes.tree.PageName;
 import io.murmur.model.CompanionCache;
 import io.murmur.model.Key;
-import org.jspecify.annotations.Nullable;
-import io.murmur.datatypes.tree.PageName;
 import io.murmur.model.ReservedKey;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Names the cells of a collection in the companion of its cache. They are adjacent in the home slot: first the owner
  * record, and then the pages by number.
@@ -35,8 +36,13 @@ public final class PageKeys {
 
     /** Returns a key that directly precedes the pages with this number. */
     static Key before(String cache, CollectionId id, long number) {
-        return key(cache, id.slot(),
-                ByteBuffer.allocate(CollectionId.BYTES + Long.BYTES).put(id.bytes()).putLong(number).array());
+        return key(
+                cache,
+                id.slot(),
+                ByteBuffer.allocate(CollectionId.BYTES + Long.BYTES)
+                        .put(id.bytes())
+                        .putLong(number)
+                        .array());
     }
 
     private static Key key(String cache, int slot, byte[] suffix) {
@@ -51,7 +57,9 @@ public final class PageKeys {
 
     /** Returns the collection of a page or an owner record, or null for any other key. */
     public static @Nullable CollectionId collectionOf(Key key) {
-        return hasSuffix(key, PageName.BYTES) || hasSuffix(key, CollectionId.BYTES) ? CollectionId.read(suffix(key)) : null;
+        return hasSuffix(key, PageName.BYTES) || hasSuffix(key, CollectionId.BYTES)
+                ? CollectionId.read(suffix(key))
+                : null;
     }
 
     private static boolean hasSuffix(Key key, int length) {

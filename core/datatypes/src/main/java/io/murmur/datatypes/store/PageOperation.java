@@ -1,30 +1,31 @@
 package io.murmur.datatypes.store;
 
-import io.murmur.model.ring.ClusterVersion;
-import io.murmur.model.Limits;
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.model.Cell;
 import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.datatypes.tree.CollectionId;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import io.murmur.datatypes.tree.DamagedCollectionException;
-import java.time.Duration;
-import java.util.concurrent.Executor;
-import io.murmur.protocol.Failure;
-import java.util.function.Function;
-import io.murmur.model.Key;
-import io.murmur.model.Level;
-import java.util.List;
 import io.murmur.datatypes.tree.MissingPages;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import io.murmur.protocol.Origin;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.PageName;
-import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.datatypes.tree.TreeShape;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.Limits;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Origin;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Gives one command access to large collections. Its functions are synchronous, and let {@link MissingPages} propagate.
  * The operation then changes nothing, fetches the pages and runs the function again.
@@ -51,7 +52,9 @@ public final class PageOperation {
         return new PageContext() {
             @Override
             public TreeShape shape() {
-                return store.cluster().version() >= ClusterVersion.V3 ? store.settings().shape() : store.settings().shape().withoutPaging();
+                return store.cluster().version() >= ClusterVersion.V3
+                        ? store.settings().shape()
+                        : store.settings().shape().withoutPaging();
             }
 
             @Override
@@ -74,8 +77,14 @@ public final class PageOperation {
      *
      * @param origin the identity of the operation if its client may retry it, otherwise null
      */
-    public <R> void change(Key key, Level level, long sinceNanos, long deadlineNanos, @Nullable Origin origin,
-            ChangeFunction<R> function, Consumer<CasOutcome<R>> callback) {
+    public <R> void change(
+            Key key,
+            Level level,
+            long sinceNanos,
+            long deadlineNanos,
+            @Nullable Origin origin,
+            ChangeFunction<R> function,
+            Consumer<CasOutcome<R>> callback) {
         new PagedChange<R>(this, level, deadlineNanos, callback) {
             @Override
             void submit() {
@@ -89,8 +98,13 @@ public final class PageOperation {
      *
      * @param keys the keys, sorted and distinct
      */
-    public <R> void changeAll(List<Key> keys, Level level, long sinceNanos, long deadlineNanos,
-            TransactionFunction<R> function, Consumer<CasOutcome<R>> callback) {
+    public <R> void changeAll(
+            List<Key> keys,
+            Level level,
+            long sinceNanos,
+            long deadlineNanos,
+            TransactionFunction<R> function,
+            Consumer<CasOutcome<R>> callback) {
         new PagedChange<R>(this, level, deadlineNanos, callback) {
             @Override
             void submit() {
@@ -103,7 +117,11 @@ public final class PageOperation {
      * Applies a pure function to a cell that the caller has read. Completes synchronously if no page must be fetched. If
      * the cell is so old that a page has been deleted, the function receives the key's current value instead.
      */
-    public <R> void read(Key key, Cell.@Nullable Live cell, long deadlineNanos, Function<Cell.@Nullable Live, R> reader,
+    public <R> void read(
+            Key key,
+            Cell.@Nullable Live cell,
+            long deadlineNanos,
+            Function<Cell.@Nullable Live, R> reader,
             Consumer<CasOutcome<R>> callback) {
         CasOutcome<R> outcome;
         try {
@@ -113,8 +131,10 @@ public final class PageOperation {
         } catch (MissingPages missing) {
             PageRequests requests = requests(deadlineNanos);
             requests.whenDone(
-                    pinned().fetch(missing.names(), requests).thenCompose(areFound ->
-                            areFound ? CompletableFuture.completedFuture(Optional.ofNullable(cell)) : requests.step(key, Level.EACH_QUORUM, new RootSteps.Read(false))),
+                    pinned().fetch(missing.names(), requests)
+                            .thenCompose(areFound -> areFound
+                                    ? CompletableFuture.completedFuture(Optional.ofNullable(cell))
+                                    : requests.step(key, Level.EACH_QUORUM, new RootSteps.Read(false))),
                     current -> read(key, current.orElse(null), deadlineNanos, reader, callback),
                     failure -> callback.accept(new CasOutcome.Failed<>(failure)));
             return;
@@ -153,14 +173,16 @@ public final class PageOperation {
      *
      * @param callback receives null on success
      */
-    public void writePages(Key key, Level serial, List<Page> pages, long deadlineNanos, Consumer<@Nullable Failure> callback) {
+    public void writePages(
+            Key key, Level serial, List<Page> pages, long deadlineNanos, Consumer<@Nullable Failure> callback) {
         PageRequests requests = requests(deadlineNanos);
-if (store.cluster().isFull(key)) {
-callback.accept(new Failure.CacheFull(key.cache()));
-return;
-}
+        if (store.cluster().isFull(key)) {
+            callback.accept(new Failure.CacheFull(key.cache()));
+            return;
+        }
         CollectionId id = pages.getFirst().name().collection();
-        report(requests,
+        report(
+                requests,
                 requests.renewUpload(key, id, serial, store.settings().uploadLease())
                         .thenCompose(done -> requests.write(key.cache(), serial, pages)),
                 callback);
@@ -170,7 +192,8 @@ return;
      * Reads pages of one collection in the given order, without caching them, and fails if one is missing. Returns only
      * the first pages if they exceed about 8 MiB.
      */
-    public void readPages(Key key, List<PageName> names, long deadlineNanos, Consumer<CasOutcome<List<Page>>> callback) {
+    public void readPages(
+            Key key, List<PageName> names, long deadlineNanos, Consumer<CasOutcome<List<Page>>> callback) {
         PageRequests requests = requests(deadlineNanos);
         reportResult(requests, requests.readFirst(key, names, Limits.VALUE_CEILING_BYTES), callback);
     }
@@ -180,17 +203,26 @@ return;
      *
      * @param callback receives null on success
      */
-    public void retain(Key key, Level serial, CollectionId id, Duration duration, long deadlineNanos, Consumer<@Nullable Failure> callback) {
+    public void retain(
+            Key key,
+            Level serial,
+            CollectionId id,
+            Duration duration,
+            long deadlineNanos,
+            Consumer<@Nullable Failure> callback) {
         PageRequests requests = requests(deadlineNanos);
         report(requests, requests.changeOwner(key, id, serial, new OwnerRecord.Retain(duration)), callback);
     }
 
-    private static void report(PageRequests requests, CompletableFuture<?> future, Consumer<@Nullable Failure> callback) {
+    private static void report(
+            PageRequests requests, CompletableFuture<?> future, Consumer<@Nullable Failure> callback) {
         requests.whenDone(future, done -> callback.accept(null), callback::accept);
     }
 
-    private static <R> void reportResult(PageRequests requests, CompletableFuture<R> future, Consumer<CasOutcome<R>> callback) {
-        requests.whenDone(future,
+    private static <R> void reportResult(
+            PageRequests requests, CompletableFuture<R> future, Consumer<CasOutcome<R>> callback) {
+        requests.whenDone(
+                future,
                 result -> callback.accept(new CasOutcome.Done<>(result, null, 0)),
                 failure -> callback.accept(new CasOutcome.Failed<>(failure)));
     }

@@ -1,32 +1,33 @@
 package io.murmur.datatypes.store;
 
-import java.util.function.BooleanSupplier;
-import java.util.Objects;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.ArrayList;
-import java.util.function.BiFunction;
-import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.model.Cell;
-import io.murmur.cluster.atomic.ChangeFunction;
-import io.murmur.protocol.ClientReply;
-import io.murmur.protocol.ClientRequest;
-import java.util.Collection;
-import io.murmur.datatypes.tree.CollectionId;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import java.time.Duration;
-import java.util.concurrent.Executor;
-import io.murmur.protocol.Failure;
-import java.util.function.Function;
-import io.murmur.model.Key;
-import io.murmur.model.Level;
-import java.util.List;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import com.google.common.collect.Lists;
-import java.util.Optional;
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;
-import static java.util.concurrent.CompletableFuture.completedFuture;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Reads and writes pages and owner records with a common deadline. Futures complete on the given event loop, and fail
@@ -40,7 +41,8 @@ record PageRequests(PageStore store, Executor loop, long deadlineNanos) {
     private static final Duration BACKGROUND_TIMEOUT = Duration.ofSeconds(4);
 
     /** Any copy with the right checksum is correct. Only the last level intersects every kind of majority. */
-    private static final List<Level> READ_LEVELS = List.of(Level.LOCAL_ONE, Level.LOCAL_QUORUM, Level.QUORUM, Level.EACH_QUORUM);
+    private static final List<Level> READ_LEVELS =
+            List.of(Level.LOCAL_ONE, Level.LOCAL_QUORUM, Level.QUORUM, Level.EACH_QUORUM);
 
     /** Returns requests for which no client waits. */
     static PageRequests inBackground(PageStore store, Executor loop) {
@@ -55,13 +57,17 @@ record PageRequests(PageStore store, Executor loop, long deadlineNanos) {
     CompletableFuture<List<Page>> readFirst(Key key, List<PageName> names, long maxBytes) {
         Map<PageName, Page> found = new HashMap<>();
         BooleanSupplier isEnough = () -> bytesOf(found.values()) > maxBytes && found.containsKey(names.getFirst());
-        return read(key.cache(), names, page -> found.put(page.name(), page), isEnough).thenApply(done -> {
-            List<Page> first = names.stream().map(found::get).takeWhile(Objects::nonNull).toList();
-            if (first.size() < names.size() && !isEnough.getAsBoolean()) {
-                throw PageException.missing(key, names.get(first.size()));
-            }
-            return first;
-        });
+        return read(key.cache(), names, page -> found.put(page.name(), page), isEnough)
+                .thenApply(done -> {
+                    List<Page> first = names.stream()
+                            .map(found::get)
+                            .takeWhile(Objects::nonNull)
+                            .toList();
+                    if (first.size() < names.size() && !isEnough.getAsBoolean()) {
+                        throw PageException.missing(key, names.get(first.size()));
+                    }
+                    return first;
+                });
     }
 
     static long bytesOf(Collection<Page> pages) {
@@ -73,7 +79,8 @@ record PageRequests(PageStore store, Executor loop, long deadlineNanos) {
         return inSequence(Lists.partition(names, MAX_BATCH), batch -> read(cache, batch, 0, onPage, isEnough));
     }
 
-    private CompletableFuture<Void> read(String cache, List<PageName> names, int attempt, Consumer<Page> onPage, BooleanSupplier isEnough) {
+    private CompletableFuture<Void> read(
+            String cache, List<PageName> names, int attempt, Consumer<Page> onPage, BooleanSupplier isEnough) {
         if (names.isEmpty() || attempt == READ_LEVELS.size() || isEnough.getAsBoolean()) {
             return completedFuture(null);
         }
@@ -83,7 +90,9 @@ record PageRequests(PageStore store, Executor loop, long deadlineNanos) {
             for (int index = 0; index < names.size(); index++) {
                 PageName name = names.get(index);
                 ClientReply.Result result = results.get(index);
-                if (result instanceof ClientReply.Value value && value.cell() != null && name.matches(value.cell().value())) {
+                if (result instanceof ClientReply.Value value
+                        && value.cell() != null
+                        && name.matches(value.cell().value())) {
                     store.add(PageCounter.FETCHED, 1);
                     onPage.accept(new Page(name, value.cell().value()));
                 } else if (result.equals(ClientReply.Failed.REPLY_FULL)) {
@@ -116,7 +125,9 @@ record PageRequests(PageStore store, Executor loop, long deadlineNanos) {
     /** Writes pages to at least the majority of a serial level. Their owner record must exist. */
     CompletableFuture<Void> write(String cache, Level serial, List<Page> pages) {
         Level majority = serial.equals(Level.LOCAL_SERIAL) ? Level.LOCAL_QUORUM : Level.QUORUM;
-        return inSequence(batches(pages), batch -> inAllRegionsOr(majority, (requests, level) -> requests.put(cache, level, batch)));
+        return inSequence(
+                batches(pages),
+                batch -> inAllRegionsOr(majority, (requests, level) -> requests.put(cache, level, batch)));
     }
 
     private static List<List<Page>> batches(List<Page> pages) {
@@ -137,7 +148,9 @@ record PageRequests(PageStore store, Executor loop, long deadlineNanos) {
         List<ClientRequest.Entry> entries = pages.stream()
                 .map(page -> new ClientRequest.Entry(PageKeys.of(cache, page.name()), page.content()))
                 .toList();
-        return call(entries.getFirst().key(), new ClientRequest.PutAll(0, 0, deadlineNanos, entries, ClientRequest.TTL_NONE, level))
+        return call(
+                        entries.getFirst().key(),
+                        new ClientRequest.PutAll(0, 0, deadlineNanos, entries, ClientRequest.TTL_NONE, level))
                 .thenAccept(results -> {
                     results.forEach(PageRequests::requireSuccess);
                     pages.forEach(store.cache()::putDurable);
@@ -160,7 +173,8 @@ record PageRequests(PageStore store, Executor loop, long deadlineNanos) {
 
     /** Applies an idempotent operation to the owner record of the collection at {@code key}. */
     CompletableFuture<Boolean> changeOwner(Key key, CollectionId id, Level serial, ChangeFunction<Boolean> change) {
-        return inAllRegionsOr(serial, (requests, level) -> requests.step(PageKeys.owner(key.cache(), id), level, change));
+        return inAllRegionsOr(
+                serial, (requests, level) -> requests.step(PageKeys.owner(key.cache(), id), level, change));
     }
 
     /** Replaces the lease of an upload, or fails if its pages may have been deleted. */
@@ -183,14 +197,20 @@ record PageRequests(PageStore store, Executor loop, long deadlineNanos) {
     }
 
     /** Tries a write in every region first, so that a region that receives a root already has its pages. */
-    private <T> CompletableFuture<T> inAllRegionsOr(Level fallback, BiFunction<PageRequests, Level, CompletableFuture<T>> write) {
-        PageRequests first = new PageRequests(store, loop, deadlineNanos - remainingTime().toNanos() / 2);
+    private <T> CompletableFuture<T> inAllRegionsOr(
+            Level fallback, BiFunction<PageRequests, Level, CompletableFuture<T>> write) {
+        PageRequests first =
+                new PageRequests(store, loop, deadlineNanos - remainingTime().toNanos() / 2);
         return write.apply(first, Level.EACH_QUORUM).exceptionallyCompose(failure -> write.apply(this, fallback));
     }
 
     private CompletableFuture<List<ClientReply.Result>> call(Key key, ClientRequest request) {
         CompletableFuture<List<ClientReply.Result>> results = new CompletableFuture<>();
-        store.cluster().call(key, request, reply -> loop.execute(() -> results.complete(((ClientReply.Many) reply).results())));
+        store.cluster()
+                .call(
+                        key,
+                        request,
+                        reply -> loop.execute(() -> results.complete(((ClientReply.Many) reply).results())));
         return results;
     }
 

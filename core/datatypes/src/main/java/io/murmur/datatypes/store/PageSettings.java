@@ -1,7 +1,8 @@
 package io.murmur.datatypes.store;
 
-import java.time.Duration;
 import io.murmur.datatypes.tree.TreeShape;
+import java.time.Duration;
+
 /**
  * Settings of a {@link PageStore}.
  *

@@ -1,15 +1,16 @@
 package io.murmur.datatypes.store;
 
-import java.util.concurrent.atomic.AtomicLong;
-import io.murmur.model.Clock;
-import io.murmur.datatypes.tree.CollectionId;
-import java.util.concurrent.Executor;
 import com.google.common.hash.Hashing;
+import io.murmur.datatypes.tree.CollectionId;
+import io.murmur.model.Clock;
 import io.murmur.model.Key;
-import java.util.List;
-import java.util.concurrent.atomic.LongAdder;
 import io.murmur.model.NodeId;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
+
 /** Stores the pages of large collections in the cluster. Each node has one. Thread-safe. */
 public final class PageStore {
     private final PageSettings settings;
@@ -19,7 +20,8 @@ public final class PageStore {
     private final PageFlusher flusher = new PageFlusher(this);
     private final long processId;
     private final AtomicLong lastId = new AtomicLong();
-    private final List<LongAdder> counters = Stream.generate(LongAdder::new).limit(PageCounter.values().length).toList();
+    private final List<LongAdder> counters =
+            Stream.generate(LongAdder::new).limit(PageCounter.values().length).toList();
 
     /** Creates the store of the node {@code self}. */
     public PageStore(PageSettings settings, PageCluster cluster, Clock clock, NodeId self) {
@@ -27,8 +29,14 @@ public final class PageStore {
         this.cluster = cluster;
         this.clock = clock;
         this.cache = new PageCache(settings.cacheBytes());
-        this.processId = Hashing.sha256().newHasher().putLong(self.high()).putLong(self.low())
-                .putLong(clock.wallMillis()).putLong(clock.monotonicNanos()).hash().asLong();
+        this.processId = Hashing.sha256()
+                .newHasher()
+                .putLong(self.high())
+                .putLong(self.low())
+                .putLong(clock.wallMillis())
+                .putLong(clock.monotonicNanos())
+                .hash()
+                .asLong();
     }
 
     /** Creates the page access of one command, whose callbacks run on {@code callerLoop}. */
@@ -49,7 +57,7 @@ public final class PageStore {
         return new CollectionId(key.slot(), processId, lastId.incrementAndGet());
     }
 
-PageSettings settings() {
+    PageSettings settings() {
         return settings;
     }
 

@@ -1,28 +1,29 @@
 package io.murmur.datatypes.store;
 
-import java.util.ArrayDeque;
-import io.murmur.model.Cell;
 import io.murmur.cluster.CellObserver;
-import io.murmur.model.ClearMark;
-import io.murmur.model.ring.ClusterVersion;
-import io.murmur.datatypes.tree.CollectionId;
-import java.util.Deque;
-import java.time.Duration;
-import java.util.HashMap;
-import io.murmur.model.Key;
-import java.util.LinkedHashMap;
-import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import io.murmur.cluster.Loop;
-import java.util.Map;
+import io.murmur.datatypes.tree.CollectionId;
+import io.murmur.model.Cell;
+import io.murmur.model.ClearMark;
+import io.murmur.model.Key;
 import io.murmur.model.NodeId;
-import org.jspecify.annotations.Nullable;
+import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.model.ring.Ring;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumSettings;
-import io.murmur.model.ring.Ring;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
-import io.murmur.model.Version;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * Schedules a {@link CollectionSweep} for the collections of one shard's partitions in which this node is the first live
  * replica. It learns of them from local writes. A {@link CollectionCensus} finds the others: those of a partition that it
@@ -183,9 +184,12 @@ public final class PageSweeper implements CellObserver {
             changed.wake();
         } else if (ClearMark.isKey(key)) {
             String cache = ClearMark.cacheOf(key.cache());
-            for (Tracked tracked : partitions.getOrDefault(partitionOf(key), Map.of()).values()) {
+            for (Tracked tracked :
+                    partitions.getOrDefault(partitionOf(key), Map.of()).values()) {
                 CollectionSweep.Clean root = tracked.clean;
-                if (root != null && root.key().cache().equals(cache) && !root.lastChange().isAfter(version)) {
+                if (root != null
+                        && root.key().cache().equals(cache)
+                        && !root.lastChange().isAfter(version)) {
                     tracked.wake();
                 }
             }
@@ -212,7 +216,8 @@ public final class PageSweeper implements CellObserver {
         }
 
         private void runAfter(long millis) {
-            dueNanos = store.clock().monotonicNanos() + Duration.ofMillis(millis).toNanos();
+            dueNanos =
+                    store.clock().monotonicNanos() + Duration.ofMillis(millis).toNanos();
         }
 
         /** Makes a clean collection due. Any other must wait for its grace period. */

@@ -1,32 +1,32 @@
 package io.murmur.datatypes.store;
 
-import java.util.ArrayList;
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.model.Cell;
 import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.cluster.atomic.TransactionFunction.Changed;
+import io.murmur.datatypes.store.RootAdmission.Placed;
 import io.murmur.datatypes.tree.CollectionId;
-import java.util.Collections;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import io.murmur.protocol.Failure;
-import java.util.HashMap;
-import java.util.HashSet;
+import io.murmur.datatypes.tree.MissingPages;
+import io.murmur.datatypes.tree.Page;
+import io.murmur.datatypes.tree.StoredRoot;
+import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Level;
+import io.murmur.model.TagGeneration;
+import io.murmur.model.TypedValue;
+import io.murmur.protocol.Failure;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import io.murmur.datatypes.tree.MissingPages;
-import org.jspecify.annotations.Nullable;
-import io.murmur.datatypes.tree.Page;
 import java.util.Set;
-import io.murmur.datatypes.tree.StoredRoot;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
-import io.murmur.model.TagGeneration;
-import io.murmur.cluster.atomic.TransactionFunction;
-import io.murmur.model.TypedValue;
-import io.murmur.cluster.atomic.TransactionFunction.Changed;
-import io.murmur.datatypes.store.RootAdmission.Placed;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Submits an atomic operation or a transaction until it is no longer postponed, and then flushes its new pages.
@@ -62,7 +62,8 @@ abstract class PagedChange<R> implements Consumer<CasOutcome<Object>> {
         if (outcome instanceof CasOutcome.Done<Object> done && done.result() instanceof Postponed postponed) {
             requests().whenDone(postponed.startWork(), ignored -> resubmit(), this::fail);
         } else if (outcome instanceof CasOutcome.Done<Object> done && done.result() instanceof WithPages committed) {
-            committed.unflushed.forEach((key, pages) -> requests().store().flusher().start(key, level, pages));
+            committed.unflushed.forEach(
+                    (key, pages) -> requests().store().flusher().start(key, level, pages));
             complete(new CasOutcome.Done<>((R) committed.result, done.version(), done.holders()));
         } else {
             complete((CasOutcome<R>) outcome);
@@ -122,7 +123,8 @@ abstract class PagedChange<R> implements Consumer<CasOutcome<Object>> {
         };
     }
 
-    private Changed<Object> run(List<Key> keys, TransactionFunction<Object> function, List<Cell> current, long wallMillis) {
+    private Changed<Object> run(
+            List<Key> keys, TransactionFunction<Object> function, List<Cell> current, long wallMillis) {
         try {
             Changed<Object> changed = function.apply(current, wallMillis);
             TransactionFunction.Extension<Object> more = changed.extension();
@@ -154,7 +156,8 @@ abstract class PagedChange<R> implements Consumer<CasOutcome<Object>> {
             }
             Key key = keys.get(index);
             Placed previous = before.get(root.id());
-            if (!ids.add(root.id()) || (previous != null && !previous.key().cache().equals(key.cache()))) {
+            if (!ids.add(root.id())
+                    || (previous != null && !previous.key().cache().equals(key.cache()))) {
                 throw new PageException(new Failure.BadRequest("the collection '" + key
                         + "' cannot share its pages with another key or cache; copy its elements instead"));
             }
@@ -162,7 +165,8 @@ abstract class PagedChange<R> implements Consumer<CasOutcome<Object>> {
                 newOwners.put(PageKeys.owner(key.cache(), root.id()), key);
             }
             if (next.get(index) != current.get(index) && next.get(index) instanceof Cell.Live live) {
-                byte[] value = admission().admit(new Placed(key, root), live.value(), current.get(index), previous, unflushed);
+                byte[] value =
+                        admission().admit(new Placed(key, root), live.value(), current.get(index), previous, unflushed);
                 next.set(index, new Cell.Live(live.version(), live.expiresAtMillis(), value, live.lastChange()));
             }
         }
@@ -170,7 +174,9 @@ abstract class PagedChange<R> implements Consumer<CasOutcome<Object>> {
         if (newOwners.isEmpty()) {
             return new Changed<>(next, result);
         }
-        List<Key> all = Stream.concat(keys.stream(), newOwners.keySet().stream()).sorted().toList();
+        List<Key> all = Stream.concat(keys.stream(), newOwners.keySet().stream())
+                .sorted()
+                .toList();
         return Changed.needing(all, (cells, now) -> {
             List<Cell> merged = new ArrayList<>(cells);
             for (int index = 0; index < all.size(); index++) {

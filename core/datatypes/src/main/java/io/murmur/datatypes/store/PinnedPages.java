@@ -1,20 +1,21 @@
 package io.murmur.datatypes.store;
 
 import io.murmur.datatypes.tree.CollectionId;
-import java.util.stream.Collectors;
-import java.util.concurrent.CompletableFuture;
+import io.murmur.datatypes.tree.Page;
+import io.murmur.datatypes.tree.PageName;
+import io.murmur.model.Key;
 import io.murmur.protocol.Failure;
 import java.util.HashMap;
 import java.util.HashSet;
-import io.murmur.model.Key;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
-import io.murmur.datatypes.tree.Page;
-import io.murmur.datatypes.tree.PageName;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
 /** The pages that one command has used. They stay in memory, so that every rerun gets further. Not thread-safe. */
 final class PinnedPages {
     private final PageStore store;
@@ -59,16 +60,22 @@ final class PinnedPages {
             store.add(PageCounter.MISSING, 1);
             return CompletableFuture.failedFuture(PageException.missing(keyOf(names.getFirst()), names.getFirst()));
         }
-        Map<CollectionId, List<PageName>> byCollection = names.stream().distinct()
+        Map<CollectionId, List<PageName>> byCollection = names.stream()
+                .distinct()
                 .collect(Collectors.groupingBy(PageName::collection, LinkedHashMap::new, Collectors.toList()));
-        return PageRequests.inSequence(byCollection.values(), group -> requests.read(keyOf(group.getFirst()).cache(), group, this::add, () -> false))
-                .thenApply(done -> !notFound.addAll(names.stream().filter(name -> !contents.containsKey(name)).toList()));
+        return PageRequests.inSequence(
+                        byCollection.values(),
+                        group -> requests.read(keyOf(group.getFirst()).cache(), group, this::add, () -> false))
+                .thenApply(done -> !notFound.addAll(names.stream()
+                        .filter(name -> !contents.containsKey(name))
+                        .toList()));
     }
 
     private void add(Page page) {
         if (!tryPin(page.name(), page.content())) {
-            throw new PageException(new Failure.BadRequest("the command reads more than " + (PageOperation.MAX_BYTES >> 20)
-                    + " MiB of '" + keyOf(page.name()) + "'; use a scan or smaller ranges"));
+            throw new PageException(
+                    new Failure.BadRequest("the command reads more than " + (PageOperation.MAX_BYTES >> 20)
+                            + " MiB of '" + keyOf(page.name()) + "'; use a scan or smaller ranges"));
         }
         store.cache().put(page.name(), page.content());
     }

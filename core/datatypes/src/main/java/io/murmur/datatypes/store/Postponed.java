@@ -2,6 +2,7 @@ package io.murmur.datatypes.store;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+
 /** Ends a run of a change without an effect, because other work must be done first. Has no stack trace. */
 final class Postponed extends RuntimeException {
     private static final long serialVersionUID = 1L;

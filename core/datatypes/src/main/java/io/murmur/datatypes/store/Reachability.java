@@ -1,18 +1,19 @@
 package io.murmur.datatypes.store;
 
+import io.murmur.datatypes.tree.Page;
+import io.murmur.datatypes.tree.PageName;
+import io.murmur.datatypes.tree.StoredRoot;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.concurrent.CompletableFuture;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import io.murmur.datatypes.tree.Page;
-import io.murmur.datatypes.tree.PageName;
-import java.util.function.Predicate;
 import java.util.Set;
-import io.murmur.datatypes.tree.StoredRoot;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
 /**
  * Determines which pages were garbage when a root was current. A later root can add only pages with higher numbers, so
  * they remain garbage. Given an earlier root, only the subtrees that differ are read. Not thread-safe.
@@ -57,8 +58,10 @@ final class Reachability {
         };
         return walk(later, reader, mark)
                 .thenCompose(done -> walk(root, reader, name -> !shared.remove(name) && next.replaced.add(name)))
-                .handle((done, failure) -> failure == null && shared.isEmpty() && later.nextPageNumber() >= next.firstNumber)
-                .thenCompose(isDescendant -> isDescendant ? CompletableFuture.completedFuture(next) : of(later, reader));
+                .handle((done, failure) ->
+                        failure == null && shared.isEmpty() && later.nextPageNumber() >= next.firstNumber)
+                .thenCompose(
+                        isDescendant -> isDescendant ? CompletableFuture.completedFuture(next) : of(later, reader));
     }
 
     /** Passes the pages of a root to a visitor, which returns whether to visit their children. */
@@ -68,7 +71,8 @@ final class Reachability {
         return walk(new ArrayDeque<>(root.references()), inline, reader, visitor);
     }
 
-    private static CompletableFuture<Void> walk(Deque<PageName> pending, Map<PageName, Page> inline, Reader reader, Predicate<PageName> visitor) {
+    private static CompletableFuture<Void> walk(
+            Deque<PageName> pending, Map<PageName, Page> inline, Reader reader, Predicate<PageName> visitor) {
         List<PageName> batch = new ArrayList<>();
         while (!pending.isEmpty() && batch.size() < PageRequests.MAX_BATCH) {
             PageName name = pending.removeLast();

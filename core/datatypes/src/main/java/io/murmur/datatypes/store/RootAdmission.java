@@ -1,22 +1,24 @@
 package io.murmur.datatypes.store;
 
-import io.murmur.model.Cell;
-import io.murmur.model.TypedValue;
 import static io.murmur.datatypes.store.PageRequests.bytesOf;
+
 import io.murmur.datatypes.tree.CollectionId;
-import java.util.concurrent.CompletableFuture;
+import io.murmur.datatypes.tree.Page;
+import io.murmur.datatypes.tree.PageName;
+import io.murmur.datatypes.tree.StoredRoot;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.Failure;
 import java.util.HashMap;
 import java.util.HashSet;
-import io.murmur.model.Key;
-import io.murmur.model.Level;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import io.murmur.datatypes.tree.Page;
-import io.murmur.datatypes.tree.PageName;
 import java.util.Set;
-import io.murmur.datatypes.tree.StoredRoot;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
 /** Decides whether the roots of one change can be committed, and keeps them small. Not thread-safe. */
 final class RootAdmission {
     private final PageOperation operation;
@@ -49,9 +51,9 @@ final class RootAdmission {
      * @throws PageException if the change is too large, or the cache is full
      */
     byte[] admit(Placed next, byte[] value, Cell replaced, @Nullable Placed previous, Map<Key, List<Page>> unflushed) {
-if (store.cluster().isFull(next.key) && grows(next.root, replaced, previous)) {
-throw new PageException(new Failure.CacheFull(next.key.cache()));
-}
+        if (store.cluster().isFull(next.key) && grows(next.root, replaced, previous)) {
+            throw new PageException(new Failure.CacheFull(next.key.cache()));
+        }
         CollectionId id = next.root.id();
         boolean isUploaded = previous == null && (leased.containsKey(id) || !operation.hasCreated(id));
         if (isUploaded && !next.key.equals(leased.get(id))) {
@@ -62,16 +64,21 @@ throw new PageException(new Failure.CacheFull(next.key.cache()));
         if (inline.isEmpty()) {
             return value;
         }
-        List<Page> pending = inline.stream().filter(page -> !isDurable(page.name())).toList();
+        List<Page> pending =
+                inline.stream().filter(page -> !isDurable(page.name())).toList();
         long firstNew = previous == null ? 0 : previous.root.nextPageNumber();
-        List<Page> backlog = pending.stream().filter(page -> page.name().number() < firstNew).toList();
+        List<Page> backlog =
+                pending.stream().filter(page -> page.name().number() < firstNew).toList();
         long addedBytes = bytesOf(pending) - bytesOf(backlog);
         if (addedBytes > PageOperation.MAX_BYTES) {
-            throw new PageException(new Failure.BadRequest("the command writes more than " + (PageOperation.MAX_BYTES >> 20)
-                    + " MiB to '" + next.key + "'; split it into smaller commands"));
+            throw new PageException(new Failure.BadRequest("the command writes more than "
+                    + (PageOperation.MAX_BYTES >> 20) + " MiB to '" + next.key + "'; split it into smaller commands"));
         }
-        if (previous != null && addedBytes > 0 && bytesOf(backlog) > store.settings().maxBacklogBytes()) {
-            throw new Postponed(() -> store.flusher().flush(previous.key, level, backlog)
+        if (previous != null
+                && addedBytes > 0
+                && bytesOf(backlog) > store.settings().maxBacklogBytes()) {
+            throw new Postponed(() -> store.flusher()
+                    .flush(previous.key, level, backlog)
                     .thenRunAsync(() -> markWritten(backlog), requests.loop()));
         }
         if (addedBytes > store.settings().maxInlineBytes()) {
@@ -84,7 +91,9 @@ throw new PageException(new Failure.CacheFull(next.key.cache()));
     /** Accepts removals, which add a few bytes while they are buffered, or convert a flat collection. */
     private static boolean grows(StoredRoot next, Cell replaced, @Nullable Placed previous) {
         if (previous == null) {
-            return !(replaced instanceof Cell.Live live && TypedValue.isCollection(live.value()) && !TypedValue.isPaged(live.value()));
+            return !(replaced instanceof Cell.Live live
+                    && TypedValue.isCollection(live.value())
+                    && !TypedValue.isPaged(live.value()));
         }
         return next.totalBytes() > previous.root.totalBytes() && next.entryCount() >= previous.root.entryCount();
     }
@@ -93,7 +102,7 @@ throw new PageException(new Failure.CacheFull(next.key.cache()));
     private CompletableFuture<Void> writeAhead(Placed next, @Nullable Placed previous, List<Page> pages) {
         CollectionId id = next.root.id();
         Key key = previous == null ? next.key : previous.key;
-return requests.changeOwner(key, id, level, new OwnerRecord.Create(key, requests.remainingTime()))
+        return requests.changeOwner(key, id, level, new OwnerRecord.Create(key, requests.remainingTime()))
                 .thenCompose(done -> requests.write(key.cache(), level, pages))
                 .thenRun(() -> {
                     leased.put(id, key);

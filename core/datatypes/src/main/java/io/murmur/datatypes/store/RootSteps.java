@@ -1,14 +1,15 @@
 package io.murmur.datatypes.store;
 
-import java.util.Optional;
-import io.murmur.model.Cell;
 import io.murmur.cluster.atomic.ChangeFunction;
-import org.jspecify.annotations.Nullable;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;
-import java.util.function.Predicate;
 import io.murmur.datatypes.tree.StoredRoot;
+import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
 /** The atomic operations with which the store maintains roots. Clients see none of them as a change. */
 public final class RootSteps {
     private RootSteps() {}
@@ -23,7 +24,9 @@ public final class RootSteps {
         @Override
         public Step<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
             StoredRoot root = rootOf(current);
-            return current != null && root != null && root.inlinePages().stream().map(Page::name).anyMatch(isDurable)
+            return current != null
+                            && root != null
+                            && root.inlinePages().stream().map(Page::name).anyMatch(isDurable)
                     ? new Step.Put<>(root.without(isDurable), current.expiresAtMillis(), true)
                     : new Step.Keep<>(false);
         }
@@ -47,7 +50,10 @@ public final class RootSteps {
         @Override
         public Step<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
             StoredRoot root = rootOf(current);
-            return current != null && root != null && root.id().equals(last.collection()) && root.nextPageNumber() <= last.number()
+            return current != null
+                            && root != null
+                            && root.id().equals(last.collection())
+                            && root.nextPageNumber() <= last.number()
                     ? new Step.Put<>(root.withPageNumbersAbove(last.number()), current.expiresAtMillis(), true)
                     : new Step.Keep<>(false);
         }

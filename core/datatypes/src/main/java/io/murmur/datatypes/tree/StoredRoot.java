@@ -169,12 +169,18 @@ public final class StoredRoot {
         in.readVarint();
         PageWriter next = new PageWriter();
         next.writeNumber((number | 1) + 1);
-        return Bytes.concat(Arrays.copyOf(value, FIXED_BYTES), next.toByteArray(), Arrays.copyOfRange(value, in.position(), value.length));
+        return Bytes.concat(
+                Arrays.copyOf(value, FIXED_BYTES),
+                next.toByteArray(),
+                Arrays.copyOfRange(value, in.position(), value.length));
     }
 
     /** Returns the number of entries in all trees. */
     public long entryCount() {
-        return topLevels().stream().flatMap(List::stream).mapToLong(Subtree::count).sum();
+        return topLevels().stream()
+                .flatMap(List::stream)
+                .mapToLong(Subtree::count)
+                .sum();
     }
 
     /** Returns the pages that the root refers to directly, whether inline or not. */

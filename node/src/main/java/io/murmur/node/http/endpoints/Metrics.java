@@ -1,11 +1,11 @@
 package io.murmur.node.http.endpoints;
 
-import io.murmur.datatypes.store.PageCounter;
-import io.murmur.datatypes.store.PageStore;
 import com.google.common.collect.Maps;
 import io.murmur.antientropy.SyncStatistics;
 import io.murmur.cache.eviction.CacheUsage;
 import io.murmur.cluster.Rebuild;
+import io.murmur.datatypes.store.PageCounter;
+import io.murmur.datatypes.store.PageStore;
 import io.murmur.engine.Cleanup;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.EngineShard;
@@ -542,10 +542,22 @@ final class Metrics implements HttpEndpointGroup {
     }
 
     private static void pages(Scrape scrape, PageStore pages) {
-        scrape.counter("murmur_pages_fetched_total", "Pages of large collections read from replicas.", pages.count(PageCounter.FETCHED));
-        scrape.counter("murmur_pages_written_total", "Pages of large collections written to replicas.", pages.count(PageCounter.WRITTEN));
-        scrape.counter("murmur_pages_deleted_total", "Unreachable pages of large collections deleted.", pages.count(PageCounter.DELETED));
-        scrape.counter("murmur_pages_missing_total", "Commands that failed because a page is missing or damaged.", pages.count(PageCounter.MISSING));
+        scrape.counter(
+                "murmur_pages_fetched_total",
+                "Pages of large collections read from replicas.",
+                pages.count(PageCounter.FETCHED));
+        scrape.counter(
+                "murmur_pages_written_total",
+                "Pages of large collections written to replicas.",
+                pages.count(PageCounter.WRITTEN));
+        scrape.counter(
+                "murmur_pages_deleted_total",
+                "Unreachable pages of large collections deleted.",
+                pages.count(PageCounter.DELETED));
+        scrape.counter(
+                "murmur_pages_missing_total",
+                "Commands that failed because a page is missing or damaged.",
+                pages.count(PageCounter.MISSING));
     }
 
     private static void cleanup(Scrape scrape, Cleanup cleanup) {
