@@ -1,10 +1,8 @@
 package io.murmur.node.redis;
 
 import io.murmur.cluster.Storage;
-import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.ChangeFunction;
-import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.message.SyncRequest;
+import io.murmur.datatypes.store.PageOperation;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineShard;
 import io.murmur.engine.ReplicaInspector;
@@ -12,7 +10,6 @@ import io.murmur.model.Cell;
 import io.murmur.model.ClearMark;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.ReservedKey;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
@@ -67,27 +64,8 @@ public final class DataAdapter implements DataBackend {
     }
 
     @Override
-    public <R> void change(
-            Key key,
-            Level level,
-            long sinceNanos,
-            long deadlineNanos,
-            ChangeFunction<R> change,
-            Executor callerLoop,
-            Consumer<CasOutcome<R>> callback) {
-        engine.change(key, level, sinceNanos, deadlineNanos, change, callerLoop, callback);
-    }
-
-    @Override
-    public <R> void changeAll(
-            List<Key> keys,
-            Level level,
-            long sinceNanos,
-            long deadlineNanos,
-            TransactionFunction<R> change,
-            Executor callerLoop,
-            Consumer<CasOutcome<R>> callback) {
-        engine.shardOf(keys.get(0)).changeAll(keys, level, sinceNanos, deadlineNanos, change, callerLoop, callback);
+    public PageOperation newOperation(Executor callerLoop) {
+        return engine.pages().newOperation(callerLoop);
     }
 
     @Override

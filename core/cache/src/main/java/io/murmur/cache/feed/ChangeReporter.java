@@ -120,7 +120,7 @@ public final class ChangeReporter implements CellObserver {
             return;
         }
         if (previous == null || now.version().isAfter(previous.version())) {
-            overwritten(key, now, true);
+            report(key, now, true, isPageFlush(previous, now));
         } else {
             changed(key.slot(), key.slot());
         }
@@ -128,9 +128,21 @@ public final class ChangeReporter implements CellObserver {
 
     @Override
     public void overwritten(Key key, Cell written, boolean isRead) {
-        if (subscriptions.isEmpty()) {
-            return;
+        if (!subscriptions.isEmpty()) {
+            report(key, written, isRead, false);
         }
+    }
+
+    /** Returns whether a large collection was rewritten with a change that this replica has already reported. */
+    private static boolean isPageFlush(@Nullable Cell previous, Cell now) {
+        return previous instanceof Cell.Live before
+                && now instanceof Cell.Live after
+                && TypedValue.isPaged(before.value())
+                && TypedValue.isPaged(after.value())
+                && before.lastChange().equals(after.lastChange());
+    }
+
+    private void report(Key key, Cell written, boolean isRead, boolean isPageFlush) {
         boolean isInternal = ClearMark.isEviction(key, written.version()) || ReservedKey.isReserved(key);
         String cache = ClearMark.cacheOf(key.cache());
         for (Subscription subscription : subscriptions) {
@@ -139,6 +151,9 @@ public final class ChangeReporter implements CellObserver {
                     || subscription.isForNearCache
                     || (!subscription.isForChangeFeed && TagRecord.isKey(key));
             if (!subscription.caches.contains(cache) || !isVisible) {
+                continue;
+            }
+            if (isPageFlush && !subscription.isForChangeFeed && !subscription.isForNearCache) {
                 continue;
             }
             if (Cell.isGhost(written) && !subscription.isForNearCache) {

@@ -1,8 +1,6 @@
 package io.murmur.redis.backend;
 
-import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.ChangeFunction;
-import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.datatypes.store.PageOperation;
 import io.murmur.model.Key;
 import io.murmur.model.Level;
 import io.murmur.model.Version;
@@ -36,29 +34,8 @@ public interface DataBackend {
     /** Hints that these keys are about to be read, so that they can be loaded into the CPU's caches. */
     void prefetch(List<Key> keys);
 
-    /**
-     * Applies a function to the value of one key atomically.
-     *
-     * @param level a serial level, or a write level, which selects the regions that the majority is taken from
-     */
-    <R> void change(
-            Key key,
-            Level level,
-            long sinceNanos,
-            long deadlineNanos,
-            ChangeFunction<R> change,
-            Executor callerLoop,
-            Consumer<CasOutcome<R>> callback);
-
-    /** Applies a function to the values of several keys of one slot. All its changes take effect, or none. */
-    <R> void changeAll(
-            List<Key> keys,
-            Level level,
-            long sinceNanos,
-            long deadlineNanos,
-            TransactionFunction<R> change,
-            Executor callerLoop,
-            Consumer<CasOutcome<R>> callback);
+    /** Returns a new operation, through which one command changes keys atomically and reads large collections. */
+    PageOperation newOperation(Executor callerLoop);
 
     /** Lists one page of the keys that hold a value, in key order. Exactly one of the callbacks runs. */
     void listKeys(KeyQuery query, Executor callerLoop, Consumer<KeyPage> onPage, Consumer<Failure> onFailure);

@@ -2,6 +2,7 @@ package io.murmur.redis.keyspace;
 
 import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.ChangeFunction.Step;
+import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.model.Cell;
 import io.murmur.redis.pubsub.KeyChange;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,7 @@ record AppliedChange<R>(
 
     /**
      * Wraps a function so that its exceptions are returned to the command instead of being thrown on the coordinating
-     * shard.
+     * shard. {@link MissingPages} propagates, so that the function is retried.
      */
     static <R> ChangeFunction.OfCell<AppliedChange<R>> of(ChangeFunction<R> change) {
         return new ChangeFunction.OfCell<>() {
@@ -40,6 +41,8 @@ record AppliedChange<R>(
                         case Step.Put<R> put -> new Step.Put<>(put.value(), put.expiresAtMillis(), applied);
                         case Step.Remove<R> remove -> new Step.Remove<>(applied, remove.isAlwaysChange());
                     };
+                } catch (MissingPages e) {
+                    throw e;
                 } catch (RuntimeException e) {
                     return new Step.Keep<>(new AppliedChange<>(null, null, e));
                 }

@@ -1,12 +1,14 @@
 package io.murmur.redis.keyspace;
 
 import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.redis.session.CommandCall;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +59,22 @@ public final class CallKeyspace implements Keyspace {
     @Override
     public void getAll(CommandCall call, List<byte[]> keys, Consumer<List<Cell.@Nullable Live>> callback) {
         run(call, keyspace -> keyspace.getAll(call, keys, callback));
+    }
+
+    @Override
+    public <R> void read(CommandCall call, byte[] key, Function<Cell.@Nullable Live, R> reader, Consumer<R> callback) {
+        run(call, keyspace -> keyspace.read(call, key, reader, callback));
+    }
+
+    @Override
+    public <R> void readAll(
+            CommandCall call, List<byte[]> keys, Function<List<Cell.@Nullable Live>, R> reader, Consumer<R> callback) {
+        run(call, keyspace -> keyspace.readAll(call, keys, reader, callback));
+    }
+
+    @Override
+    public PageContext pages(CommandCall call, byte[] key) {
+        return keyspaceFor(call).pages(call, key);
     }
 
     @Override

@@ -3,6 +3,9 @@ package io.murmur.redis.keyspace;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.datatypes.store.PageOperation;
+import io.murmur.datatypes.tree.MissingPages;
+import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
 import io.murmur.model.ClearMark;
 import io.murmur.model.Clock;
@@ -33,6 +36,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -206,18 +210,21 @@ public final class ClusterKeyspace implements Keyspace {
                 new ClientRequest.GetAll(0, 0, now + readTimeoutNanos, List.of(key), Level.LOCAL_QUORUM, false);
         Executor loop = call.session().loop();
         loop.execute(() -> data.call(get, now, loop, reply::complete));
-        // A node that is shutting down may never reply.
-        ClientReply read = reply.orTimeout(MIN_BULK_TIMEOUT_NANOS + readTimeoutNanos, TimeUnit.NANOSECONDS)
-                .join();
-        Result result = ((ClientReply.Many) read).results().getFirst();
+        Result result = ((ClientReply.Many) await(reply)).results().getFirst();
         return result instanceof ClientReply.Value value ? Cell.valueOrTombstone(value.cell(), wallMillis()) : null;
+    }
+
+    private <T> T await(CompletableFuture<T> reply) {
+        // A node that is shutting down may never reply.
+        return reply.orTimeout(MIN_BULK_TIMEOUT_NANOS + readTimeoutNanos, TimeUnit.NANOSECONDS)
+                .join();
     }
 
     @Override
     public void getAll(CommandCall call, List<byte[]> keys, Consumer<List<Cell.@Nullable Live>> callback) {
         List<Cell.@Nullable Live> found = new ArrayList<Cell.@Nullable Live>(Collections.nCopies(keys.size(), null));
         long[] bytes = {0};
-        readAll(
+        readEach(
                 call,
                 keys,
                 (cell, index) -> {
@@ -232,16 +239,55 @@ public final class ClusterKeyspace implements Keyspace {
     }
 
     @Override
+    public <R> void read(CommandCall call, byte[] key, Function<Cell.@Nullable Live, R> reader, Consumer<R> callback) {
+        new PagedRead<Cell.@Nullable Live, R>(this, call, (part, onRead) -> get(part, key, onRead), reader, callback)
+                .start();
+    }
+
+    @Override
+    public <R> void readAll(
+            CommandCall call, List<byte[]> keys, Function<List<Cell.@Nullable Live>, R> reader, Consumer<R> callback) {
+        new PagedRead<List<Cell.@Nullable Live>, R>(
+                        this, call, (part, onRead) -> getAll(part, keys, onRead), reader, callback)
+                .start();
+    }
+
+    @Override
+    public PageContext pages(CommandCall call, byte[] key) {
+        return call.pages(key);
+    }
+
+    PageOperation newOperation(CommandCall call) {
+        return data.newOperation(call.session().loop());
+    }
+
+    /** Returns the deadline for one round of fetching pages. */
+    long fetchDeadline() {
+        return System.nanoTime() + Math.max(readTimeoutNanos, MIN_BULK_TIMEOUT_NANOS);
+    }
+
+    /** Fetches pages, and returns the failure or null. Blocks: never call it on an event loop. */
+    @Nullable
+    Failure awaitPages(CommandCall call, PageOperation operation, MissingPages missing) {
+        CompletableFuture<Optional<Failure>> fetched = new CompletableFuture<>();
+        call.session()
+                .loop()
+                .execute(() -> operation.fetch(
+                        missing, fetchDeadline(), failure -> fetched.complete(Optional.ofNullable(failure))));
+        return await(fetched).orElse(null);
+    }
+
+    @Override
     public void count(CommandCall call, List<byte[]> keys, LongConsumer callback) {
         long[] count = {0};
-        readAll(call, keys, (cell, index) -> count[0] += cell == null ? 0 : 1, () -> callback.accept(count[0]));
+        readEach(call, keys, (cell, index) -> count[0] += cell == null ? 0 : 1, () -> callback.accept(count[0]));
     }
 
     /**
      * Reads keys in batches, passes each value and its key's index to {@code each} in any order, and then runs the
      * callback.
      */
-    private void readAll(
+    private void readEach(
             CommandCall call, List<byte[]> keys, ObjIntConsumer<Cell.@Nullable Live> each, Runnable callback) {
         List<Key> all = keys(call, keys);
         Level level =
@@ -488,8 +534,11 @@ public final class ClusterKeyspace implements Keyspace {
     }
 
     private <R> void change(CommandCall call, byte[] key, Level level, ChangeFunction<R> change, Consumer<R> callback) {
+        PageOperation operation = newOperation(call);
+        call.usePages(operation::pages);
         change(
                 call,
+                operation,
                 key(call, key),
                 level,
                 change,
@@ -501,17 +550,18 @@ public final class ClusterKeyspace implements Keyspace {
 
     private <R> void change(
             CommandCall call,
+            PageOperation operation,
             Key key,
             Level level,
             ChangeFunction<R> change,
             Consumer<CasOutcome<AppliedChange<R>>> callback) {
-        data.<AppliedChange<R>>change(
+        operation.<AppliedChange<R>>change(
                 key,
                 level,
                 call.nanos(),
                 writeDeadline(call),
+                null,
                 AppliedChange.of(change),
-                call.session().loop(),
                 outcome -> call.runStep(() -> {
                     if (outcome instanceof CasOutcome.Done<AppliedChange<R>> done) {
                         rethrow(done.result().thrown());
@@ -546,25 +596,26 @@ public final class ClusterKeyspace implements Keyspace {
      */
     <R> void commit(
             CommandCall call,
+            PageOperation operation,
             List<Key> all,
             TransactionFunction<StagedCall.Outcome<R>> change,
             Consumer<StagedCall.Outcome<R>> callback) {
         if (all.size() == 1) {
             change(
                     call,
+                    operation,
                     all.get(0),
                     call.levels().atomic(),
                     StagedCall.forSingleKey(change),
                     outcome -> handleOutcome(call, outcome, done -> callback.accept(done.result())));
             return;
         }
-        data.changeAll(
+        operation.changeAll(
                 all,
                 call.levels().atomic(),
                 call.nanos(),
                 writeDeadline(call),
                 change,
-                call.session().loop(),
                 outcome -> call.runStep(() -> {
                     if (outcome instanceof CasOutcome.Done<StagedCall.Outcome<R>> done
                             && !done.result().written().isEmpty()) {
@@ -661,7 +712,7 @@ public final class ClusterKeyspace implements Keyspace {
         int[] missing = {part.size()};
         for (int index = 0; index < part.size(); index++) {
             int at = index;
-            change(call, part.get(index), level, change, outcome -> {
+            change(call, newOperation(call), part.get(index), level, change, outcome -> {
                 outcomes.set(at, outcome);
                 if (--missing[0] > 0) {
                     return;

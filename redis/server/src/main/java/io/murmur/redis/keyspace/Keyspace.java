@@ -1,9 +1,13 @@
 package io.murmur.redis.keyspace;
 
 import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.datatypes.tree.MissingPages;
+import io.murmur.datatypes.tree.PageContext;
+import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
+import io.murmur.model.TypedValue;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.redis.session.Command;
@@ -13,6 +17,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +49,20 @@ public interface Keyspace {
      * exceed {@link #MAX_VALUE_BYTES} in total. At a serial read level, the values are a snapshot.
      */
     void getAll(CommandCall call, List<byte[]> keys, Consumer<List<Cell.@Nullable Live>> callback);
+
+    /** Reads a key as {@link #get} does, and applies a pure function that may use {@link #pages}, on any thread. */
+    <R> void read(CommandCall call, byte[] key, Function<Cell.@Nullable Live, R> reader, Consumer<R> callback);
+
+    /** Reads keys as {@link #getAll} does, and applies a pure function that may use {@link #pages}, on any thread. */
+    <R> void readAll(
+            CommandCall call, List<byte[]> keys, Function<List<Cell.@Nullable Live>, R> reader, Consumer<R> callback);
+
+    /**
+     * Returns the pages of the collection at a key. Call it only within a function passed to {@link #read},
+     * {@link #readAll}, {@link #change} or {@link #transact}. If the function throws {@link MissingPages}, nothing is
+     * changed, and it runs again when the pages are in memory.
+     */
+    PageContext pages(CommandCall call, byte[] key);
 
     /** Counts the keys that exist. A repeated key is counted each time. */
     void count(CommandCall call, List<byte[]> keys, LongConsumer callback);
@@ -177,6 +196,15 @@ public interface Keyspace {
      * Returns the last slot of the partition that contains {@code slot}. One listing request cannot span partitions.
      */
     int lastSlotOfPartition(int slot);
+
+    /** Returns a cell without its inline pages, so that a comparison does not mistake a flush for a change. */
+    static Cell withoutInlinePages(Cell cell) {
+        if (!(cell instanceof Cell.Live live) || !TypedValue.isPaged(live.value())) {
+            return cell;
+        }
+        byte[] root = StoredRoot.of(live.value()).without(name -> true);
+        return new Cell.Live(live.version(), live.expiresAtMillis(), root, live.lastChange());
+    }
 
     /** Returns whether two cells have the same value and expiry time, or are both null. */
     static boolean isSame(Cell.@Nullable Live first, Cell.@Nullable Live second) {

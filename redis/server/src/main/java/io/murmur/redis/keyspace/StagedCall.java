@@ -4,9 +4,13 @@ import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.KeySnapshot;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.TransactionFunction.Changed;
+import io.murmur.datatypes.store.PageOperation;
+import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.protocol.Failure;
 import io.murmur.redis.keyspace.StagedKeyspace.Mode;
+import io.murmur.redis.resp.ClusterErrors;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.CommandWorkerPool;
@@ -30,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A slow body runs on a worker thread against a snapshot instead, and commits only if the keys have not changed
  * since. If that fails, a moderately slow body returns to the shard with a longer time limit.
  *
+ * <p>A body that needs pages of a large collection runs again when they have been fetched. If that keeps happening, it
+ * moves to a worker thread, which can wait for them.
+ *
  * @param <R> the result type
  */
 final class StagedCall<R> {
@@ -42,6 +49,9 @@ final class StagedCall<R> {
      * discovery, because the keys may have changed since.
      */
     private static final int MAX_EXTENSIONS = 8;
+
+    /** Number of attempts on a shard that may end with missing pages. */
+    private static final int MAX_PAGE_ROUNDS = 32;
 
     /**
      * The result of an attempt.
@@ -91,14 +101,27 @@ final class StagedCall<R> {
         }
     }
 
+    /** Signals that pages cannot be fetched. Unlike the error of one command, it aborts the whole transaction. */
+    private static final class FetchFailed extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+        final transient Failure failure;
+
+        FetchFailed(Failure failure) {
+            super(null, null, false, false);
+            this.failure = failure;
+        }
+    }
+
     private final ClusterKeyspace keyspace;
     private final CommandCall call;
+    private final PageOperation operation;
     private final List<Key> declaredKeys;
     private final Keyspace.TransactionBody<R> work;
     private final Consumer<R> callback;
     private final boolean canSpanSlots;
     private final long seed = ThreadLocalRandom.current().nextLong();
     private int workerAttempts;
+    private int pageRounds;
     private int discoveries;
 
     /** The duration of the last attempt on a worker thread. */
@@ -117,6 +140,7 @@ final class StagedCall<R> {
             Consumer<R> callback) {
         this.keyspace = keyspace;
         this.call = call;
+        this.operation = keyspace.newOperation(call);
         this.declaredKeys = declaredKeys;
         this.work = work;
         this.callback = callback;
@@ -181,7 +205,7 @@ final class StagedCall<R> {
         if (keys.isEmpty()) {
             onOutcome(change.apply(List.of(), keyspace.wallMillis()).result(), mode);
         } else {
-            keyspace.commit(call, keys, change, outcome -> onOutcome(outcome, mode));
+            keyspace.commit(call, operation, keys, change, outcome -> onOutcome(outcome, mode));
         }
     }
 
@@ -194,7 +218,7 @@ final class StagedCall<R> {
         R result = null;
         RuntimeException thrown = null;
         try {
-            result = work.run(staged);
+            result = staged.run(work);
         } catch (StagedKeyspace.WorkerNeeded e) {
             return abort(cells, new Offloaded(keys, cells, wallMillis));
         } catch (RuntimeException e) {
@@ -203,6 +227,13 @@ final class StagedCall<R> {
         if (!staged.missingKeys().isEmpty()) {
             // An error of a dry run means nothing.
             return abort(cells, afterDryRun(keys, staged));
+        }
+        if (thrown instanceof MissingPages) {
+            if (++pageRounds <= MAX_PAGE_ROUNDS) {
+                throw thrown;
+            }
+            pageRounds = 0;
+            return abort(cells, new Offloaded(keys, cells, wallMillis));
         }
         if (thrown != null) {
             return abort(cells, thrown);
@@ -223,7 +254,26 @@ final class StagedCall<R> {
     }
 
     private StagedKeyspace stage(List<Key> keys, List<Cell> cells, long wallMillis, Mode mode) {
-        return new StagedKeyspace(keys, cells, wallMillis, keyspace.leadMillis(), mode, seed, keyspace.notifier());
+        StagedKeyspace staged = new StagedKeyspace(
+                keys,
+                cells,
+                wallMillis,
+                keyspace.leadMillis(),
+                mode,
+                seed,
+                keyspace.notifier(),
+                mode == Mode.SHARD ? new EventLoopPages(operation) : operation::pages);
+        if (mode == Mode.WORKER) {
+            staged.fetchMissingPagesWith(this::awaitPages);
+        }
+        return staged;
+    }
+
+    private void awaitPages(MissingPages missing) {
+        Failure failure = keyspace.awaitPages(call, operation, missing);
+        if (failure != null) {
+            throw new FetchFailed(failure);
+        }
     }
 
     /** Returns the keys for the next attempt, or an error if the first missing key cannot be added. */
@@ -273,6 +323,7 @@ final class StagedCall<R> {
             case DiscoveryNeeded ignored -> discover(mode);
             case Offloaded offloaded when mode == Mode.SHARD && fitsOnShard() -> run(offloaded.keys, Mode.SHARD_RETRY);
             case Offloaded offloaded -> runOnWorker(offloaded);
+            case FetchFailed failed -> call.reply(ClusterErrors.reply(failed.failure, call.hasChanged()));
             default -> throw outcome.thrown();
         }
     }
@@ -320,7 +371,8 @@ final class StagedCall<R> {
         List<Cell> before = offloaded.cells;
         List<Cell> next = new ArrayList<>();
         for (int index = 0; index < cells.size(); index++) {
-            if (!KeySnapshot.of(before.get(index), offloaded.wallMillis).matches(cells.get(index))) {
+            KeySnapshot snapshot = KeySnapshot.of(Keyspace.withoutInlinePages(before.get(index)), offloaded.wallMillis);
+            if (!snapshot.matches(Keyspace.withoutInlinePages(cells.get(index)))) {
                 return abort(cells, new Offloaded(offloaded.keys, cells, now));
             }
             Cell after = done.next().get(index);

@@ -2,6 +2,8 @@ package io.murmur.redis.keyspace;
 
 import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.datatypes.tree.MissingPages;
+import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
@@ -26,6 +28,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -69,11 +72,11 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
         }
     }
 
-    /** Thrown when a transaction is too slow for a shard's event loop. It restarts on a worker thread. */
+    /** Thrown when a transaction or read is too slow for an event loop. It restarts on a worker thread. */
     static final class WorkerNeeded extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        private WorkerNeeded() {
+        WorkerNeeded() {
             super(null, null, false, false);
         }
     }
@@ -101,6 +104,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     }
 
     private final KeyspaceNotifier notifier;
+    private final Function<Key, PageContext> pages;
     private final List<Key> loadedKeys;
     private final List<Cell> states;
     private final boolean[] isUsed;
@@ -114,6 +118,9 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     private final Map<Key, Integer> missing = new LinkedHashMap<>();
 
     private Function<Key, @Nullable Cell> guess = key -> new Cell.Tombstone(Version.ZERO);
+    private Consumer<MissingPages> fetcher = absent -> {
+        throw absent;
+    };
     private @Nullable CommandRecorder commands;
 
     /**
@@ -131,7 +138,9 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
             long leadMillis,
             Mode mode,
             long seed,
-            KeyspaceNotifier notifier) {
+            KeyspaceNotifier notifier,
+            Function<Key, PageContext> pages) {
+        this.pages = pages;
         this.notifier = notifier;
         this.wallMillis = wallMillis;
         this.leadMillis = leadMillis;
@@ -215,6 +224,35 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
         guess = reader;
     }
 
+    /** Makes reads and changes wait for missing pages, instead of ending the attempt. */
+    void fetchMissingPagesWith(Consumer<MissingPages> blockingFetcher) {
+        fetcher = blockingFetcher;
+    }
+
+    /** Runs a transaction body. On a worker thread, undoes and repeats it if it lacks pages. */
+    <R> R run(TransactionBody<R> work) {
+        if (mode != Mode.WORKER) {
+            return work.run(this);
+        }
+        List<Cell> savedStates = List.copyOf(states);
+        int savedTasks = afterCommit.size();
+        return withPages(() -> {
+            Collections.copy(states, savedStates);
+            afterCommit.subList(savedTasks, afterCommit.size()).clear();
+            return work.run(this);
+        });
+    }
+
+    private <R> R withPages(Supplier<R> function) {
+        while (true) {
+            try {
+                return function.get();
+            } catch (MissingPages e) {
+                fetcher.accept(e);
+            }
+        }
+    }
+
     @Override
     public RandomGenerator random() {
         return random;
@@ -276,7 +314,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     private <R> R applyChange(CommandCall call, byte[] bytes, ChangeFunction<R> change) {
         int index = use(call, bytes);
         Cell.Live before = liveCell(index);
-        ChangeFunction.Step<R> step = change.apply(before, wallMillis);
+        ChangeFunction.Step<R> step = withPages(() -> change.apply(before, wallMillis));
         KeyChange keyChange = KeyChange.of(before, step);
         if (keyChange != null) {
             notifyAfterCommit(call, bytes, keyChange);
@@ -299,6 +337,22 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
         List<Cell.@Nullable Live> cells = new ArrayList<>();
         keys.forEach(key -> cells.add(liveCell(use(call, key))));
         callback.accept(cells);
+    }
+
+    @Override
+    public <R> void read(CommandCall call, byte[] key, Function<Cell.@Nullable Live, R> reader, Consumer<R> callback) {
+        get(call, key, cell -> callback.accept(withPages(() -> reader.apply(cell))));
+    }
+
+    @Override
+    public <R> void readAll(
+            CommandCall call, List<byte[]> keys, Function<List<Cell.@Nullable Live>, R> reader, Consumer<R> callback) {
+        getAll(call, keys, cells -> callback.accept(withPages(() -> reader.apply(cells))));
+    }
+
+    @Override
+    public PageContext pages(CommandCall call, byte[] key) {
+        return pages.apply(new Key(call.cache().name(), key));
     }
 
     @Override
@@ -360,7 +414,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
 
     @Override
     public <R> void transact(CommandCall call, List<byte[]> keys, TransactionBody<R> work, Consumer<R> callback) {
-        callback.accept(work.run(this));
+        callback.accept(run(work));
     }
 
     @Override

@@ -1,11 +1,15 @@
 package io.murmur.redis.session;
 
+import io.murmur.datatypes.tree.DamagedCollectionException;
+import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.Key;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +38,7 @@ public final class CommandCall {
     private final @Nullable CommandCall parent;
     private final @Nullable StagingArea staged;
     private @Nullable Consumer<Reply> callback;
+    private @Nullable Function<Key, PageContext> pages;
     private boolean hasChanged;
     private boolean isInHandler;
     private long startNanos;
@@ -105,6 +110,16 @@ public final class CommandCall {
     /** Returns the {@linkplain StagingArea#random generator} of the enclosing transaction, or else {@code shared}. */
     public RandomGenerator random(RandomGenerator shared) {
         return staged == null ? shared : staged.random();
+    }
+
+    /** Sets the source of pages for the function that is about to run outside a transaction. */
+    public void usePages(Function<Key, PageContext> source) {
+        pages = source;
+    }
+
+    /** Returns the pages of a key from the {@linkplain #usePages current source}, on the function's thread. */
+    public PageContext pages(byte[] key) {
+        return Objects.requireNonNull(pages, "no function is running").apply(new Key(cache.name(), key));
     }
 
     /** Runs a handler for this command on staged keys, and returns its reply. May be called on any thread. */
@@ -217,6 +232,9 @@ public final class CommandCall {
             step.run();
         } catch (CommandException e) {
             replyIfPending(e.reply());
+        } catch (DamagedCollectionException e) {
+            LOG.error("{} found a damaged collection", request, e);
+            replyIfPending(Reply.error("IOERR " + e.getMessage() + "; restore or delete the key"));
         } catch (RuntimeException e) {
             LOG.error("{} failed unexpectedly", request, e);
             replyIfPending(Reply.error("ERR internal error; see the node's log"));

@@ -1,6 +1,8 @@
 package io.murmur.redis.keyspace;
 
 import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.datatypes.tree.PageContext;
+import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.model.Cell;
 import io.murmur.model.Glob;
 import io.murmur.model.Key;
@@ -19,6 +21,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +30,7 @@ public final class InMemoryKeyspace implements Keyspace {
 
     private static final NodeId WRITER = new NodeId(1, 1);
 
+    private final ColdPages pageStore = new ColdPages();
     private int initialKeyCount;
     private int dryRuns;
     private boolean canSpanSlots = true;
@@ -52,6 +56,11 @@ public final class InMemoryKeyspace implements Keyspace {
     /** Makes all later list and clear operations fail with this error. */
     public void failListsWith(String error) {
         listError = error;
+    }
+
+    /** Splits even small collections into pages. */
+    public void useTinyPages() {
+        pageStore.setShape(TreeShape.TINY);
     }
 
     /** Behaves like a cluster whose upgrade to version 3 has not been finalized. */
@@ -101,12 +110,31 @@ public final class InMemoryKeyspace implements Keyspace {
     private void store(byte[] key, byte[] value, long expiresAtMillis) {
         cells.put(
                 name(key),
-                new Cell.Live(new Version((wallMillis << 16) + ++versionCounter, WRITER), expiresAtMillis, value));
+                new Cell.Live(
+                        new Version((wallMillis << 16) + ++versionCounter, WRITER),
+                        expiresAtMillis,
+                        pageStore.flush(value)));
     }
 
     @Override
     public void get(CommandCall call, byte[] key, Consumer<Cell.@Nullable Live> callback) {
         callback.accept(liveCell(key));
+    }
+
+    @Override
+    public <R> void read(CommandCall call, byte[] key, Function<Cell.@Nullable Live, R> reader, Consumer<R> callback) {
+        get(call, key, cell -> callback.accept(pageStore.run(() -> reader.apply(cell))));
+    }
+
+    @Override
+    public <R> void readAll(
+            CommandCall call, List<byte[]> keys, Function<List<Cell.@Nullable Live>, R> reader, Consumer<R> callback) {
+        getAll(call, keys, cells -> callback.accept(pageStore.run(() -> reader.apply(cells))));
+    }
+
+    @Override
+    public PageContext pages(CommandCall call, byte[] key) {
+        return pageStore;
     }
 
     @Override
@@ -179,6 +207,10 @@ public final class InMemoryKeyspace implements Keyspace {
         }
         initialKeyCount = all.size();
         long seed = ++versionCounter;
+        callback.accept(pageStore.run(() -> commit(all, work, seed)));
+    }
+
+    private <R> R commit(TreeSet<Key> all, TransactionBody<R> work, long seed) {
         R result = null;
         boolean isDone = false;
         while (!isDone) {
@@ -191,7 +223,8 @@ public final class InMemoryKeyspace implements Keyspace {
                     0,
                     StagedKeyspace.Mode.WORKER,
                     seed,
-                    new KeyspaceNotifier(message -> {}));
+                    new KeyspaceNotifier(message -> {}),
+                    key -> pageStore);
             try {
                 result = work.run(staged);
             } catch (RuntimeException e) {
@@ -215,7 +248,7 @@ public final class InMemoryKeyspace implements Keyspace {
                 }
             }
         }
-        callback.accept(result);
+        return result;
     }
 
     @Override
@@ -275,7 +308,7 @@ public final class InMemoryKeyspace implements Keyspace {
             interruptions.remove(name(key));
             due.action().run();
         }
-        ChangeFunction.Step<R> step = change.apply(liveCell(key), wallMillis);
+        ChangeFunction.Step<R> step = pageStore.run(() -> change.apply(liveCell(key), wallMillis));
         switch (step) {
             case ChangeFunction.Step.Keep<R> ignored -> {}
             case ChangeFunction.Step.Put<R> put -> store(key, put.value(), put.expiresAtMillis());

@@ -109,7 +109,7 @@ public final class TransactionCommands implements CommandGroup {
         List<byte[]> keys = call.request().arguments(1);
         long startMillis = keyspace.wallMillis();
         ChangeFunction.OfCell<KeySnapshot> snapshot =
-                (current, now) -> new Step.Keep<>(KeySnapshot.of(current, startMillis));
+                (current, now) -> new Step.Keep<>(KeySnapshot.of(Keyspace.withoutInlinePages(current), startMillis));
         keyspace.changeAll(call, keys, snapshot, snapshots -> {
             for (int index = 0; index < keys.size(); index++) {
                 transaction.watch(call.cache(), new Key(call.cache().name(), keys.get(index)), snapshots.get(index));
@@ -330,7 +330,8 @@ public final class TransactionCommands implements CommandGroup {
         @Override
         public Optional<List<Reply>> run(StagedKeyspace staged) {
             boolean isUnchanged = watched.entrySet().stream()
-                    .allMatch(each -> each.getValue().matches(staged.currentCell(each.getKey())));
+                    .allMatch(each ->
+                            each.getValue().matches(Keyspace.withoutInlinePages(staged.currentCell(each.getKey()))));
             if (!isUnchanged) {
                 return Optional.empty();
             }

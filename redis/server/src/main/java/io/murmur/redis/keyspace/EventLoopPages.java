@@ -1,0 +1,50 @@
+package io.murmur.redis.keyspace;
+
+import io.murmur.datatypes.store.PageOperation;
+import io.murmur.datatypes.tree.CollectionId;
+import io.murmur.datatypes.tree.PageContext;
+import io.murmur.datatypes.tree.PageName;
+import io.murmur.datatypes.tree.TreeShape;
+import io.murmur.model.Key;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Supplies pages to one run of a function on an event loop. Throws {@link StagedKeyspace.WorkerNeeded} if the function
+ * uses so many that it would delay other clients. Not thread-safe.
+ */
+final class EventLoopPages implements Function<Key, PageContext> {
+
+    private static final int MAX_LOOKUPS = 1000;
+
+    private final PageOperation operation;
+    private int lookups;
+
+    EventLoopPages(PageOperation operation) {
+        this.operation = operation;
+    }
+
+    @Override
+    public PageContext apply(Key key) {
+        PageContext pages = operation.pages(key);
+        return new PageContext() {
+            @Override
+            public TreeShape shape() {
+                return pages.shape();
+            }
+
+            @Override
+            public byte @Nullable [] page(PageName name) {
+                if (++lookups > MAX_LOOKUPS) {
+                    throw new StagedKeyspace.WorkerNeeded();
+                }
+                return pages.page(name);
+            }
+
+            @Override
+            public CollectionId newId() {
+                return pages.newId();
+            }
+        };
+    }
+}
