@@ -3,12 +3,15 @@ package io.murmur.node.cli.admin;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
+import io.murmur.datatypes.collection.ExpiringValue;
+import io.murmur.datatypes.tree.MemoryPages;
+import io.murmur.datatypes.tree.PageContext;
+import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.model.Database;
 import io.murmur.node.backup.BulkEntryWriter;
 import io.murmur.redis.rdb.DumpException;
 import io.murmur.redis.rdb.RdbFile;
 import io.murmur.redis.resp.CommandException;
-import io.murmur.redis.value.ExpiringValue;
 import io.murmur.redis.value.RdbValueConverter;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -81,6 +84,9 @@ public final class ImportCommand implements Callable<Integer> {
         try (InputStream in = open();
                 MurmurClient client = node.client()) {
             BulkEntryWriter writer = new BulkEntryWriter(client);
+            PageContext flat = new MemoryPages(TreeShape.DEFAULT.withoutPaging(), () -> {
+                throw new IllegalStateException("a flat collection has no id");
+            });
             RdbFile dump = new RdbFile(in, MAX_VALUE_BYTES);
             dump.forEach(
                     (from, key, value, expiresAtMillis) -> {
@@ -94,7 +100,7 @@ public final class ImportCommand implements Callable<Integer> {
                         }
                         try {
                             ExpiringValue stored =
-                                    ExpiringValue.of(RdbValueConverter.fromRedis(value), expiresAtMillis);
+                                    ExpiringValue.of(RdbValueConverter.fromRedis(value, flat), expiresAtMillis);
                             writer.write(target, key, stored.bytes(), stored.expiresAtMillis());
                         } catch (CommandException e) {
                             writer.recordRejected(key, String.valueOf(e.getMessage()));

@@ -1,6 +1,7 @@
 package io.murmur.redis.pubsub;
 
 import io.murmur.cluster.atomic.ChangeFunction.Step;
+import io.murmur.datatypes.collection.FieldChange;
 import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
 import java.util.List;

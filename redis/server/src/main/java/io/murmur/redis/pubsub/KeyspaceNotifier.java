@@ -3,6 +3,7 @@ package io.murmur.redis.pubsub;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.murmur.cluster.message.Publication;
+import io.murmur.datatypes.collection.FieldChange;
 import io.murmur.model.Database;
 import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;

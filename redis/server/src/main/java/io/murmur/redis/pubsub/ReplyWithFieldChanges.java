@@ -1,5 +1,6 @@
 package io.murmur.redis.pubsub;
 
+import io.murmur.datatypes.collection.FieldChange;
 import io.murmur.redis.resp.Reply;
 import java.util.List;
 

@@ -1,12 +1,18 @@
 package io.murmur.redis.value;
 
+import io.murmur.datatypes.collection.BinaryString;
+import io.murmur.datatypes.collection.ElementList;
+import io.murmur.datatypes.collection.HashFields;
+import io.murmur.datatypes.collection.MemberSet;
+import io.murmur.datatypes.collection.ScoredMembers;
+import io.murmur.datatypes.collection.StoredCollection;
+import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
 import io.murmur.redis.rdb.RedisValue;
 import io.murmur.redis.resp.CommandException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
 /** Converts between stored values and the values of dump files. */
 public final class RdbValueConverter {
@@ -18,27 +24,27 @@ public final class RdbValueConverter {
      *
      * @throws CommandException if a collection is empty or has duplicate fields or members
      */
-    public static byte[] fromRedis(RedisValue dumped) {
+    public static byte[] fromRedis(RedisValue dumped, PageContext pages) {
         return switch (dumped) {
             case RedisValue.Text text -> CommandException.checkStringValue(text.bytes());
             case RedisValue.Elements elements -> {
-                ElementList list = new ElementList();
+                ElementList list = ElementList.empty(pages);
                 elements.elements().forEach(element -> list.push(new BinaryString(element), false));
                 yield of(list, elements.elements().size());
             }
             case RedisValue.Members members -> {
-                MemberSet set = new MemberSet();
+                MemberSet set = MemberSet.empty(pages);
                 members.members()
                         .forEach(each -> set.addUntil(new BinaryString(each.member()), each.expiresAtMillis()));
                 yield of(set, members.members().size());
             }
             case RedisValue.SortedMembers members -> {
-                ScoredMembers set = new ScoredMembers();
+                ScoredMembers set = ScoredMembers.empty(pages);
                 members.members().forEach(each -> set.put(new BinaryString(each.member()), each.score()));
                 yield of(set, members.members().size());
             }
             case RedisValue.Fields fields -> {
-                HashFields hash = new HashFields();
+                HashFields hash = HashFields.empty(pages);
                 fields.fields()
                         .forEach(each -> hash.put(new BinaryString(each.name()), each.value(), each.expiresAtMillis()));
                 yield of(hash, fields.fields().size());
@@ -46,7 +52,7 @@ public final class RdbValueConverter {
         };
     }
 
-    private static byte[] of(RedisCollection collection, int expectedSize) {
+    private static byte[] of(StoredCollection collection, int expectedSize) {
         if (expectedSize == 0 || collection.size() != expectedSize) {
             throw new CommandException("ERR Bad data format");
         }
@@ -54,30 +60,30 @@ public final class RdbValueConverter {
     }
 
     /** Converts a stored value to an RDB value, omitting expired fields and members. */
-    public static RedisValue toRedis(Cell.Live cell, long nowMillis) {
+    public static RedisValue toRedis(Cell.Live cell, long nowMillis, PageContext pages) {
         TypedValue.Kind kind = TypedValue.kindOf(cell.value());
         return switch (kind) {
             case null -> new RedisValue.Text(cell.value());
-            case LIST ->
-                new RedisValue.Elements(bytes(ElementList.of(cell, nowMillis).elements()));
-            case SET, EXPIRING_SET -> {
+            case LIST, PAGED_LIST ->
+                new RedisValue.Elements(
+                        bytes(ElementList.of(cell, nowMillis, pages).elements()));
+            case SET, PAGED_SET, EXPIRING_SET -> {
                 List<RedisValue.Member> members = new ArrayList<>();
-                MemberSet.of(cell, nowMillis)
+                MemberSet.of(cell, nowMillis, pages)
                         .forEach((member, expiresAtMillis) ->
                                 members.add(new RedisValue.Member(member.bytes(), expiresAtMillis)));
                 yield new RedisValue.Members(members);
             }
-            case SORTED_SET ->
-                new RedisValue.SortedMembers(ScoredMembers.of(cell, nowMillis).sorted().stream()
+            case SORTED_SET, PAGED_SORTED_SET ->
+                new RedisValue.SortedMembers(ScoredMembers.of(cell, nowMillis, pages).sorted().stream()
                         .map(each -> new RedisValue.ScoredMember(each.member().bytes(), each.score()))
                         .toList());
-            case HASH -> {
-                HashFields hash = HashFields.of(cell, nowMillis);
-                yield new RedisValue.Fields(hash.names().stream()
-                        .map(name -> field(name, Objects.requireNonNull(hash.get(name))))
-                        .toList());
+            case HASH, PAGED_HASH -> {
+                List<RedisValue.Field> fields = new ArrayList<>();
+                HashFields.of(cell, nowMillis, pages).forEach((name, field) -> fields.add(field(name, field)));
+                yield new RedisValue.Fields(fields);
             }
-            case LOCK, DECISION, TAG_ENVELOPE, PAGED_HASH, PAGED_SET, PAGED_SORTED_SET, PAGED_LIST, STREAM ->
+            case STREAM, LOCK, DECISION, TAG_ENVELOPE ->
                 throw new IllegalStateException("cannot dump an internal value");
         };
     }

@@ -1,5 +1,10 @@
 package io.murmur.redis.value;
 
+import io.murmur.datatypes.collection.ElementList;
+import io.murmur.datatypes.collection.HashFields;
+import io.murmur.datatypes.collection.MemberSet;
+import io.murmur.datatypes.collection.ScoredMembers;
+import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
 import org.jspecify.annotations.Nullable;
@@ -14,12 +19,6 @@ public final class ValueType {
     private static final int MAX_LISTPACK_BYTES = 64 * MAX_LISTPACK_ENTRIES;
 
     private ValueType() {}
-
-    /** Returns whether the cell stores a set, with or without member expiry. */
-    public static boolean isSet(Cell.Live found) {
-        TypedValue.Kind kind = TypedValue.kindOf(found.value());
-        return kind == TypedValue.Kind.SET || kind == TypedValue.Kind.EXPIRING_SET;
-    }
 
     /** Returns the type name that TYPE reports. */
     public static String name(Cell.@Nullable Live found) {
@@ -38,14 +37,14 @@ public final class ValueType {
     }
 
     /** Returns the name that OBJECT ENCODING reports for a collection, or null for a string. */
-    public static @Nullable String encoding(Cell.Live found) {
+    public static @Nullable String encoding(Cell.Live found, PageContext pages) {
         TypedValue.Kind kind = TypedValue.kindOf(found.value());
         return switch (kind) {
             case null -> null;
-            case HASH -> isSmall(HashFields.of(found, 0).size(), found) ? "listpack" : "hashtable";
-            case SET, EXPIRING_SET -> isSmall(MemberSet.of(found, 0).size(), found) ? "listpack" : "hashtable";
-            case SORTED_SET -> isSmall(ScoredMembers.of(found, 0).size(), found) ? "listpack" : "skiplist";
-            case LIST -> isSmall(ElementList.of(found, 0).size(), found) ? "listpack" : "quicklist";
+            case HASH -> isSmall(HashFields.of(found, 0, pages).size(), found) ? "listpack" : "hashtable";
+            case SET, EXPIRING_SET -> isSmall(MemberSet.of(found, 0, pages).size(), found) ? "listpack" : "hashtable";
+            case SORTED_SET -> isSmall(ScoredMembers.of(found, 0, pages).size(), found) ? "listpack" : "skiplist";
+            case LIST -> isSmall(ElementList.of(found, 0, pages).size(), found) ? "listpack" : "quicklist";
             case PAGED_HASH, PAGED_SET -> "hashtable";
             case PAGED_SORTED_SET -> "skiplist";
             case PAGED_LIST -> "quicklist";

@@ -22,6 +22,16 @@ final class ColdPages implements PageContext {
     private final Map<PageName, byte[]> fetched = new HashMap<>();
     private TreeShape shape = TreeShape.DEFAULT;
     private long lastId;
+    private long fetchedPages;
+    private long fetchRounds;
+
+    long fetchedPages() {
+        return fetchedPages;
+    }
+
+    long fetchRounds() {
+        return fetchRounds;
+    }
 
     void setShape(TreeShape newShape) {
         shape = newShape;
@@ -59,6 +69,8 @@ final class ColdPages implements PageContext {
             try {
                 return function.get();
             } catch (MissingPages missing) {
+                fetchRounds++;
+                fetchedPages += missing.names().size();
                 missing.names().forEach(name -> fetched.put(name, Objects.requireNonNull(stored.get(name))));
             }
         }

@@ -63,6 +63,16 @@ public final class InMemoryKeyspace implements Keyspace {
         pageStore.setShape(TreeShape.TINY);
     }
 
+    /** Returns the number of collection pages that all commands have fetched. */
+    public long fetchedPages() {
+        return pageStore.fetchedPages();
+    }
+
+    /** Returns how often a command had to wait for pages. */
+    public long fetchRounds() {
+        return pageStore.fetchRounds();
+    }
+
     /** Behaves like a cluster whose upgrade to version 3 has not been finalized. */
     public void useClusterVersion2() {
         canSpanSlots = false;

@@ -3,6 +3,11 @@ package io.murmur.redis.command.data;
 import static io.murmur.redis.command.data.ListCommands.bulk;
 import static io.murmur.redis.command.data.ListCommands.isLeft;
 
+import io.murmur.datatypes.collection.ElementList;
+import io.murmur.datatypes.collection.ScoredMembers;
+import io.murmur.datatypes.collection.ScoredMembers.Scored;
+import io.murmur.datatypes.collection.StoredCollection;
+import io.murmur.datatypes.collection.WrongTypeException;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.redis.command.CommandFamily;
@@ -17,10 +22,6 @@ import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.KeyPositions;
-import io.murmur.redis.value.ElementList;
-import io.murmur.redis.value.RedisCollection;
-import io.murmur.redis.value.ScoredMembers;
-import io.murmur.redis.value.ScoredMembers.Scored;
 import io.netty.util.concurrent.Future;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -192,7 +193,7 @@ public final class BlockingCommands implements CommandGroup {
                     if (set.size() == 0) {
                         return Reply.NIL;
                     }
-                    Scored popped = SortedSetCommands.popped(set, isMin, 1).get(0);
+                    Scored popped = set.pop(isMin, 1).get(0);
                     return new Reply.Array(
                             List.of(new Reply.Bulk(key), bulk(popped.member()), new Reply.Real(popped.score())));
                 }));
@@ -270,10 +271,9 @@ public final class BlockingCommands implements CommandGroup {
                                 ? Reply.NIL
                                 : new Reply.Array(List.of(
                                         new Reply.Bulk(key),
-                                        new Reply.Array(
-                                                ListCommands.popped(list, arguments.isFirst, arguments.count).stream()
-                                                        .map(ListCommands::bulk)
-                                                        .toList())))));
+                                        new Reply.Array(list.pop(arguments.isFirst, arguments.count).stream()
+                                                .map(ListCommands::bulk)
+                                                .toList())))));
     }
 
     private void popMembers(CommandCall call, int numKeysIndex) {
@@ -290,12 +290,10 @@ public final class BlockingCommands implements CommandGroup {
                                 ? Reply.NIL
                                 : new Reply.Array(List.of(
                                         new Reply.Bulk(key),
-                                        new Reply.Array(
-                                                SortedSetCommands.popped(set, arguments.isFirst, arguments.count)
-                                                        .stream()
-                                                        .map(popped -> new Reply.Array(List.of(
-                                                                bulk(popped.member()), new Reply.Real(popped.score()))))
-                                                        .toList())))));
+                                        new Reply.Array(set.pop(arguments.isFirst, arguments.count).stream()
+                                                .map(popped -> new Reply.Array(
+                                                        List.of(bulk(popped.member()), new Reply.Real(popped.score()))))
+                                                .toList())))));
     }
 
     private void takeElements(
@@ -316,17 +314,13 @@ public final class BlockingCommands implements CommandGroup {
                 .poll();
     }
 
-    private static boolean isWrongType(Reply reply) {
-        return reply instanceof Reply.Failed failed && failed.text().startsWith("WRONGTYPE");
-    }
-
     /** A pop or move command in progress. Confined to the connection's event loop. */
     private final class PendingPop {
         private final CommandCall call;
         private final List<byte[]> keys;
         private final List<Key> cacheKeys;
         private final CommandFamily family;
-        private final CollectionAccessor.Decoder<? extends RedisCollection> decoder;
+        private final StoredCollection.Decoder<? extends StoredCollection> decoder;
         private final long minSize;
         private final long startNanos = System.nanoTime();
         private final long timeoutMillis;
@@ -342,7 +336,7 @@ public final class BlockingCommands implements CommandGroup {
                 CommandCall call,
                 List<byte[]> keys,
                 CommandFamily family,
-                CollectionAccessor.Decoder<? extends RedisCollection> decoder,
+                StoredCollection.Decoder<? extends StoredCollection> decoder,
                 long minSize,
                 long timeoutMillis,
                 Reply emptyReply,
@@ -376,7 +370,7 @@ public final class BlockingCommands implements CommandGroup {
             keyspace.getAll(part, keys, found -> {
                 List<byte[]> absent = new ArrayList<>();
                 for (int index = 0; index < keys.size(); index++) {
-                    int size = size(found.get(index));
+                    int size = size(part, keys.get(index), found.get(index));
                     if (size >= minSize && mayPop(cacheKeys.get(index), size)) {
                         takeFrom(keys.get(index), absent);
                         return;
@@ -396,15 +390,19 @@ public final class BlockingCommands implements CommandGroup {
             return timeoutMillis == 0 || call.isStaged() || waiters.isFirst(family, key, wakeUp, size);
         }
 
-        /** Returns the collection's size. Once the client is blocked, a value of the wrong type counts as empty. */
-        private int size(Cell.@Nullable Live cell) {
+        /**
+         * Returns the size of a list or sorted set, which needs no pages. Once the client is blocked, a value of the
+         * wrong type counts as empty.
+         */
+        private int size(CommandCall part, byte[] key, Cell.@Nullable Live cell) {
             try {
-                return decoder.of(cell, keyspace.wallMillis()).size();
-            } catch (CommandException error) {
-                if (scheduledPoll != null && isWrongType(error.reply())) {
+                return decoder.of(cell, keyspace.wallMillis(), keyspace.pages(part, key))
+                        .size();
+            } catch (WrongTypeException e) {
+                if (scheduledPoll != null) {
                     return 0;
                 }
-                throw error;
+                throw CommandException.wrongType();
             }
         }
 

@@ -2,14 +2,17 @@ package io.murmur.redis.command.data;
 
 import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.ChangeFunction.Step;
+import io.murmur.datatypes.collection.FieldChange;
+import io.murmur.datatypes.collection.StoredCollection;
+import io.murmur.datatypes.collection.WrongTypeException;
+import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.StagedKeyspace;
-import io.murmur.redis.pubsub.FieldChange;
 import io.murmur.redis.pubsub.ReplyWithFieldChanges;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.value.RedisCollection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -17,63 +20,71 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and updates keys that store one type of collection. An absent key reads as an empty collection, and storing an
- * empty collection deletes the key.
- *
+ * empty collection deletes the key. The functions passed to this class may run on any thread, and run again if they
+ * need a page that is not in memory.
  * @param <C> the collection type
  */
-final class CollectionAccessor<C extends RedisCollection> {
-
-    /** Decodes a cell into a collection. */
-    interface Decoder<C> {
-
-        /**
-         * Returns a mutable copy of the cell's collection, or an empty collection if the cell is null.
-         *
-         * @throws io.murmur.redis.resp.CommandException if the value has another type
-         */
-        C of(Cell.@Nullable Live cell, long nowMillis);
-    }
+public final class CollectionAccessor<C extends StoredCollection> {
 
     private static final DecodedCollections DECODED = new DecodedCollections();
 
     private final Keyspace keyspace;
-    private final Decoder<C> decoder;
+    private final StoredCollection.Decoder<C> decoder;
 
-    CollectionAccessor(Keyspace keyspace, Decoder<C> decoder) {
+    public CollectionAccessor(Keyspace keyspace, StoredCollection.Decoder<C> decoder) {
         this.keyspace = keyspace;
         this.decoder = decoder;
     }
 
     /** Reads the collection at the command's first key, and replies with the function's result. */
-    void read(CommandCall call, Function<C, Reply> toReply) {
-        keyspace.get(call, call.request().argument(1), found -> {
-            C collection = DECODED.take(decoder, found, keyspace.wallMillis());
-            Reply reply = toReply.apply(collection);
-            DECODED.store(decoder, found, collection);
-            call.reply(reply);
-        });
+    public void read(CommandCall call, Function<C, Reply> toReply) {
+        byte[] key = call.request().argument(1);
+        keyspace.read(
+                call,
+                key,
+                found -> {
+                    C collection = decode(found, keyspace.wallMillis(), keyspace.pages(call, key));
+                    Reply reply = toReply.apply(collection);
+                    DECODED.store(decoder, found, collection);
+                    return reply;
+                },
+                call::reply);
     }
 
     /** Reads several collections independently, and replies with the function's result. */
-    void readAll(CommandCall call, List<byte[]> keys, Function<List<C>, Reply> toReply) {
-        keyspace.getAll(call, keys, found -> {
-            List<C> all = new ArrayList<>();
-            found.forEach(cell -> all.add(decoder.of(cell, keyspace.wallMillis())));
-            call.reply(toReply.apply(all));
-        });
+    public void readAll(CommandCall call, List<byte[]> keys, Function<List<C>, Reply> toReply) {
+        keyspace.readAll(
+                call,
+                keys,
+                found -> {
+                    List<C> all = new ArrayList<>();
+                    for (int i = 0; i < keys.size(); i++) {
+                        all.add(decode(found.get(i), keyspace.wallMillis(), keyspace.pages(call, keys.get(i))));
+                    }
+                    return toReply.apply(all);
+                },
+                call::reply);
+    }
+
+    private C decode(Cell.@Nullable Live cell, long nowMillis, PageContext pages) {
+        try {
+            return DECODED.take(decoder, cell, nowMillis, pages);
+        } catch (WrongTypeException e) {
+            throw CommandException.wrongType();
+        }
     }
 
     /** Atomically updates the collection at the command's first key, and replies with the function's result. */
-    void change(CommandCall call, Function<C, Reply> change) {
+    public void change(CommandCall call, Function<C, Reply> change) {
         change(call, call.request().argument(1), change);
     }
 
     /** Atomically updates the collection at {@code key}, and replies with the function's result. */
-    void change(CommandCall call, byte[] key, Function<C, Reply> change) {
+    public void change(CommandCall call, byte[] key, Function<C, Reply> change) {
         if (call.cache().events().isEmpty()) {
-            keyspace.change(call, key, function(call, change), call::reply);
+            keyspace.change(call, key, function(call, key, change), call::reply);
         } else {
-            keyspace.change(call, key, function(call, recordingChanges(change)), done -> call.reply(done.reply()));
+            keyspace.change(call, key, function(call, key, recordingChanges(change)), done -> call.reply(done.reply()));
         }
     }
 
@@ -87,9 +98,9 @@ final class CollectionAccessor<C extends RedisCollection> {
         };
     }
 
-    private <R> ChangeFunction<R> function(CommandCall call, Function<C, R> change) {
+    private <R> ChangeFunction<R> function(CommandCall call, byte[] key, Function<C, R> change) {
         return (current, now) -> {
-            C collection = DECODED.take(decoder, current, now);
+            C collection = decode(current, now, keyspace.pages(call, key));
             R result = change.apply(collection);
             if (!collection.isChanged()) {
                 DECODED.store(decoder, current, collection);
@@ -106,8 +117,8 @@ final class CollectionAccessor<C extends RedisCollection> {
      * of {@code current}, or gets the cache's default TTL if that is null.
      */
     private static <R> Step<R> store(
-            CommandCall call, RedisCollection collection, Cell.@Nullable Live current, long nowMillis, R result) {
-        if (collection.size() == 0) {
+            CommandCall call, StoredCollection collection, Cell.@Nullable Live current, long nowMillis, R result) {
+        if (!collection.exists()) {
             return new Step.Remove<>(result);
         }
         long expiresAtMillis = new Lifetime.KeepTtl(Lifetime.of(call.cache())).expiresAtMillis(current, nowMillis);
@@ -120,7 +131,7 @@ final class CollectionAccessor<C extends RedisCollection> {
     C readStaged(StagedKeyspace staged, CommandCall call, byte[] key) {
         Cell.@Nullable Live[] found = {null};
         staged.get(call, key, cell -> found[0] = cell);
-        return decoder.of(found[0], staged.wallMillis());
+        return decode(found[0], staged.wallMillis(), staged.pages(call, key));
     }
 
     /** Writes a collection back to its key within a transaction, if it has changed. The key keeps its expiry. */
@@ -137,7 +148,7 @@ final class CollectionAccessor<C extends RedisCollection> {
     }
 
     /** Returns the step that overwrites a key with a collection and resets its TTL to the cache's default. */
-    static <R> Step<R> replacement(CommandCall call, RedisCollection collection, long nowMillis, R result) {
+    static <R> Step<R> replacement(CommandCall call, StoredCollection collection, long nowMillis, R result) {
         return store(call, collection, null, nowMillis, result);
     }
 }

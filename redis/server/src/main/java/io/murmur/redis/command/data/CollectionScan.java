@@ -1,24 +1,19 @@
 package io.murmur.redis.command.data;
 
+import io.murmur.datatypes.collection.BinaryString;
+import io.murmur.datatypes.collection.NamedElements;
+import io.murmur.datatypes.collection.ScanPage;
 import io.murmur.model.Glob;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
-import io.murmur.redis.value.BinaryString;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Implements HSCAN, SSCAN and ZSCAN. Iterates in order of element hash, so it needs no server-side state and returns
- * every element that is present throughout the scan.
- */
+/** Parses the arguments of HSCAN, SSCAN and ZSCAN, and builds their replies. */
 final class CollectionScan {
-
-    /** Collections up to this size are returned in one reply, as in Redis. */
-    private static final int SINGLE_PAGE_SIZE = 128;
 
     private static final int MAX_COUNT = 10_000;
 
@@ -56,40 +51,21 @@ final class CollectionScan {
         return hasNoValues;
     }
 
-    private static long position(BinaryString element) {
-        // Mix the hash, because hash codes of short strings cluster. Cursor 0 is reserved for the start and end.
-        return ((element.hashCode() * 0x9E3779B97F4A7C15L) >>> 32) + 1;
-    }
-
     /**
      * Builds the reply: the next cursor and one page of elements.
      *
      * @param toReplies converts an element to its reply items
      */
-    Reply nextPage(List<BinaryString> elements, Function<BinaryString, List<Reply>> toReplies) {
-        long max = Math.min(count, MAX_COUNT);
-        List<BinaryString> ahead = elements;
-        long next = 0;
-        if (elements.size() > SINGLE_PAGE_SIZE) {
-            ahead = elements.stream()
-                    .filter(element -> position(element) > cursor)
-                    .sorted(Comparator.comparingLong(CollectionScan::position))
-                    .toList();
-            if (ahead.size() > max) {
-                next = position(ahead.get((int) max - 1));
-                long last = next;
-                // Elements with equal hashes must be returned in the same page.
-                ahead = ahead.stream()
-                        .filter(element -> position(element) <= last)
-                        .toList();
-            }
+    Reply nextPage(NamedElements collection, Function<BinaryString, List<Reply>> toReplies) {
+        ScanPage<BinaryString> page = collection.scan(cursor, (int) Math.min(count, MAX_COUNT));
+        List<BinaryString> names = page.elements().stream()
+                .filter(name -> glob == null || glob.matches(name.bytes()))
+                .toList();
+        if (!hasNoValues) {
+            collection.prefetch(names);
         }
         List<Reply> found = new ArrayList<>();
-        for (BinaryString element : ahead) {
-            if (glob == null || glob.matches(element.bytes())) {
-                found.addAll(toReplies.apply(element));
-            }
-        }
-        return new Reply.Array(List.of(Reply.bulk(Long.toString(next)), new Reply.Array(found)));
+        names.forEach(name -> found.addAll(toReplies.apply(name)));
+        return new Reply.Array(List.of(Reply.bulk(Long.toString(page.cursor())), new Reply.Array(found)));
     }
 }

@@ -3,12 +3,15 @@ package io.murmur.redis.command.data;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.murmur.cluster.atomic.ChangeFunction.Step;
+import io.murmur.datatypes.collection.ElementCollection;
+import io.murmur.datatypes.collection.StoredCollection;
+import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
-import io.murmur.redis.value.RedisCollection;
+import io.murmur.model.TypedValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches large decoded collections by their encoded value, so that consecutive commands on a key need not decode it
+ * Caches decoded flat collections by their encoded value, so that consecutive commands on a key need not decode it
  * again. Thread-safe: taking a collection removes it from the cache, so the caller may modify it.
  */
 final class DecodedCollections {
@@ -23,7 +26,7 @@ final class DecodedCollections {
     /** The estimated memory overhead of each decoded element. */
     private static final int ELEMENT_OVERHEAD_BYTES = 80;
 
-    private record Decoded(CollectionAccessor.Decoder<?> decoder, RedisCollection collection) {}
+    private record Decoded(StoredCollection.Decoder<?> decoder, ElementCollection collection) {}
 
     /**
      * Weak keys are compared by identity, which is safe because values are immutable. An entry is collected with its
@@ -39,34 +42,41 @@ final class DecodedCollections {
 
     /** Removes and returns the cached collection for a cell, or decodes the cell on a miss. */
     @SuppressWarnings("unchecked") // The same decoder always produces the same type.
-    <C extends RedisCollection> C take(
-            CollectionAccessor.Decoder<C> decoder, Cell.@Nullable Live cell, long nowMillis) {
-        Decoded cached = cell == null || cell.value().length < MIN_VALUE_BYTES
+    <C extends StoredCollection> C take(
+            StoredCollection.Decoder<C> decoder, Cell.@Nullable Live cell, long nowMillis, PageContext pages) {
+        Decoded cached = cell == null || cell.value().length < MIN_VALUE_BYTES || TypedValue.isPaged(cell.value())
                 ? null
                 : cache.asMap().remove(cell.value());
-        return cached == null || !cached.decoder.equals(decoder) ? decoder.of(cell, nowMillis) : (C) cached.collection;
+        if (cached == null || !cached.decoder.equals(decoder)) {
+            return decoder.of(cell, nowMillis, pages);
+        }
+        cached.collection.setPageContext(pages);
+        return (C) cached.collection;
     }
 
     /**
-     * Caches a cell's collection, unless its elements can expire. The caller must not use the collection afterwards.
+     * Caches a cell's collection, if it is reusable. The caller must not use the collection afterwards.
      */
-    <C extends RedisCollection> void store(
-            CollectionAccessor.Decoder<C> decoder, Cell.@Nullable Live cell, C collection) {
+    <C extends StoredCollection> void store(
+            StoredCollection.Decoder<C> decoder, Cell.@Nullable Live cell, C collection) {
         if (cell != null) {
             store(decoder, cell.value(), collection);
         }
     }
 
     /** Caches the collection that {@code step} writes, if any. */
-    <C extends RedisCollection> void store(CollectionAccessor.Decoder<C> decoder, Step<?> step, C collection) {
+    <C extends StoredCollection> void store(StoredCollection.Decoder<C> decoder, Step<?> step, C collection) {
         if (step instanceof Step.Put<?> put) {
             store(decoder, put.value(), collection);
         }
     }
 
-    private void store(CollectionAccessor.Decoder<?> decoder, byte[] value, RedisCollection collection) {
-        if (value.length >= MIN_VALUE_BYTES && !collection.isChanged() && !collection.mayElementsExpire()) {
-            cache.put(value, new Decoded(decoder, collection));
+    private void store(StoredCollection.Decoder<?> decoder, byte[] value, StoredCollection collection) {
+        if (value.length >= MIN_VALUE_BYTES
+                && collection instanceof ElementCollection elements
+                && elements.isReusable()) {
+            elements.setPageContext(null);
+            cache.put(value, new Decoded(decoder, elements));
         }
     }
 }

@@ -58,18 +58,20 @@ public final class DumpCommands implements CommandGroup {
     }
 
     private void dump(CommandCall call) {
-        keyspace.get(call, call.request().argument(1), found -> {
-            if (found == null) {
-                call.reply(Reply.NIL);
-                return;
-            }
-            // Use a time at which the cell was live, so that at least one field has not expired.
-            long now = Math.min(keyspace.wallMillis(), found.expiresAtMillis() - 1);
-            call.compute(
-                    found.value().length,
-                    () -> new Reply.Bulk(DumpPayload.write(RdbValueConverter.toRedis(found, now))),
-                    call::reply);
-        });
+        byte[] key = call.request().argument(1);
+        keyspace.read(
+                call,
+                key,
+                found -> {
+                    if (found == null) {
+                        return Reply.NIL;
+                    }
+                    // Use a time at which the cell was live, so that at least one field has not expired.
+                    long now = Math.min(keyspace.wallMillis(), found.expiresAtMillis() - 1);
+                    return new Reply.Bulk(
+                            DumpPayload.write(RdbValueConverter.toRedis(found, now, keyspace.pages(call, key))));
+                },
+                call::reply);
     }
 
     private void restore(CommandCall call) {
@@ -130,7 +132,9 @@ public final class DumpCommands implements CommandGroup {
             CommandRequest request = call.request();
             long millis = request.integer(2);
             check(millis >= 0, "ERR Invalid TTL value, must be >= 0");
-            byte[] value = RdbValueConverter.fromRedis(DumpPayload.read(request.argument(3), MAX_DECODED_BYTES));
+            byte[] value = RdbValueConverter.fromRedis(
+                    DumpPayload.read(request.argument(3), MAX_DECODED_BYTES),
+                    keyspace.pages(call, request.argument(1)));
             Lifetime lifetime = millis == 0
                     ? Lifetime.of(call.cache())
                     : options.isAbsolute ? Lifetime.atUnixTime(millis, keyspace.leadMillis()) : new Lifetime.In(millis);

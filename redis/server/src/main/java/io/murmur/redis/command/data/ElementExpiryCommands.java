@@ -1,5 +1,9 @@
 package io.murmur.redis.command.data;
 
+import static io.murmur.redis.command.data.HashCommands.words;
+
+import io.murmur.datatypes.collection.BinaryString;
+import io.murmur.datatypes.collection.ExpiringElements;
 import io.murmur.model.Cell;
 import io.murmur.redis.command.data.ExpiryChanges.Condition;
 import io.murmur.redis.command.data.ExpiryChanges.TtlFormat;
@@ -10,8 +14,6 @@ import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.value.BinaryString;
-import io.murmur.redis.value.ExpiringElements;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -81,10 +83,8 @@ final class ElementExpiryCommands<C extends ExpiringElements<?>> {
     }
 
     /** Builds an array reply by applying a function to each field or member. */
-    static Reply each(List<byte[]> names, Function<BinaryString, Reply> toReply) {
-        return new Reply.Array(names.stream()
-                .map(name -> toReply.apply(new BinaryString(name)))
-                .toList());
+    static Reply each(List<BinaryString> names, Function<BinaryString, Reply> toReply) {
+        return new Reply.Array(names.stream().map(toReply).toList());
     }
 
     private void expire(CommandCall call, ExpiryOption expiry) {
@@ -93,7 +93,7 @@ final class ElementExpiryCommands<C extends ExpiringElements<?>> {
         @Nullable Condition[] condition = {null};
         String countError = "ERR Parameter `num" + names.name().charAt(0)
                 + names.name().substring(1).toLowerCase(Locale.ROOT) + "` should be greater than 0";
-        List<byte[]> elements = names.parseWithOptions(request, 3, 1, countError, index -> {
+        List<BinaryString> elements = words(names.parseWithOptions(request, 3, 1, countError, index -> {
             for (Condition candidate : Condition.values()) {
                 if (request.is(index, candidate.name())) {
                     if (condition[0] != null) {
@@ -104,11 +104,11 @@ final class ElementExpiryCommands<C extends ExpiringElements<?>> {
                 }
             }
             return -1;
+        }));
+        collections.change(call, collection -> {
+            collection.prefetchForExpiry(elements, next);
+            return each(elements, name -> expire(collection, name, next, condition[0], keyspace.wallMillis()));
         });
-        collections.change(
-                call,
-                collection ->
-                        each(elements, name -> expire(collection, name, next, condition[0], keyspace.wallMillis())));
     }
 
     /**
@@ -140,22 +140,25 @@ final class ElementExpiryCommands<C extends ExpiringElements<?>> {
     }
 
     private void ttl(CommandCall call, TtlFormat format) {
-        List<byte[]> elements = names.parseTrailing(call.request(), 2, 1);
-        collections.read(
-                call, collection -> each(elements, name -> format.of(collection.expiresAtMillis(name), keyspace)));
+        List<BinaryString> elements = words(names.parseTrailing(call.request(), 2, 1));
+        collections.read(call, collection -> {
+            collection.prefetchNames(elements);
+            return each(elements, name -> format.of(collection.expiresAtMillis(name), keyspace));
+        });
     }
 
     private void persist(CommandCall call) {
-        List<byte[]> elements = names.parseTrailing(call.request(), 2, 1);
-        collections.change(
-                call,
-                collection -> each(elements, name -> {
-                    Long previous = collection.expiresAtMillis(name);
-                    if (previous == null || previous == Cell.NEVER) {
-                        return Reply.number(previous == null ? -2 : -1);
-                    }
-                    collection.expireAt(name, Cell.NEVER);
-                    return Reply.ONE;
-                }));
+        List<BinaryString> elements = words(names.parseTrailing(call.request(), 2, 1));
+        collections.change(call, collection -> {
+            collection.prefetchForChange(elements);
+            return each(elements, name -> {
+                Long previous = collection.expiresAtMillis(name);
+                if (previous == null || previous == Cell.NEVER) {
+                    return Reply.number(previous == null ? -2 : -1);
+                }
+                collection.expireAt(name, Cell.NEVER);
+                return Reply.ONE;
+            });
+        });
     }
 }

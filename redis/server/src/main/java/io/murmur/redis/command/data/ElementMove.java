@@ -1,9 +1,9 @@
 package io.murmur.redis.command.data;
 
+import io.murmur.datatypes.collection.BinaryString;
+import io.murmur.datatypes.collection.ElementList;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
-import io.murmur.redis.value.BinaryString;
-import io.murmur.redis.value.ElementList;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -50,12 +50,12 @@ record ElementMove(boolean fromLeft, boolean toLeft, long minCount, long maxCoun
         if (source.size() < minCount) {
             return List.of();
         }
-        List<BinaryString> moved = new ArrayList<>(ListCommands.popped(source, fromLeft, maxCount));
+        List<BinaryString> moved = new ArrayList<>(source.pop(fromLeft, maxCount));
         // Elements popped from the right are in reverse order.
         if (isOneByOne ? toLeft : !fromLeft) {
             Collections.reverse(moved);
         }
-        target.mutableElements().addAll(toLeft ? 0 : target.size(), moved);
+        target.insertAll(toLeft ? 0 : target.size(), moved);
         return moved;
     }
 }

@@ -1,11 +1,11 @@
 package io.murmur.redis.command.data;
 
+import io.murmur.datatypes.collection.BinaryString;
+import io.murmur.datatypes.collection.ExpiringElements;
 import io.murmur.model.Cell;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
-import io.murmur.redis.value.BinaryString;
-import io.murmur.redis.value.ExpiringElements;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -113,8 +113,7 @@ final class ElementOptions {
         boolean isKeyMet = keyCondition == null || (collection.size() == 0) == keyCondition.equals("NX");
         return isKeyMet
                 && (condition == null
-                        || names.stream()
-                                .allMatch(name -> (collection.get(name) == null) == condition.equals(ifAbsent)));
+                        || names.stream().allMatch(name -> collection.contains(name) != condition.equals(ifAbsent)));
     }
 
     /**

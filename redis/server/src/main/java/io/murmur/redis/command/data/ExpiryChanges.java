@@ -2,10 +2,10 @@ package io.murmur.redis.command.data;
 
 import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.ChangeFunction.Step;
+import io.murmur.datatypes.collection.ExpiringValue;
 import io.murmur.model.Cell;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.Reply;
-import io.murmur.redis.value.ExpiringValue;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,6 @@
 package io.murmur.redis.command.data;
 
+import io.murmur.datatypes.collection.ExpiringValue;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.data.ExpiryChanges.Condition;
@@ -11,7 +12,6 @@ import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.KeyPositions;
-import io.murmur.redis.value.ExpiringValue;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;

@@ -3,8 +3,11 @@ package io.murmur.redis.command.data;
 import static io.murmur.redis.command.data.ElementExpiryCommands.each;
 import static io.murmur.redis.command.data.HashCommands.readWrite;
 import static io.murmur.redis.command.data.HashCommands.value;
+import static io.murmur.redis.command.data.HashCommands.words;
 import static io.murmur.redis.command.data.HashCommands.writing;
 
+import io.murmur.datatypes.collection.BinaryString;
+import io.murmur.datatypes.collection.HashFields;
 import io.murmur.model.Cell;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
@@ -13,8 +16,6 @@ import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.value.BinaryString;
-import io.murmur.redis.value.HashFields;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -48,39 +49,40 @@ public final class FieldExpiryCommands implements CommandGroup {
     }
 
     private void getAndDelete(CommandCall call) {
-        List<byte[]> names = ElementClause.FIELDS.parseTrailing(call.request(), 2, 1);
-        hashes.change(
-                call,
-                hash -> each(names, name -> {
-                    Reply value = value(hash, name);
-                    hash.remove(name);
-                    return value;
-                }));
+        List<BinaryString> names = words(ElementClause.FIELDS.parseTrailing(call.request(), 2, 1));
+        hashes.change(call, hash -> {
+            hash.prefetch(names);
+            hash.prefetchForChange(names);
+            return each(names, name -> {
+                Reply value = value(hash, name);
+                hash.remove(name);
+                return value;
+            });
+        });
     }
 
     private void getAndExpire(CommandCall call) {
         ElementOptions options = new ElementOptions(call.request(), ElementClause.FIELDS, 1, keyspace);
         long now = keyspace.wallMillis();
-        List<byte[]> names = options.elements();
-        hashes.change(
-                call,
-                hash -> each(names, name -> {
-                    Reply value = value(hash, name);
-                    if (options.hasExpiryOption()) {
-                        ElementExpiryCommands.expire(hash, name, options.expiresAtMillis(null), null, now);
-                    }
-                    return value;
-                }));
+        List<BinaryString> names = words(options.elements());
+        hashes.change(call, hash -> {
+            hash.prefetchForExpiry(names, options.expiresAtMillis(null));
+            return each(names, name -> {
+                Reply value = value(hash, name);
+                if (options.hasExpiryOption()) {
+                    ElementExpiryCommands.expire(hash, name, options.expiresAtMillis(null), null, now);
+                }
+                return value;
+            });
+        });
     }
 
     private void setAndExpire(CommandCall call) {
         ElementOptions options = new ElementOptions(call.request(), ElementClause.FIELDS, 2, keyspace);
         List<byte[]> pairs = options.elements();
-        List<BinaryString> names = new ArrayList<>();
-        for (int i = 0; i < pairs.size(); i += 2) {
-            names.add(new BinaryString(pairs.get(i)));
-        }
+        List<BinaryString> names = HashCommands.namesOfPairs(pairs);
         hashes.change(call, hash -> {
+            hash.prefetchForExpiry(names, options.expiresAtMillis(null));
             if (!options.areMetBy(hash, names)) {
                 return Reply.ZERO;
             }

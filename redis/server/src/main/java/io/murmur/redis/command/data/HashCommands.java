@@ -2,6 +2,10 @@ package io.murmur.redis.command.data;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import com.google.common.collect.Lists;
+import io.murmur.datatypes.collection.BinaryString;
+import io.murmur.datatypes.collection.HashFields;
+import io.murmur.datatypes.collection.HashFields.Field;
 import io.murmur.model.Cell;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
@@ -13,9 +17,6 @@ import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.KeyPositions;
-import io.murmur.redis.value.BinaryString;
-import io.murmur.redis.value.HashFields;
-import io.murmur.redis.value.HashFields.Field;
 import java.util.AbstractMap.SimpleImmutableEntry;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,11 +90,7 @@ public final class HashCommands implements CommandGroup {
                         2,
                         "2.0.0",
                         "Returns the values of all fields.",
-                        call -> hashes.read(
-                                call,
-                                hash -> new Reply.Array(hash.names().stream()
-                                        .map(name -> value(hash, name))
-                                        .toList()))),
+                        call -> hashes.read(call, HashCommands::allValues)),
                 reading(
                                 "hlen",
                                 2,
@@ -134,6 +131,20 @@ public final class HashCommands implements CommandGroup {
         return new BinaryString(call.request().argument(index));
     }
 
+    /** Returns a view of arguments as binary strings. */
+    static List<BinaryString> words(List<byte[]> arguments) {
+        return Lists.transform(arguments, BinaryString::new);
+    }
+
+    /** Returns the names in a list of alternating names and values. */
+    static List<BinaryString> namesOfPairs(List<byte[]> pairs) {
+        List<BinaryString> names = new ArrayList<>(pairs.size() / 2);
+        for (int i = 0; i < pairs.size(); i += 2) {
+            names.add(new BinaryString(pairs.get(i)));
+        }
+        return names;
+    }
+
     // ---- writes
 
     private void set(CommandCall call, boolean returnsCount) {
@@ -141,12 +152,12 @@ public final class HashCommands implements CommandGroup {
         if (request.size() % 2 != 0) {
             throw new CommandException("ERR wrong number of arguments for '" + request.name() + "' command");
         }
+        List<BinaryString> names = namesOfPairs(request.arguments(2));
         hashes.change(call, hash -> {
+            hash.prefetchForChange(names);
             int created = 0;
-            for (int index = 2; index < request.size(); index += 2) {
-                created += hash.put(new BinaryString(request.argument(index)), request.argument(index + 1), Cell.NEVER)
-                        ? 1
-                        : 0;
+            for (int i = 0; i < names.size(); i++) {
+                created += hash.put(names.get(i), request.argument(3 + 2 * i), Cell.NEVER) ? 1 : 0;
             }
             return returnsCount ? Reply.number(created) : Reply.OK;
         });
@@ -155,7 +166,7 @@ public final class HashCommands implements CommandGroup {
     private void setIfAbsent(CommandCall call) {
         BinaryString name = word(call, 2);
         hashes.change(call, hash -> {
-            if (hash.get(name) != null) {
+            if (hash.contains(name)) {
                 return Reply.ZERO;
             }
             hash.put(name, call.request().argument(3), Cell.NEVER);
@@ -164,12 +175,8 @@ public final class HashCommands implements CommandGroup {
     }
 
     private void delete(CommandCall call) {
-        List<byte[]> names = call.request().arguments(2);
-        hashes.change(
-                call,
-                hash -> Reply.number(names.stream()
-                        .filter(name -> hash.remove(new BinaryString(name)))
-                        .count()));
+        List<BinaryString> names = words(call.request().arguments(2));
+        hashes.change(call, hash -> Reply.number(hash.removeAll(names)));
     }
 
     private void increment(CommandCall call) {
@@ -222,18 +229,23 @@ public final class HashCommands implements CommandGroup {
     }
 
     private void getAll(CommandCall call) {
-        List<byte[]> names = call.request().arguments(2);
-        hashes.read(
-                call,
-                hash -> new Reply.Array(names.stream()
-                        .map(name -> value(hash, new BinaryString(name)))
-                        .toList()));
+        List<BinaryString> names = words(call.request().arguments(2));
+        hashes.read(call, hash -> {
+            hash.prefetch(names);
+            return ElementExpiryCommands.each(names, name -> value(hash, name));
+        });
     }
 
     private static Reply all(HashFields hash) {
         List<Map.Entry<Reply, Reply>> pairs = new ArrayList<>();
-        hash.names().forEach(name -> pairs.add(new SimpleImmutableEntry<>(bulk(name), value(hash, name))));
+        hash.forEach((name, field) -> pairs.add(new SimpleImmutableEntry<>(bulk(name), new Reply.Bulk(field.value()))));
         return new Reply.Pairs(pairs);
+    }
+
+    private static Reply allValues(HashFields hash) {
+        List<Reply> values = new ArrayList<>();
+        hash.forEach((name, field) -> values.add(new Reply.Bulk(field.value())));
+        return new Reply.Array(values);
     }
 
     private void length(CommandCall call) {
@@ -244,7 +256,7 @@ public final class HashCommands implements CommandGroup {
     }
 
     private void exists(CommandCall call) {
-        hashes.read(call, hash -> hash.get(word(call, 2)) == null ? Reply.ZERO : Reply.ONE);
+        hashes.read(call, hash -> hash.contains(word(call, 2)) ? Reply.ONE : Reply.ZERO);
     }
 
     private void randomFields(CommandCall call) {
@@ -253,21 +265,20 @@ public final class HashCommands implements CommandGroup {
         if (request.size() > 4 || (request.size() == 4 && !withValues)) {
             throw CommandException.syntax();
         }
+        RandomChoice choice = new RandomChoice(call, random);
         if (request.size() == 2) {
             hashes.read(call, hash -> {
-                List<BinaryString> picked = RandomChoice.of(hash.names(), 1, call.random(random));
+                List<BinaryString> picked = choice.of(hash, 1);
                 return picked.isEmpty() ? Reply.NIL : bulk(picked.get(0));
             });
             return;
         }
         long count = RandomChoice.count(request, 2, withValues);
         hashes.read(call, hash -> {
-            List<BinaryString> chosen = RandomChoice.of(hash.names(), count, call.random(random));
+            List<BinaryString> chosen = choice.of(hash, count);
             return withValues
-                    ? new Reply.Rows(chosen.stream()
-                            .map(name -> List.of(bulk(name), value(hash, name)))
-                            .toList())
-                    : new Reply.Array(chosen.stream().map(HashCommands::bulk).toList());
+                    ? RandomChoice.rows(hash, chosen, name -> value(hash, name))
+                    : ListCommands.arrayReply(chosen);
         });
     }
 
@@ -276,7 +287,7 @@ public final class HashCommands implements CommandGroup {
         hashes.read(
                 call,
                 hash -> scan.nextPage(
-                        hash.names(),
+                        hash,
                         name -> scan.hasNoValues() ? List.of(bulk(name)) : List.of(bulk(name), value(hash, name))));
     }
 }

@@ -1,10 +1,12 @@
 package io.murmur.redis.command.data;
 
+import io.murmur.datatypes.collection.BinaryString;
+import io.murmur.datatypes.collection.FieldChange;
+import io.murmur.datatypes.collection.HashFields;
 import io.murmur.model.Cell;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
-import io.murmur.redis.pubsub.FieldChange;
 import io.murmur.redis.pubsub.ReplyWithFieldChanges;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
@@ -13,8 +15,6 @@ import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.KeyPositions;
-import io.murmur.redis.value.BinaryString;
-import io.murmur.redis.value.HashFields;
 import java.util.List;
 
 /** Implements HIMPORT, which writes many hashes with the same fields. A connection sends the field names only once. */
@@ -111,16 +111,18 @@ public final class HashImportCommands implements CommandGroup {
             throw new CommandException(
                     "ERR value count does not match the fieldset: it has " + fields.size() + " fields");
         }
-        HashFields hash = new HashFields();
-        List<FieldChange> written = hash.recordChanges();
-        for (int i = 0; i < values.size(); i++) {
-            hash.put(new BinaryString(fields.get(i)), values.get(i), Cell.NEVER);
-        }
         keyspace.change(
                 call,
                 request.argument(2),
                 (current, now) -> {
-                    HashFields.checkKind(current);
+                    if (current != null && !HashFields.isHash(current)) {
+                        throw CommandException.wrongType();
+                    }
+                    HashFields hash = HashFields.empty(keyspace.pages(call, request.argument(2)));
+                    List<FieldChange> written = hash.recordChanges();
+                    for (int i = 0; i < values.size(); i++) {
+                        hash.put(new BinaryString(fields.get(i)), values.get(i), Cell.NEVER);
+                    }
                     return CollectionAccessor.replacement(
                             call, hash, now, new ReplyWithFieldChanges(Reply.OK, written));
                 },

@@ -88,9 +88,7 @@ public final class KeyCommands implements CommandGroup {
                         "Inspects a key's value.",
                         List.of(
                                 objectSubcommand(
-                                        "encoding",
-                                        "Returns the encoding that Redis would use.",
-                                        (call, found) -> encoding(found)),
+                                        "encoding", "Returns the encoding that Redis would use.", this::encoding),
                                 objectSubcommand("refcount", "Returns 1.", (call, found) -> Reply.ONE),
                                 objectSubcommand(
                                         "idletime",
@@ -291,8 +289,9 @@ public final class KeyCommands implements CommandGroup {
                         found -> call.reply(found == null ? Reply.NIL : reply.apply(call, found))));
     }
 
-    private static Reply encoding(Cell.Live found) {
-        String collectionEncoding = ValueType.encoding(found);
+    private Reply encoding(CommandCall call, Cell.Live found) {
+        String collectionEncoding =
+                ValueType.encoding(found, keyspace.pages(call, call.request().argument(2)));
         if (collectionEncoding != null) {
             return Reply.bulk(collectionEncoding);
         }

@@ -1,8 +1,8 @@
 package io.murmur.redis.command.data;
 
+import io.murmur.datatypes.collection.ExpiringValue;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
-import io.murmur.redis.value.ExpiringValue;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -3,8 +3,11 @@ package io.murmur.redis.command.data;
 import static io.murmur.redis.command.data.HashCommands.readWrite;
 import static io.murmur.redis.command.data.HashCommands.reading;
 import static io.murmur.redis.command.data.HashCommands.word;
+import static io.murmur.redis.command.data.HashCommands.words;
 import static io.murmur.redis.command.data.HashCommands.writing;
 
+import io.murmur.datatypes.collection.BinaryString;
+import io.murmur.datatypes.collection.ElementList;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
@@ -15,11 +18,7 @@ import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.KeyPositions;
-import io.murmur.redis.value.BinaryString;
-import io.murmur.redis.value.ElementList;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
 
@@ -119,15 +118,10 @@ public final class ListCommands implements CommandGroup {
     }
 
     private void push(CommandCall call, boolean isLeft, boolean onlyIfExists) {
-        List<byte[]> elements = call.request().arguments(2);
+        List<BinaryString> elements = words(call.request().arguments(2));
         lists.change(call, list -> {
             if (!onlyIfExists || list.size() > 0) {
-                List<BinaryString> added =
-                        new ArrayList<>(elements.stream().map(BinaryString::new).toList());
-                if (isLeft) {
-                    Collections.reverse(added);
-                }
-                list.mutableElements().addAll(isLeft ? 0 : list.size(), added);
+                list.insertAll(isLeft ? 0 : list.size(), isLeft ? elements.reversed() : elements);
             }
             return Reply.number(list.size());
         });
@@ -143,30 +137,16 @@ public final class ListCommands implements CommandGroup {
             return;
         }
         long count = SetCommands.nonNegative(request, 2);
-        lists.change(call, list -> list.size() == 0 ? Reply.NIL_ARRAY : arrayReply(popped(list, isLeft, count)));
-    }
-
-    /** Removes and returns up to {@code count} elements from one end of the list. */
-    static List<BinaryString> popped(ElementList list, boolean isLeft, long count) {
-        int max = (int) Math.min(count, list.size());
-        if (max == 0) {
-            return List.of();
-        }
-        List<BinaryString> part = isLeft
-                ? list.mutableElements().subList(0, max)
-                : list.mutableElements().subList(list.size() - max, list.size());
-        List<BinaryString> popped = new ArrayList<>(part);
-        part.clear();
-        if (!isLeft) {
-            Collections.reverse(popped);
-        }
-        return popped;
+        lists.change(call, list -> list.size() == 0 ? Reply.NIL_ARRAY : arrayReply(list.pop(isLeft, count)));
     }
 
     private void range(CommandCall call) {
         long first = call.request().integer(2);
         long last = call.request().integer(3);
-        lists.read(call, list -> arrayReply(SortedSetRange.between(list.elements(), first, last)));
+        lists.read(call, list -> {
+            RankRange range = RankRange.between(first, last, list.size());
+            return arrayReply(list.range(range.from(), range.to()));
+        });
     }
 
     private static int position(ElementList list, long index) {
@@ -178,7 +158,7 @@ public final class ListCommands implements CommandGroup {
         long index = call.request().integer(2);
         lists.read(call, list -> {
             int position = position(list, index);
-            return position < 0 ? Reply.NIL : bulk(list.elements().get(position));
+            return position < 0 ? Reply.NIL : bulk(list.get(position));
         });
     }
 
@@ -192,7 +172,7 @@ public final class ListCommands implements CommandGroup {
             if (position < 0) {
                 return Reply.error("ERR index out of range");
             }
-            list.mutableElements().set(position, word(call, 3));
+            list.set(position, word(call, 3));
             return Reply.OK;
         });
     }
@@ -204,11 +184,11 @@ public final class ListCommands implements CommandGroup {
             throw CommandException.syntax();
         }
         lists.change(call, list -> {
-            int position = list.elements().indexOf(word(call, 3));
-            if (position < 0) {
+            List<Integer> pivot = list.indexesOf(word(call, 3), false, 1, Long.MAX_VALUE);
+            if (pivot.isEmpty()) {
                 return Reply.number(list.size() == 0 ? 0 : -1);
             }
-            list.mutableElements().add(isAfter ? position + 1 : position, word(call, 4));
+            list.insert(pivot.getFirst() + (isAfter ? 1 : 0), word(call, 4));
             return Reply.number(list.size());
         });
     }
@@ -216,45 +196,17 @@ public final class ListCommands implements CommandGroup {
     private void remove(CommandCall call) {
         long count = call.request().negatableInteger(2);
         BinaryString element = word(call, 3);
-        lists.change(call, list -> {
-            List<Integer> positions = positions(list.elements(), element, count < 0, 0);
-            long max = count == 0 ? Long.MAX_VALUE : Math.abs(count);
-            List<Integer> removed = positions.stream()
-                    .limit(max)
-                    .sorted(Collections.reverseOrder())
-                    .toList();
-            removed.forEach(position -> list.mutableElements().remove((int) position));
-            return Reply.number(removed.size());
-        });
-    }
-
-    /**
-     * Returns the indexes at which an element occurs, in search order.
-     *
-     * @param max the maximum number of elements to compare, or 0 for all
-     */
-    private static List<Integer> positions(
-            List<BinaryString> elements, BinaryString element, boolean isFromEnd, long max) {
-        List<Integer> positions = new ArrayList<>();
-        long scanLimit = max == 0 ? elements.size() : Math.min(max, elements.size());
-        for (int i = 0; i < scanLimit; i++) {
-            int position = isFromEnd ? elements.size() - 1 - i : i;
-            if (elements.get(position).equals(element)) {
-                positions.add(position);
-            }
-        }
-        return positions;
+        long max = count == 0 ? Long.MAX_VALUE : Math.abs(count);
+        lists.change(call, list -> Reply.number(list.remove(element, count < 0, max)));
     }
 
     private void trim(CommandCall call) {
         long first = call.request().integer(2);
         long last = call.request().integer(3);
         lists.change(call, list -> {
-            List<BinaryString> left = List.copyOf(SortedSetRange.between(list.elements(), first, last));
-            if (left.size() < list.size()) {
-                list.mutableElements().clear();
-                list.mutableElements().addAll(left);
-            }
+            RankRange kept = RankRange.between(first, last, list.size());
+            list.removeRange(kept.to(), list.size());
+            list.removeRange(0, kept.from());
             return Reply.OK;
         });
     }
@@ -283,16 +235,16 @@ public final class ListCommands implements CommandGroup {
             }
         }
         boolean isFromEnd = rank < 0;
-        long skipped = Math.abs(rank) - 1;
-        long matchLimit = count;
-        long scanLimit = max;
+        long skipped = Math.min(Math.abs(rank) - 1, Integer.MAX_VALUE);
+        boolean hasCount = count >= 0;
+        long maxMatches = count == 0 ? Long.MAX_VALUE : skipped + Math.clamp(count, 1, Integer.MAX_VALUE);
+        long maxCompared = max == 0 ? Long.MAX_VALUE : max;
         lists.read(call, list -> {
-            List<Reply> positions = positions(list.elements(), word(call, 2), isFromEnd, scanLimit).stream()
+            List<Reply> positions = list.indexesOf(word(call, 2), isFromEnd, maxMatches, maxCompared).stream()
                     .skip(skipped)
-                    .limit(matchLimit < 0 ? 1 : matchLimit == 0 ? Long.MAX_VALUE : matchLimit)
                     .map(Reply::number)
                     .toList();
-            return matchLimit >= 0 ? new Reply.Array(positions) : positions.isEmpty() ? Reply.NIL : positions.get(0);
+            return hasCount ? new Reply.Array(positions) : positions.isEmpty() ? Reply.NIL : positions.get(0);
         });
     }
 

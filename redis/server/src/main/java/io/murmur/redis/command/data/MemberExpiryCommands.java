@@ -2,6 +2,8 @@ package io.murmur.redis.command.data;
 
 import static io.murmur.redis.command.data.HashCommands.writing;
 
+import io.murmur.datatypes.collection.BinaryString;
+import io.murmur.datatypes.collection.MemberSet;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
@@ -9,8 +11,6 @@ import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.value.BinaryString;
-import io.murmur.redis.value.MemberSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -47,6 +47,7 @@ public final class MemberExpiryCommands implements CommandGroup {
         List<BinaryString> members =
                 options.elements().stream().map(BinaryString::new).toList();
         sets.change(call, set -> {
+            set.prefetchForExpiry(members, options.expiresAtMillis(null));
             if (!options.areMetBy(set, members)) {
                 return Reply.ZERO;
             }

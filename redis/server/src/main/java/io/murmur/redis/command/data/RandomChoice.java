@@ -1,11 +1,18 @@
 package io.murmur.redis.command.data;
 
+import io.murmur.datatypes.collection.BinaryString;
+import io.murmur.datatypes.collection.NamedElements;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
-import io.murmur.redis.value.BinaryString;
-import java.util.ArrayList;
-import java.util.Collections;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.CommandCall;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /** Selects random elements for HRANDFIELD, SRANDMEMBER, SPOP and ZRANDMEMBER. */
@@ -14,7 +21,12 @@ final class RandomChoice {
     /** Limits the reply size for a negative count, which the collection's size does not bound. */
     private static final int MAX_COUNT = 1 << 20;
 
-    private RandomChoice() {}
+    /** Makes each attempt of the command select the same ranks, whose pages the previous attempt has requested. */
+    private final long seed;
+
+    RandomChoice(CommandCall call, RandomGenerator shared) {
+        this.seed = call.random(shared).nextLong();
+    }
 
     /**
      * Parses the count argument.
@@ -32,25 +44,20 @@ final class RandomChoice {
     /**
      * Returns up to {@code count} distinct elements. A negative count selects {@code -count} elements with replacement.
      */
-    static List<BinaryString> of(List<BinaryString> all, long count, RandomGenerator random) {
-        if (all.isEmpty() || count == 0) {
-            return List.of();
-        }
-        if (count > 0) {
-            List<BinaryString> shuffled = new ArrayList<>(all);
-            int max = (int) Math.min(count, all.size());
-            for (int i = 0; i < max; i++) {
-                Collections.swap(shuffled, i, i + random.nextInt(all.size() - i));
-            }
-            return List.copyOf(shuffled.subList(0, max));
-        }
-        if (count < -MAX_COUNT) {
+    List<BinaryString> of(NamedElements collection, long count) {
+        if (count < -MAX_COUNT && collection.size() > 0) {
             throw new CommandException("ERR cannot return more than " + MAX_COUNT + " random elements");
         }
-        List<BinaryString> chosen = new ArrayList<>();
-        for (long left = -count; left > 0; left--) {
-            chosen.add(all.get(random.nextInt(all.size())));
-        }
-        return chosen;
+        return collection.random(
+                (int) Math.min(Math.abs(count), Integer.MAX_VALUE), count > 0, new SplittableRandom(seed));
+    }
+
+    /** Builds a reply of names and their values. Reads a repeated name only once, because its value may be large. */
+    static Reply rows(NamedElements collection, List<BinaryString> names, Function<BinaryString, Reply> toValue) {
+        Set<BinaryString> distinct = new HashSet<>(names);
+        collection.prefetch(distinct);
+        Map<BinaryString, List<Reply>> rows = new HashMap<>();
+        distinct.forEach(name -> rows.put(name, List.of(ListCommands.bulk(name), toValue.apply(name))));
+        return new Reply.Rows(names.stream().map(rows::get).toList());
     }
 }

@@ -2,16 +2,16 @@ package io.murmur.redis.command.data;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.murmur.datatypes.collection.BinaryString;
+import io.murmur.datatypes.collection.ScoredMembers;
 import io.murmur.redis.resp.CommandException;
-import io.murmur.redis.value.BinaryString;
-import io.murmur.redis.value.ScoredMembers.Scored;
 import java.util.Arrays;
-import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Parses sorted-set ranges, with score bounds such as {@code (1.5} or lexicographic bounds such as {@code [a}. */
+/** A range of a sorted set, with score bounds such as {@code (1.5} or lexicographic bounds such as {@code [a}. */
 final class ScoreRange {
 
     private static final Pattern NUMBER = Pattern.compile("[+-]?(\\d++\\.?\\d*|\\.\\d+)([eE][+-]?\\d+)?");
@@ -19,7 +19,18 @@ final class ScoreRange {
             Pattern.compile("[+-]?0[xX](\\p{XDigit}++\\.?\\p{XDigit}*|\\.\\p{XDigit}+)([pP][+-]?\\d+)?");
     private static final Pattern INFINITY = Pattern.compile("([+-]?)(?i:inf|infinity)");
 
-    private ScoreRange() {}
+    private final ToIntFunction<ScoredMembers> from;
+    private final ToIntFunction<ScoredMembers> to;
+
+    private ScoreRange(ToIntFunction<ScoredMembers> from, ToIntFunction<ScoredMembers> to) {
+        this.from = from;
+        this.to = to;
+    }
+
+    /** Returns the ranks of the members within this range. */
+    RankRange ranksIn(ScoredMembers set) {
+        return RankRange.of(from.applyAsInt(set), to.applyAsInt(set));
+    }
 
     /** Parses a number or an infinity. Returns null if the argument is neither, or overflows or underflows a double. */
     static @Nullable Double number(byte[] argument) {
@@ -53,14 +64,11 @@ final class ScoreRange {
         return number;
     }
 
-    /** Returns a predicate that tests whether a member's score is within the bounds. */
-    static Predicate<Scored> ofScores(byte[] min, byte[] max) {
+    /** Parses score bounds. */
+    static ScoreRange ofScores(byte[] min, byte[] max) {
         double from = bound(min);
         double to = bound(max);
-        boolean excludesMin = isOpen(min);
-        boolean excludesMax = isOpen(max);
-        return each -> (excludesMin ? each.score() > from : each.score() >= from)
-                && (excludesMax ? each.score() < to : each.score() <= to);
+        return new ScoreRange(set -> set.countBelow(from, isOpen(min)), set -> set.countBelow(to, !isOpen(max)));
     }
 
     private static boolean isOpen(byte[] bound) {
@@ -76,11 +84,11 @@ final class ScoreRange {
         return number;
     }
 
-    /** Returns a predicate that tests whether a member is within the lexicographic bounds. */
-    static Predicate<Scored> lexicographic(byte[] min, byte[] max) {
+    /** Parses lexicographic bounds. */
+    static ScoreRange lexicographic(byte[] min, byte[] max) {
         check(min);
         check(max);
-        return each -> isAbove(each.member(), min) && isBelow(each.member(), max);
+        return new ScoreRange(set -> countBelow(set, min, isOpen(min)), set -> countBelow(set, max, !isOpen(max)));
     }
 
     private static void check(byte[] bound) {
@@ -90,25 +98,11 @@ final class ScoreRange {
         }
     }
 
-    private static int compare(BinaryString member, byte[] bound) {
-        return member.compareTo(new BinaryString(Arrays.copyOfRange(bound, 1, bound.length)));
-    }
-
-    private static boolean isAbove(BinaryString member, byte[] min) {
-        return switch (min[0]) {
-            case '-' -> true;
-            case '+' -> false;
-            case '[' -> compare(member, min) >= 0;
-            default -> compare(member, min) > 0;
-        };
-    }
-
-    private static boolean isBelow(BinaryString member, byte[] max) {
-        return switch (max[0]) {
-            case '-' -> false;
-            case '+' -> true;
-            case '[' -> compare(member, max) <= 0;
-            default -> compare(member, max) < 0;
+    private static int countBelow(ScoredMembers set, byte[] bound, boolean orEqual) {
+        return switch (bound[0]) {
+            case '-' -> 0;
+            case '+' -> set.size();
+            default -> set.countBelow(new BinaryString(Arrays.copyOfRange(bound, 1, bound.length)), orEqual);
         };
     }
 }

@@ -3,8 +3,11 @@ package io.murmur.redis.command.data;
 import static io.murmur.redis.command.data.HashCommands.readWrite;
 import static io.murmur.redis.command.data.HashCommands.reading;
 import static io.murmur.redis.command.data.HashCommands.word;
+import static io.murmur.redis.command.data.HashCommands.words;
 import static io.murmur.redis.command.data.HashCommands.writing;
 
+import io.murmur.datatypes.collection.BinaryString;
+import io.murmur.datatypes.collection.MemberSet;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
@@ -15,14 +18,10 @@ import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.KeyPositions;
-import io.murmur.redis.value.BinaryString;
-import io.murmur.redis.value.MemberSet;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /** Implements the set commands, such as SADD, SMEMBERS and SINTER. */
@@ -41,43 +40,6 @@ public final class SetCommands implements CommandGroup {
         this.keyspace = keyspace;
         this.sets = new CollectionAccessor<>(keyspace, MemberSet::of);
         this.random = random;
-    }
-
-    /** An operation that combines several sets. */
-    private enum SetOperation {
-        INTERSECTION,
-        UNION,
-        DIFFERENCE;
-
-        Set<BinaryString> of(List<MemberSet> sets) {
-            Set<BinaryString> result = new LinkedHashSet<>(sets.get(0).names());
-            for (MemberSet other : sets.subList(1, sets.size())) {
-                switch (this) {
-                    case INTERSECTION -> result.removeIf(member -> !other.contains(member));
-                    case UNION -> result.addAll(other.names());
-                    case DIFFERENCE -> result.removeIf(other::contains);
-                }
-            }
-            return result;
-        }
-
-        /**
-         * Computes the result as a storable set. Each member gets the earliest of its expiry times in the source sets.
-         */
-        MemberSet stored(List<MemberSet> sets) {
-            MemberSet result = new MemberSet();
-            for (BinaryString member : of(sets)) {
-                result.addUntil(
-                        member,
-                        sets.stream()
-                                .map(set -> set.expiresAtMillis(member))
-                                .filter(Objects::nonNull)
-                                .mapToLong(Long::longValue)
-                                .min()
-                                .orElseThrow());
-            }
-            return result;
-        }
     }
 
     @Override
@@ -119,11 +81,7 @@ public final class SetCommands implements CommandGroup {
                                 -3,
                                 "6.2.0",
                                 "Returns whether a set contains each given member.",
-                                call -> sets.read(
-                                        call,
-                                        set -> new Reply.Array(call.request().arguments(2).stream()
-                                                .map(member -> membership(set, new BinaryString(member)))
-                                                .toList())))
+                                this::memberships)
                         .with(Flag.FAST),
                 reading("srandmember", -2, "1.0.0", "Returns random members.", this::randomMembers),
                 reading("sscan", -3, "2.8.0", "Iterates over the members.", this::scan),
@@ -157,7 +115,7 @@ public final class SetCommands implements CommandGroup {
                 KeyPositions.ALL,
                 "1.0.0",
                 summary,
-                call -> sets.readAll(call, call.request().arguments(1), all -> distinct(operation.of(all))));
+                call -> sets.readAll(call, call.request().arguments(1), all -> distinct(operation.members(all))));
     }
 
     private Command storing(String name, String summary, SetOperation operation) {
@@ -174,22 +132,25 @@ public final class SetCommands implements CommandGroup {
         return set.contains(member) ? Reply.ONE : Reply.ZERO;
     }
 
+    private void memberships(CommandCall call) {
+        List<BinaryString> members = words(call.request().arguments(2));
+        sets.read(call, set -> {
+            set.prefetchNames(members);
+            return ElementExpiryCommands.each(members, member -> membership(set, member));
+        });
+    }
+
     private void add(CommandCall call) {
-        List<byte[]> members = call.request().arguments(2);
-        sets.change(
-                call,
-                set -> Reply.number(members.stream()
-                        .filter(member -> set.add(new BinaryString(member)))
-                        .count()));
+        List<BinaryString> members = words(call.request().arguments(2));
+        sets.change(call, set -> {
+            set.prefetchForChange(members);
+            return Reply.number(members.stream().filter(set::add).count());
+        });
     }
 
     private void remove(CommandCall call) {
-        List<byte[]> members = call.request().arguments(2);
-        sets.change(
-                call,
-                set -> Reply.number(members.stream()
-                        .filter(member -> set.remove(new BinaryString(member)))
-                        .count()));
+        List<BinaryString> members = words(call.request().arguments(2));
+        sets.change(call, set -> Reply.number(set.removeAll(members)));
     }
 
     private void pop(CommandCall call) {
@@ -197,9 +158,10 @@ public final class SetCommands implements CommandGroup {
         if (request.size() > 3) {
             throw CommandException.syntax();
         }
+        RandomChoice choice = new RandomChoice(call, random);
         if (request.size() == 2) {
             sets.change(call, set -> {
-                List<BinaryString> picked = RandomChoice.of(set.names(), 1, call.random(random));
+                List<BinaryString> picked = choice.of(set, 1);
                 picked.forEach(set::remove);
                 return picked.isEmpty()
                         ? Reply.NIL
@@ -209,8 +171,8 @@ public final class SetCommands implements CommandGroup {
         }
         long count = nonNegative(request, 2);
         sets.change(call, set -> {
-            List<BinaryString> chosen = RandomChoice.of(set.names(), count, call.random(random));
-            chosen.forEach(set::remove);
+            List<BinaryString> chosen = choice.of(set, count);
+            set.removeAll(chosen);
             return distinct(chosen);
         });
     }
@@ -230,9 +192,10 @@ public final class SetCommands implements CommandGroup {
         if (request.size() > 3) {
             throw CommandException.syntax();
         }
+        RandomChoice choice = new RandomChoice(call, random);
         if (request.size() == 2) {
             sets.read(call, set -> {
-                List<BinaryString> picked = RandomChoice.of(set.names(), 1, call.random(random));
+                List<BinaryString> picked = choice.of(set, 1);
                 return picked.isEmpty()
                         ? Reply.NIL
                         : new Reply.Bulk(picked.get(0).bytes());
@@ -242,14 +205,14 @@ public final class SetCommands implements CommandGroup {
         long count = RandomChoice.count(request, 2, false);
         sets.read(
                 call,
-                set -> new Reply.Array(RandomChoice.of(set.names(), count, call.random(random)).stream()
+                set -> new Reply.Array(choice.of(set, count).stream()
                         .map(member -> new Reply.Bulk(member.bytes()))
                         .toList()));
     }
 
     private void scan(CommandCall call) {
         CollectionScan scan = new CollectionScan(call.request());
-        sets.read(call, set -> scan.nextPage(set.names(), member -> List.of(new Reply.Bulk(member.bytes()))));
+        sets.read(call, set -> scan.nextPage(set, member -> List.of(new Reply.Bulk(member.bytes()))));
     }
 
     private void move(CommandCall call) {
@@ -288,22 +251,32 @@ public final class SetCommands implements CommandGroup {
                 call,
                 keys,
                 staged -> {
-                    MemberSet result = operation.stored(keys.subList(1, keys.size()).stream()
+                    List<MemberSet> sources = keys.subList(1, keys.size()).stream()
                             .map(key -> sets.readStaged(staged, call, key))
-                            .toList());
+                            .toList();
+                    MemberSet result = MemberSet.empty(staged.pages(call, keys.get(0)));
+                    Collection<BinaryString> members = operation.members(sources);
+                    sources.forEach(source -> source.prefetchNames(members));
+                    members.forEach(member -> result.addUntil(member, earliestExpiry(sources, member)));
                     sets.replace(staged, call, keys.get(0), result);
                     return Reply.number(result.size());
                 },
                 call::reply);
     }
 
+    private static long earliestExpiry(List<MemberSet> sets, BinaryString member) {
+        return sets.stream()
+                .map(set -> set.expiresAtMillis(member))
+                .filter(Objects::nonNull)
+                .mapToLong(Long::longValue)
+                .min()
+                .orElseThrow();
+    }
+
     private void count(CommandCall call, SetOperation operation) {
         CountedKeys keys = CountedKeys.of(call.request(), 1, "ERR Number of keys can't be greater than number of args");
         // APPROX is accepted, but the count is always exact.
         long limit = keys.limit(call.request(), operation == SetOperation.UNION ? "APPROX" : null);
-        sets.readAll(call, keys.keys(), all -> {
-            int count = operation.of(all).size();
-            return Reply.number(limit == 0 ? count : Math.min(count, limit));
-        });
+        sets.readAll(call, keys.keys(), all -> Reply.number(operation.count(all, limit)));
     }
 }

@@ -1,6 +1,12 @@
 package io.murmur.redis.command.data;
 
 import io.murmur.cluster.atomic.ChangeFunction.Step;
+import io.murmur.datatypes.collection.BinaryString;
+import io.murmur.datatypes.collection.ElementList;
+import io.murmur.datatypes.collection.MemberSet;
+import io.murmur.datatypes.collection.ScoredMembers;
+import io.murmur.datatypes.collection.ScoredMembers.Scored;
+import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
 import io.murmur.redis.command.CommandFamily;
@@ -13,12 +19,6 @@ import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.KeyOption;
 import io.murmur.redis.session.KeyPositions;
-import io.murmur.redis.value.BinaryString;
-import io.murmur.redis.value.ElementList;
-import io.murmur.redis.value.MemberSet;
-import io.murmur.redis.value.ScoredMembers;
-import io.murmur.redis.value.ScoredMembers.Scored;
-import io.murmur.redis.value.ValueType;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -123,26 +123,31 @@ public final class SortCommands implements CommandGroup {
 
     private void sorted(
             CommandCall call, SortOptions options, Cell.@Nullable Live found, Consumer<List<BinaryString>> callback) {
-        List<BinaryString> elements = elements(found, keyspace.wallMillis());
+        List<BinaryString> elements = elements(
+                found,
+                keyspace.wallMillis(),
+                keyspace.pages(call, call.request().argument(1)));
         SortPattern weights = options.weights();
         if (weights != null) {
             values(call, List.of(weights), elements, options::sorted, callback);
         } else if (!options.skipsSorting()) {
             call.compute(cost(elements), () -> options.sorted(elements, bytes(elements)), callback);
-        } else if (found != null && ValueType.isSet(found)) {
+        } else if (MemberSet.isSet(found)) {
             call.compute(cost(elements), () -> options.unsortedSet(elements), callback);
         } else {
             callback.accept(options.unsorted(elements));
         }
     }
 
-    private static List<BinaryString> elements(Cell.@Nullable Live found, long nowMillis) {
+    private static List<BinaryString> elements(Cell.@Nullable Live found, long nowMillis, PageContext pages) {
         TypedValue.Kind kind = found == null ? TypedValue.Kind.LIST : TypedValue.kindOf(found.value());
         return switch (kind) {
-            case LIST -> ElementList.of(found, 0).elements();
-            case SET, EXPIRING_SET -> MemberSet.of(found, nowMillis).names();
+            case LIST -> ElementList.of(found, 0, pages).elements();
+            case SET, EXPIRING_SET -> MemberSet.of(found, nowMillis, pages).names();
             case SORTED_SET ->
-                ScoredMembers.of(found, 0).sorted().stream().map(Scored::member).toList();
+                ScoredMembers.of(found, 0, pages).sorted().stream()
+                        .map(Scored::member)
+                        .toList();
             case null, default -> throw CommandException.wrongType();
         };
     }
@@ -188,7 +193,17 @@ public final class SortCommands implements CommandGroup {
                             .mapToLong(cell -> cell.value().length)
                             .sum();
             long now = keyspace.wallMillis();
-            call.compute(all, () -> combiner.of(elements, values(patterns, elements, each, now)), callback);
+            call.compute(
+                    all,
+                    () -> combiner.of(
+                            elements,
+                            values(
+                                    patterns,
+                                    elements,
+                                    each,
+                                    now,
+                                    keyspace.pages(call, call.request().argument(1)))),
+                    callback);
         });
     }
 
@@ -196,14 +211,15 @@ public final class SortCommands implements CommandGroup {
             List<SortPattern> patterns,
             List<BinaryString> elements,
             Iterator<Cell.@Nullable Live> found,
-            long nowMillis) {
+            long nowMillis,
+            PageContext pages) {
         List<byte @Nullable []> values = new ArrayList<>();
         for (BinaryString element : elements) {
             for (SortPattern pattern : patterns) {
                 if (pattern.isElement()) {
                     values.add(element.bytes());
                 } else {
-                    values.add(pattern.hasKey(element) ? pattern.value(found.next(), nowMillis) : null);
+                    values.add(pattern.hasKey(element) ? pattern.value(found.next(), nowMillis, pages) : null);
                 }
             }
         }
@@ -222,7 +238,7 @@ public final class SortCommands implements CommandGroup {
             int attempt) {
         boolean isSource =
                 new BinaryString(target).equals(new BinaryString(call.request().argument(1)));
-        ElementList list = new ElementList();
+        ElementList list = ElementList.empty(keyspace.pages(call, target));
         values.forEach(value -> list.push(new BinaryString(value == null ? new byte[0] : value), false));
         Reply stored = Reply.number(list.size());
         keyspace.change(

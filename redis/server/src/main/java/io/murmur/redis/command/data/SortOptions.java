@@ -1,8 +1,8 @@
 package io.murmur.redis.command.data;
 
+import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
-import io.murmur.redis.value.BinaryString;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

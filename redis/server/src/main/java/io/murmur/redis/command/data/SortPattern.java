@@ -2,11 +2,12 @@ package io.murmur.redis.command.data;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.murmur.datatypes.collection.BinaryString;
+import io.murmur.datatypes.collection.HashFields;
+import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
 import io.murmur.model.Limits;
 import io.murmur.model.TypedValue;
-import io.murmur.redis.value.BinaryString;
-import io.murmur.redis.value.HashFields;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,7 +69,7 @@ final class SortPattern {
     }
 
     /** Extracts the referenced string or hash field from a cell. Returns null if it is absent or has the wrong type. */
-    byte @Nullable [] value(Cell.@Nullable Live found, long nowMillis) {
+    byte @Nullable [] value(Cell.@Nullable Live found, long nowMillis, PageContext pages) {
         if (found == null) {
             return null;
         }
@@ -76,6 +77,6 @@ final class SortPattern {
         if (field == null) {
             return kind == null ? found.value() : null;
         }
-        return kind == TypedValue.Kind.HASH ? HashFields.of(found, nowMillis).value(field) : null;
+        return HashFields.isHash(found) ? HashFields.of(found, nowMillis, pages).value(field) : null;
     }
 }

@@ -1,5 +1,12 @@
 package io.murmur.redis.command.data;
 
+import io.murmur.datatypes.collection.BinaryString;
+import io.murmur.datatypes.collection.MemberSet;
+import io.murmur.datatypes.collection.NamedElements;
+import io.murmur.datatypes.collection.ScoredMembers;
+import io.murmur.datatypes.collection.ScoredMembers.Scored;
+import io.murmur.datatypes.tree.PageContext;
+import io.murmur.model.Cell;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
@@ -10,12 +17,12 @@ import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.KeyPositions;
-import io.murmur.redis.value.ScoredMembers;
-import io.murmur.redis.value.ScoredMembers.Scored;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.DoubleBinaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -26,17 +33,15 @@ import org.jspecify.annotations.Nullable;
 public final class SortedSetAlgebra implements CommandGroup {
 
     private final Keyspace keyspace;
-    private final CollectionAccessor<ScoredMembers> sets;
+    private final CollectionAccessor<NamedElements> sets;
 
     public SortedSetAlgebra(Keyspace keyspace) {
         this.keyspace = keyspace;
-        this.sets = new CollectionAccessor<>(keyspace, ScoredMembers::ofAnySet);
+        this.sets = new CollectionAccessor<>(keyspace, SortedSetAlgebra::decodeAnySet);
     }
 
-    private enum Operation {
-        UNION,
-        INTERSECTION,
-        DIFFERENCE
+    private static NamedElements decodeAnySet(Cell.@Nullable Live cell, long nowMillis, PageContext pages) {
+        return MemberSet.isSet(cell) ? MemberSet.of(cell, nowMillis, pages) : ScoredMembers.of(cell, nowMillis, pages);
     }
 
     @Override
@@ -47,12 +52,12 @@ public final class SortedSetAlgebra implements CommandGroup {
     @Override
     public List<Command> commands() {
         return List.of(
-                combining("zunion", "Returns the union of sets.", Operation.UNION),
-                combining("zinter", "Returns the intersection of sets.", Operation.INTERSECTION),
-                combining("zdiff", "Returns the difference of sets.", Operation.DIFFERENCE),
-                storing("zunionstore", "Stores the union of sets.", Operation.UNION),
-                storing("zinterstore", "Stores the intersection of sets.", Operation.INTERSECTION),
-                storing("zdiffstore", "Stores the difference of sets.", Operation.DIFFERENCE),
+                combining("zunion", "Returns the union of sets.", SetOperation.UNION),
+                combining("zinter", "Returns the intersection of sets.", SetOperation.INTERSECTION),
+                combining("zdiff", "Returns the difference of sets.", SetOperation.DIFFERENCE),
+                storing("zunionstore", "Stores the union of sets.", SetOperation.UNION),
+                storing("zinterstore", "Stores the intersection of sets.", SetOperation.INTERSECTION),
+                storing("zdiffstore", "Stores the difference of sets.", SetOperation.DIFFERENCE),
                 Command.reading(
                                 "zintercard",
                                 -3,
@@ -63,19 +68,19 @@ public final class SortedSetAlgebra implements CommandGroup {
                         .with(Flag.MOVABLEKEYS));
     }
 
-    private Command combining(String name, String summary, Operation operation) {
+    private Command combining(String name, String summary, SetOperation operation) {
         return Command.reading(name, -3, KeyPositions.counted(1), "6.2.0", summary, call -> combine(call, operation))
                 .with(Flag.MOVABLEKEYS);
     }
 
-    private Command storing(String name, String summary, Operation operation) {
+    private Command storing(String name, String summary, SetOperation operation) {
         return Command.writing(name, -4, new KeyPositions(1, 1, 1, 2), "2.0.0", summary, call -> store(call, operation))
                 .with(Flag.DENYOOM, Flag.MOVABLEKEYS);
     }
 
     /** A parsed union, intersection or difference, with its weights and aggregate function. */
     private static final class Combination {
-        private final Operation operation;
+        private final SetOperation operation;
         private final CountedKeys keys;
         private final double[] weights;
         private DoubleBinaryOperator aggregate = Combination::sum;
@@ -84,7 +89,7 @@ public final class SortedSetAlgebra implements CommandGroup {
 
         private boolean withScores;
 
-        Combination(CommandRequest request, int numKeysIndex, Operation operation, boolean allowsWithScores) {
+        Combination(CommandRequest request, int numKeysIndex, SetOperation operation, boolean allowsWithScores) {
             this.operation = operation;
             this.keys = CountedKeys.ofSortedSets(request, numKeysIndex);
             this.weights = new double[keys.keys().size()];
@@ -92,7 +97,7 @@ public final class SortedSetAlgebra implements CommandGroup {
             for (int index = keys.end(); index < request.size(); index++) {
                 if (allowsWithScores && request.is(index, "WITHSCORES")) {
                     withScores = true;
-                } else if (operation == Operation.DIFFERENCE) {
+                } else if (operation == SetOperation.DIFFERENCE) {
                     throw CommandException.syntax();
                 } else if (request.is(index, "WEIGHTS") && index + weights.length < request.size()) {
                     for (int i = 0; i < weights.length; i++) {
@@ -133,61 +138,55 @@ public final class SortedSetAlgebra implements CommandGroup {
             return Double.isNaN(score) ? 0 : score;
         }
 
-        ScoredMembers of(List<ScoredMembers> sets) {
-            ScoredMembers result = new ScoredMembers();
-            List<Integer> order =
-                    new ArrayList<>(IntStream.range(0, sets.size()).boxed().toList());
-            if (operation != Operation.DIFFERENCE) {
-                // Rounding makes a sum depend on its order. Redis starts with the smallest set.
-                order.sort(Comparator.comparingInt(i -> sets.get(i).size()));
-            }
-            for (int i : operation == Operation.UNION ? order : order.subList(0, 1)) {
-                for (Scored each : sets.get(i).sorted()) {
-                    Double score;
-                    if (operation == Operation.UNION) {
-                        score = union(result.score(each.member()), zeroIfNaN(weighted(each.score(), i)));
-                    } else {
-                        score = score(sets, order, each);
+        ScoredMembers of(List<NamedElements> sets, PageContext pages) {
+            ScoredMembers result = ScoredMembers.empty(pages);
+            Collection<BinaryString> members = operation == SetOperation.UNION ? null : operation.members(sets);
+            // Rounding makes a sum depend on its order. Redis starts with the smallest set.
+            List<Integer> order = operation == SetOperation.DIFFERENCE
+                    ? List.of(0)
+                    : IntStream.range(0, sets.size())
+                            .boxed()
+                            .sorted(Comparator.comparingInt(i -> sets.get(i).size()))
+                            .toList();
+            for (int i : order) {
+                for (Scored each : scores(sets.get(i), members)) {
+                    Double previous = result.score(each.member());
+                    double next = isCounting ? weights[i] : each.score() * weights[i];
+                    if (previous == null || operation == SetOperation.UNION) {
+                        next = zeroIfNaN(next);
                     }
-                    if (score != null) {
-                        result.put(each.member(), score);
-                    }
+                    result.put(each.member(), previous == null ? next : aggregate.applyAsDouble(previous, next));
                 }
             }
             return result;
         }
 
-        private double weighted(double score, int set) {
-            return isCounting ? weights[set] : score * weights[set];
-        }
-
-        private double union(@Nullable Double previous, double next) {
-            return previous == null ? next : aggregate.applyAsDouble(previous, next);
-        }
-
-        /** Returns the resulting score for a member of the first set, or null if the member is excluded. */
-        private @Nullable Double score(List<ScoredMembers> sets, List<Integer> order, Scored first) {
-            double score = zeroIfNaN(weighted(first.score(), order.getFirst()));
-            for (int i : order.subList(1, order.size())) {
-                Double other = sets.get(i).score(first.member());
-                if ((other == null) == (operation == Operation.INTERSECTION)) {
-                    return null;
-                }
-                score = other == null ? score : aggregate.applyAsDouble(score, weighted(other, i));
+        /** Returns the scores of the given members of a set, or of all members if {@code members} is null. */
+        private static List<Scored> scores(NamedElements set, @Nullable Collection<BinaryString> members) {
+            if (!(set instanceof ScoredMembers sorted)) {
+                return (members == null ? set.names() : members)
+                        .stream().map(member -> new Scored(member, 1)).toList();
             }
-            return score;
+            if (members == null) {
+                return sorted.sorted();
+            }
+            sorted.prefetch(members);
+            return members.stream()
+                    .map(member -> new Scored(member, Objects.requireNonNull(sorted.score(member))))
+                    .toList();
         }
     }
 
-    private void combine(CommandCall call, Operation operation) {
+    private void combine(CommandCall call, SetOperation operation) {
         Combination combination = new Combination(call.request(), 1, operation, true);
-        sets.readAll(
-                call,
-                combination.keys.keys(),
-                all -> SortedSetCommands.membersReply(combination.of(all).sorted(), combination.withScores));
+        sets.readAll(call, combination.keys.keys(), all -> {
+            ScoredMembers result =
+                    combination.of(all, keyspace.pages(call, call.request().argument(2)));
+            return SortedSetCommands.membersReply(result.sorted(), combination.withScores);
+        });
     }
 
-    private void store(CommandCall call, Operation operation) {
+    private void store(CommandCall call, SetOperation operation) {
         byte[] target = call.request().argument(1);
         Combination combination = new Combination(call.request(), 2, operation, false);
         List<byte[]> keys = new ArrayList<>(combination.keys.keys());
@@ -196,9 +195,11 @@ public final class SortedSetAlgebra implements CommandGroup {
                 call,
                 keys,
                 staged -> {
-                    ScoredMembers result = combination.of(combination.keys.keys().stream()
-                            .map(key -> sets.readStaged(staged, call, key))
-                            .toList());
+                    ScoredMembers result = combination.of(
+                            combination.keys.keys().stream()
+                                    .map(key -> sets.readStaged(staged, call, key))
+                                    .toList(),
+                            staged.pages(call, target));
                     sets.replace(staged, call, target, result);
                     return Reply.number(result.size());
                 },
@@ -208,11 +209,6 @@ public final class SortedSetAlgebra implements CommandGroup {
     private void countCommon(CommandCall call) {
         CountedKeys keys = CountedKeys.ofSortedSets(call.request(), 1);
         long limit = keys.limit(call.request(), null);
-        sets.readAll(call, keys.keys(), all -> {
-            long common = all.get(0).sorted().stream()
-                    .filter(each -> all.stream().allMatch(set -> set.score(each.member()) != null))
-                    .count();
-            return Reply.number(limit == 0 ? common : Math.min(common, limit));
-        });
+        sets.readAll(call, keys.keys(), all -> Reply.number(SetOperation.INTERSECTION.count(all, limit)));
     }
 }

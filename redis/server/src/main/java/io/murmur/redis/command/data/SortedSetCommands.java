@@ -3,8 +3,12 @@ package io.murmur.redis.command.data;
 import static io.murmur.redis.command.data.HashCommands.readWrite;
 import static io.murmur.redis.command.data.HashCommands.reading;
 import static io.murmur.redis.command.data.HashCommands.word;
+import static io.murmur.redis.command.data.HashCommands.words;
 import static io.murmur.redis.command.data.HashCommands.writing;
 
+import io.murmur.datatypes.collection.BinaryString;
+import io.murmur.datatypes.collection.ScoredMembers;
+import io.murmur.datatypes.collection.ScoredMembers.Scored;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.data.SortedSetRange.By;
@@ -16,13 +20,8 @@ import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.KeyPositions;
-import io.murmur.redis.value.BinaryString;
-import io.murmur.redis.value.ScoredMembers;
-import io.murmur.redis.value.ScoredMembers.Scored;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -72,16 +71,7 @@ public final class SortedSetCommands implements CommandGroup {
                                 "Returns the score of a member.",
                                 call -> sets.read(call, set -> score(set, word(call, 2))))
                         .with(Flag.FAST),
-                reading(
-                                "zmscore",
-                                -3,
-                                "6.2.0",
-                                "Returns the scores of members.",
-                                call -> sets.read(
-                                        call,
-                                        set -> new Reply.Array(call.request().arguments(2).stream()
-                                                .map(member -> score(set, new BinaryString(member)))
-                                                .toList())))
+                reading("zmscore", -3, "6.2.0", "Returns the scores of members.", this::scores)
                         .with(Flag.FAST),
                 reading("zrank", -3, "2.0.0", "Returns a member's rank.", call -> rank(call, false))
                         .with(Flag.FAST),
@@ -124,13 +114,13 @@ public final class SortedSetCommands implements CommandGroup {
                         4,
                         "1.2.0",
                         "Removes members in a score range.",
-                        call -> removeIf(call, scoreRange(call.request()))),
+                        call -> removeRange(call, scoreRange(call.request()))),
                 writing(
                         "zremrangebylex",
                         4,
                         "2.8.9",
                         "Removes members in a lexicographic range.",
-                        call -> removeIf(call, lexRange(call.request()))),
+                        call -> removeRange(call, lexRange(call.request()))),
                 writing("zremrangebyrank", 4, "2.0.0", "Removes members in a rank range.", this::removeBetween),
                 readWrite("zpopmin", -2, "5.0.0", "Pops the lowest-scoring members.", call -> pop(call, true))
                         .with(Flag.FAST),
@@ -181,27 +171,23 @@ public final class SortedSetCommands implements CommandGroup {
     }
 
     private void remove(CommandCall call) {
-        List<byte[]> members = call.request().arguments(2);
-        sets.change(
-                call,
-                set -> Reply.number(members.stream()
-                        .filter(member -> set.remove(new BinaryString(member)))
-                        .count()));
+        List<BinaryString> members = words(call.request().arguments(2));
+        sets.change(call, set -> Reply.number(set.removeAll(members)));
     }
 
-    private void removeIf(CommandCall call, Predicate<Scored> range) {
-        sets.change(call, set -> removed(set, set.within(range)));
+    private void removeRange(CommandCall call, ScoreRange range) {
+        sets.change(call, set -> removed(set, range.ranksIn(set)));
     }
 
     private void removeBetween(CommandCall call) {
         long first = call.request().integer(2);
         long last = call.request().integer(3);
-        sets.change(call, set -> removed(set, List.copyOf(SortedSetRange.between(set.sorted(), first, last))));
+        sets.change(call, set -> removed(set, RankRange.between(first, last, set.size())));
     }
 
-    private static Reply removed(ScoredMembers set, List<Scored> members) {
-        members.forEach(each -> set.remove(each.member()));
-        return Reply.number(members.size());
+    private static Reply removed(ScoredMembers set, RankRange ranks) {
+        set.removeRange(ranks.from(), ranks.to());
+        return Reply.number(ranks.length());
     }
 
     private void pop(CommandCall call, boolean isMin) {
@@ -212,7 +198,7 @@ public final class SortedSetCommands implements CommandGroup {
         boolean isOne = request.size() == 2;
         long count = isOne ? 1 : SetCommands.nonNegative(request, 2);
         sets.change(call, set -> {
-            List<Scored> popped = popped(set, isMin, count);
+            List<Scored> popped = set.pop(isMin, count);
             if (!isOne) {
                 return membersReply(popped, true);
             }
@@ -224,18 +210,6 @@ public final class SortedSetCommands implements CommandGroup {
         });
     }
 
-    /** Removes and returns up to {@code count} members with the lowest or highest scores. */
-    static List<Scored> popped(ScoredMembers set, boolean isMin, long count) {
-        List<Scored> all = set.sorted();
-        int max = (int) Math.min(count, all.size());
-        List<Scored> popped = new ArrayList<>();
-        for (int i = 0; i < max; i++) {
-            popped.add(all.get(isMin ? i : all.size() - 1 - i));
-        }
-        popped.forEach(each -> set.remove(each.member()));
-        return popped;
-    }
-
     private void store(CommandCall call) {
         CommandRequest request = call.request();
         SortedSetRange range = SortedSetRange.parseZrange(request, 3);
@@ -243,9 +217,8 @@ public final class SortedSetCommands implements CommandGroup {
                 call,
                 List.of(request.argument(1), request.argument(2)),
                 staged -> {
-                    ScoredMembers result = new ScoredMembers();
-                    range.of(sets.readStaged(staged, call, request.argument(2)))
-                            .forEach(each -> result.put(each.member(), each.score()));
+                    ScoredMembers result = ScoredMembers.empty(staged.pages(call, request.argument(1)));
+                    result.putAll(range.of(sets.readStaged(staged, call, request.argument(2))));
                     sets.replace(staged, call, request.argument(1), result);
                     return Reply.number(result.size());
                 },
@@ -254,16 +227,24 @@ public final class SortedSetCommands implements CommandGroup {
 
     // ---- reads
 
-    private static Predicate<Scored> scoreRange(CommandRequest request) {
+    private void scores(CommandCall call) {
+        List<BinaryString> members = words(call.request().arguments(2));
+        sets.read(call, set -> {
+            set.prefetch(members);
+            return ElementExpiryCommands.each(members, member -> score(set, member));
+        });
+    }
+
+    private static ScoreRange scoreRange(CommandRequest request) {
         return ScoreRange.ofScores(request.argument(2), request.argument(3));
     }
 
-    private static Predicate<Scored> lexRange(CommandRequest request) {
+    private static ScoreRange lexRange(CommandRequest request) {
         return ScoreRange.lexicographic(request.argument(2), request.argument(3));
     }
 
-    private void count(CommandCall call, Predicate<Scored> range) {
-        sets.read(call, set -> Reply.number(set.within(range).size()));
+    private void count(CommandCall call, ScoreRange range) {
+        sets.read(call, set -> Reply.number(range.ranksIn(set).length()));
     }
 
     private void range(CommandCall call, SortedSetRange range) {
@@ -285,7 +266,7 @@ public final class SortedSetCommands implements CommandGroup {
             if (score == null) {
                 return withScore ? Reply.NIL_ARRAY : Reply.NIL;
             }
-            int index = set.sorted().indexOf(new Scored(member, score));
+            int index = set.rank(member);
             Reply rank = Reply.number(isReversed ? set.size() - 1 - index : index);
             return withScore ? new Reply.Array(List.of(rank, new Reply.Real(score))) : rank;
         });
@@ -298,16 +279,15 @@ public final class SortedSetCommands implements CommandGroup {
             throw CommandException.syntax();
         }
         long count = request.size() == 2 ? 1 : RandomChoice.count(request, 2, withScores);
+        RandomChoice choice = new RandomChoice(call, random);
         sets.read(call, set -> {
-            List<BinaryString> members =
-                    set.sorted().stream().map(Scored::member).toList();
-            List<Scored> chosen = RandomChoice.of(members, count, call.random(random)).stream()
-                    .map(member -> new Scored(member, Objects.requireNonNull(set.score(member))))
-                    .toList();
+            List<BinaryString> chosen = choice.of(set, count);
             if (request.size() == 2) {
-                return chosen.isEmpty() ? Reply.NIL : bulk(chosen.get(0).member());
+                return chosen.isEmpty() ? Reply.NIL : bulk(chosen.get(0));
             }
-            return membersReply(chosen, withScores);
+            return withScores
+                    ? RandomChoice.rows(set, chosen, member -> score(set, member))
+                    : ListCommands.arrayReply(chosen);
         });
     }
 
@@ -316,7 +296,7 @@ public final class SortedSetCommands implements CommandGroup {
         sets.read(
                 call,
                 set -> scan.nextPage(
-                        set.sorted().stream().map(Scored::member).toList(),
+                        set,
                         member -> List.of(
                                 bulk(member), Reply.bulk(Reply.Real.text(Objects.requireNonNull(set.score(member)))))));
     }

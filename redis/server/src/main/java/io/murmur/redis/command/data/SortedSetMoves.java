@@ -1,5 +1,8 @@
 package io.murmur.redis.command.data;
 
+import io.murmur.datatypes.collection.BinaryString;
+import io.murmur.datatypes.collection.ScoredMembers;
+import io.murmur.datatypes.collection.ScoredMembers.Scored;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
@@ -10,15 +13,11 @@ import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.KeyPositions;
-import io.murmur.redis.value.BinaryString;
-import io.murmur.redis.value.ScoredMembers;
-import io.murmur.redis.value.ScoredMembers.Scored;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Implements ZMOVE and ZMOVEMEMBER, which move members and their scores between sorted sets. */
@@ -69,8 +68,11 @@ public final class SortedSetMoves implements CommandGroup {
             return byMinOrMax(request, 4);
         }
         long maxCount = maxCount(request, 6, Long.MAX_VALUE);
-        Predicate<Scored> range = ScoreRange.ofScores(request.argument(4), request.argument(5));
-        return (source, target) -> source.within(range).stream().limit(maxCount).toList();
+        ScoreRange range = ScoreRange.ofScores(request.argument(4), request.argument(5));
+        return (source, target) -> {
+            RankRange ranks = range.ranksIn(source).limit(0, maxCount);
+            return source.range(ranks.from(), ranks.to());
+        };
     }
 
     /**
@@ -84,10 +86,7 @@ public final class SortedSetMoves implements CommandGroup {
             throw CommandException.syntax();
         }
         long maxCount = maxCount(request, index, 1);
-        return (source, target) -> {
-            List<Scored> all = source.within(ignored -> true);
-            return (isMin ? all : all.reversed()).stream().limit(maxCount).toList();
-        };
+        return (source, target) -> source.peek(isMin, maxCount);
     }
 
     private static long maxCount(CommandRequest request, int index, long defaultCount) {
@@ -119,11 +118,15 @@ public final class SortedSetMoves implements CommandGroup {
         List<BinaryString> members = new ArrayList<>(
                 new LinkedHashSet<>(names.stream().map(BinaryString::new).toList()));
         Boolean requiredPresence = mustExist;
-        return (source, target) -> members.stream()
-                .filter(member -> source.score(member) != null)
-                .filter(member -> requiredPresence == null || requiredPresence == (target.score(member) != null))
-                .map(member -> new Scored(member, Objects.requireNonNull(source.score(member))))
-                .toList();
+        return (source, target) -> {
+            source.prefetch(members);
+            target.prefetch(members);
+            return members.stream()
+                    .filter(member -> source.score(member) != null)
+                    .filter(member -> requiredPresence == null || requiredPresence == (target.score(member) != null))
+                    .map(member -> new Scored(member, Objects.requireNonNull(source.score(member))))
+                    .toList();
+        };
     }
 
     private static boolean condition(@Nullable Boolean previous, boolean mustExist) {
@@ -172,10 +175,8 @@ public final class SortedSetMoves implements CommandGroup {
                     if (moved.isEmpty()) {
                         return emptyReply;
                     }
-                    for (Scored each : moved) {
-                        source.remove(each.member());
-                        target.put(each.member(), each.score());
-                    }
+                    source.removeAll(moved.stream().map(Scored::member).toList());
+                    target.putAll(moved);
                     sets.put(staged, call, from, source);
                     sets.put(staged, call, to, target);
                     return new Reply.Array(moved.stream()

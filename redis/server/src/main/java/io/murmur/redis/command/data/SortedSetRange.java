@@ -1,13 +1,10 @@
 package io.murmur.redis.command.data;
 
+import io.murmur.datatypes.collection.ScoredMembers;
+import io.murmur.datatypes.collection.ScoredMembers.Scored;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
-import io.murmur.redis.value.ScoredMembers;
-import io.murmur.redis.value.ScoredMembers.Scored;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A parsed range query of ZRANGE or one of its older variants, such as ZRANGEBYSCORE. */
@@ -28,7 +25,7 @@ final class SortedSetRange {
     private boolean withScores;
     private long offset;
     private long count = -1;
-    private @Nullable Predicate<Scored> range;
+    private @Nullable ScoreRange range;
     private long first;
     private long last;
 
@@ -108,25 +105,16 @@ final class SortedSetRange {
 
     /** Returns the members within this range, in the requested order. */
     List<Scored> of(ScoredMembers set) {
-        Predicate<Scored> inRange = range;
-        List<Scored> all = new ArrayList<>(inRange == null ? set.sorted() : set.within(inRange));
-        if (isReversed) {
-            Collections.reverse(all);
-        }
-        if (inRange == null) {
-            return between(all, first, last);
-        }
-        if (offset < 0 || offset >= all.size()) {
-            return List.of();
-        }
-        long end = count < 0 ? all.size() : offset + Math.min(all.size() - offset, count);
-        return all.subList((int) offset, (int) end);
+        int size = set.size();
+        RankRange requested = range == null
+                ? RankRange.between(first, last, size)
+                : mirrorIfReversed(range.ranksIn(set), size).limit(offset, count);
+        RankRange ranks = mirrorIfReversed(requested, size);
+        List<Scored> members = set.range(ranks.from(), ranks.to());
+        return isReversed ? members.reversed() : members;
     }
 
-    /** Returns the elements in an inclusive index range. Negative indexes count from the end. */
-    static <T> List<T> between(List<T> all, long first, long last) {
-        long from = Math.max(0, first < 0 ? first + all.size() : first);
-        long to = Math.min(all.size() - 1L, last < 0 ? last + all.size() : last);
-        return from > to ? List.of() : all.subList((int) from, (int) to + 1);
+    private RankRange mirrorIfReversed(RankRange ranks, int size) {
+        return isReversed ? ranks.mirrored(size) : ranks;
     }
 }

@@ -1,11 +1,11 @@
 package io.murmur.redis.command.data;
 
+import io.murmur.datatypes.collection.BinaryString;
+import io.murmur.datatypes.collection.ScoredMembers;
+import io.murmur.datatypes.collection.ScoredMembers.Scored;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
-import io.murmur.redis.value.BinaryString;
-import io.murmur.redis.value.ScoredMembers;
-import io.murmur.redis.value.ScoredMembers.Scored;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -86,6 +86,7 @@ final class ZaddOperation {
     }
 
     Reply applyTo(ScoredMembers set) {
+        set.prefetchForPut(members);
         int added = 0;
         int changed = 0;
         for (Scored each : members) {
