@@ -18,6 +18,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.Jedis;
 
 /** Compares the cost of commands on small and large collections, and optionally with another build of Murmur. */
@@ -137,7 +138,13 @@ public final class CollectionsCommand implements Callable<Integer> {
     }
 
     private static Jedis connect(LocalCluster nodes) {
-        return new Jedis(nodes.host(0), nodes.respPort(0), TIMEOUT_MILLIS);
+        return new Jedis(
+                nodes.host(0),
+                nodes.respPort(0),
+                DefaultJedisClientConfig.builder()
+                        .serverDefaultProtocol()
+                        .timeoutMillis(TIMEOUT_MILLIS)
+                        .build());
     }
 
     private static String elements(int count) {
