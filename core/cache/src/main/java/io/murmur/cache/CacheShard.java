@@ -5,6 +5,7 @@ import io.murmur.cache.eviction.ShardEviction;
 import io.murmur.cache.eviction.SizeLimitShares;
 import io.murmur.cache.expiry.ExpiryNotifier;
 import io.murmur.cache.feed.ChangeReporter;
+import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TrackingMessage.Purpose;
 import io.murmur.model.NodeId;
@@ -59,6 +60,11 @@ public final class CacheShard {
      */
     public ChangeReporter changeReporter() {
         return changeReporter;
+    }
+
+    /** Returns the detector of large collections. It must be registered as an observer of the shard's storage. */
+    public CellObserver largeRoots() {
+        return eviction.largeRoots();
     }
 
     /** Returns the usage of each cache that has been accessed or has a size limit. */

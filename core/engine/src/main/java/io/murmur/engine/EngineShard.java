@@ -151,6 +151,7 @@ public final class EngineShard {
                                         testHooks
                                                 .observer(observer)
                                                 .and(cache.expiries())
+                                                .and(cache.largeRoots())
                                                 .and(testHooks.sweepObserver(sweeper))
                                                 .and(quorum.decisionPause())
                                                 .and(cache.changeReporter()))),

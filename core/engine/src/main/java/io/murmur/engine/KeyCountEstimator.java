@@ -9,6 +9,7 @@ import io.murmur.model.ring.Ring;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -94,7 +95,9 @@ final class KeyCountEstimator {
 
     private Map<String, KeyCount> count(ShardSample.Result found) {
         Map<String, KeyCount> counts = new HashMap<>();
-        found.byCache().forEach((cache, values) -> counts.put(cache, count(values, found.scale())));
+        found.byCache()
+                .forEach((cache, values) ->
+                        counts.put(cache, count(values, found.scale(), Set.copyOf(found.largeRoots()))));
         return counts;
     }
 
@@ -102,14 +105,15 @@ final class KeyCountEstimator {
      * Estimates the shard's key count from a sample.
      *
      * @param scale the factor that scales the sample up to the whole shard
+     * @param largeRoots collections whose size is not scaled
      */
-    private KeyCount count(List<ShardSample.Value> values, double scale) {
+    private KeyCount count(List<ShardSample.Value> values, double scale, Set<ShardSample.Value> largeRoots) {
         long now = clock.wallMillis();
         long bytes = 0;
         long expiring = 0;
         double totalTtlMillis = 0;
         for (ShardSample.Value value : values) {
-            bytes += value.bytes();
+            bytes += largeRoots.contains(value) ? Math.round(value.bytes() / scale) : value.bytes();
             if (value.expiresAtMillis() != Cell.NEVER) {
                 expiring++;
                 totalTtlMillis += value.expiresAtMillis() - now;

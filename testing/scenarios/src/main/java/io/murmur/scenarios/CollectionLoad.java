@@ -146,6 +146,7 @@ final class CollectionLoad implements Load {
     @Override
     public void startFinalReads(List<NodeId> coordinators) {
         finalNodes = coordinators;
+        world.collectProcessCounters();
         runningClients += keys.size();
         keys.forEach(key -> readFinally(key, 1));
     }
@@ -320,7 +321,7 @@ final class CollectionLoad implements Load {
         }
 
         private void fail(Failure failure) {
-            if (failure.message().contains("restore or delete the key")) {
+            if (failure.message().matches(".*(collection|internal error).*")) {
                 world.violation(new Violation("no reachable page is missing", failure.message()));
             }
             world.count("operations failed: " + failure.name());

@@ -1096,6 +1096,14 @@ enum Mutant {
     /** The sweeper ignores the roots of other regions. */
     SWEEP_IN_ONE_REGION(Scenario.COLLECTIONS) {
         @Override
+        ClientRequest mutatePageRequest(ClientRequest request) {
+            return request instanceof ClientRequest.DeleteAll all
+                    ? new ClientRequest.DeleteAll(
+                            0, 0, all.deadlineNanos(), all.keys(), Level.LOCAL_QUORUM, false, null)
+                    : request;
+        }
+
+        @Override
         Level mutatePageStepLevel(Level level) {
             return Level.LOCAL_SERIAL;
         }

@@ -69,6 +69,9 @@ enum SimulationProfile {
     /** Like {@link #BRIEF}, and unreachable pages are deleted. */
     PAGED(BRIEF.hintWindow, BRIEF.purgeAfter, 0),
 
+    /** Like {@link #HINTS_ALONE}, and unreachable pages are deleted. */
+    PAGED_WITHOUT_REPAIR(LONG.hintWindow, LONG.purgeAfter, 0),
+
     /** Like {@link #PAGED}, with a size limit that the roots alone would not reach. */
     PAGED_BYTES(new CacheSizeLimit(3_000, Long.MAX_VALUE, CacheSizeLimit.Eviction.LFU)),
 
@@ -164,12 +167,12 @@ enum SimulationProfile {
     }
 
     boolean hasCollections() {
-        return this == PAGED || this == PAGED_BYTES;
+        return this == PAGED || this == PAGED_WITHOUT_REPAIR || this == PAGED_BYTES;
     }
 
     /** Returns whether anti-entropy is enabled. */
     boolean hasAntiEntropy() {
-        return this != HINTS_ALONE;
+        return this != HINTS_ALONE && this != PAGED_WITHOUT_REPAIR;
     }
 
     SeedRunner.Scenario healing(Mutant mutant) {

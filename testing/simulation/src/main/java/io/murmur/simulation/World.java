@@ -466,7 +466,7 @@ public final class World {
     }
 
     /** Adds the counters of all running processes to the run's counters. */
-    void collectProcessCounters() {
+    public void collectProcessCounters() {
         nodes().forEach(node -> runInProcess(node, process -> process.counts().forEach(counts::add)));
     }
 

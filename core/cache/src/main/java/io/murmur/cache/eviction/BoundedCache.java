@@ -3,15 +3,19 @@ package io.murmur.cache.eviction;
 import io.murmur.cache.eviction.ShardSample.Value;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit;
+import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import io.murmur.quorum.common.QuorumEnvironment;
 import java.time.Duration;
 import java.util.BitSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.DoubleBinaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Estimates the size of one shard's part of a cache, and starts evictions when it exceeds the cache's or the node's
@@ -65,6 +69,10 @@ final class BoundedCache {
     private double pinnedEntries;
 
     private double pinnedBytes;
+
+    /** The {@link LargeRoots} of this cache, which the estimates include exactly. */
+    private Map<Key, Value> large = Map.of();
+
     private long evicted;
     private long evictedAgeMillis;
 
@@ -109,7 +117,9 @@ final class BoundedCache {
     }
 
     void updateSettings(CacheSettings changed) {
+        addLarge(-1);
         settings = changed;
+        addLarge(1);
         minUsage = Double.POSITIVE_INFINITY;
     }
 
@@ -143,7 +153,28 @@ final class BoundedCache {
         return isUrgent || (isEvictingIndividually() && nowNanos() - overLimitNanos < GRACE_NANOS);
     }
 
-    void measure(ShardSample.Result found) {
+    void measure(ShardSample.Result found, List<Value> largeRoots) {
+        addLarge(-1);
+        large = new LinkedHashMap<>();
+        largeRoots.stream()
+                .filter(value -> value.key().cache().equals(settings.name()) && isReplicaOf(value))
+                .forEach(value -> large.put(value.key(), value));
+        measureSampled(found);
+        addLarge(1);
+    }
+
+    private void addLarge(int sign) {
+        for (Value value : large.values()) {
+            entries = Math.max(0, entries + sign);
+            bytes = Math.max(0, bytes + sign * value.bytes());
+            if (!mayEvict(value)) {
+                pinnedEntries = Math.max(0, pinnedEntries + sign);
+                pinnedBytes = Math.max(0, pinnedBytes + sign * value.bytes());
+            }
+        }
+    }
+
+    private void measureSampled(ShardSample.Result found) {
         List<Value> values = values(found);
         List<Value> pinned = values.stream().filter(value -> !mayEvict(value)).toList();
         // A small sample gets full weight if a large one was expected, because the cache has been cleared.
@@ -158,16 +189,17 @@ final class BoundedCache {
                 pinnedBytes, pinned.stream().mapToDouble(Value::bytes).sum());
     }
 
-    /**
-     * Returns the sampled values of which this node is still a replica. A cache with fewer replicas than the ring may
-     * have left other values here.
-     */
+    /** Returns the sampled values that are extrapolated. */
     private List<Value> values(ShardSample.Result found) {
-        Ring ring = environment.ring().current();
         return found.of(settings.name()).stream()
-                .filter(value -> ring.isOwner(
-                        environment.self(), ring.partitionOf(value.key().slot()), ring.replication(settings)))
+                .filter(value -> isReplicaOf(value) && !large.containsKey(value.key()))
                 .toList();
+    }
+
+    /** Returns false for a value that a cache with fewer replicas than the ring has left on this node. */
+    private boolean isReplicaOf(Value value) {
+        Ring ring = environment.ring().current();
+        return ring.isOwner(environment.self(), ring.partitionOf(value.key().slot()), ring.replication(settings));
     }
 
     /**
@@ -293,13 +325,17 @@ final class BoundedCache {
         boolean isCacheLimit = shareOfShardLimit(entries, bytes, node) >= used(node);
         boolean isByEntries = shareOfShardLimit(entries, 0, node) >= used(node);
         return new EvictionChoice.Sample(
-                values(found).stream()
+                Stream.concat(values(found).stream(), large.values().stream())
                         .filter(value -> isCacheLimit || mayEvict(value))
                         .toList(),
                 found.ghosts().getOrDefault(settings.name(), 0),
                 isEnough,
                 environment.clock().wallMillis(),
-                isByEntries ? value -> 1 : Value::bytes);
+                isByEntries
+                        ? value -> 1
+                        : value -> large.containsKey(value.key())
+                                ? Math.round(value.bytes() / found.scale())
+                                : value.bytes());
     }
 
     private boolean mayEvict(Value value) {

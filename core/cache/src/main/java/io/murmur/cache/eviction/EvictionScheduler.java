@@ -7,6 +7,7 @@ import io.murmur.quorum.QuorumShard;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumSettings;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.TreeMap;
@@ -42,6 +43,7 @@ final class EvictionScheduler {
     private final HitCounters counters;
     private final SizeLimitShares shares;
     private final Map<String, BoundedCache> caches = new TreeMap<>();
+    private final LargeRoots largeRoots;
     private boolean isRunning;
     private long lastSampleNanos;
 
@@ -61,6 +63,11 @@ final class EvictionScheduler {
         this.quorum = quorum;
         this.counters = counters;
         this.shares = shares;
+        this.largeRoots = new LargeRoots(environment.storage(), environment.clock(), caches::containsKey);
+    }
+
+    LargeRoots largeRoots() {
+        return largeRoots;
     }
 
     /** Applies the current size limits, and starts sampling if any cache has one. */
@@ -117,7 +124,7 @@ final class EvictionScheduler {
                 found -> {
                     crowdedSlot = found == null ? OptionalInt.empty() : found.crowdedSlot();
                     if (found != null) {
-                        enforceLimits(found, startNanos, partitions(ring));
+                        largeRoots.measure(found, large -> enforceLimits(found, large, startNanos, partitions(ring)));
                     }
                     long tookNanos = environment.clock().monotonicNanos() - startNanos;
                     // Use the shorter of the last two sampling times, so that one stalled sample does not cause a long
@@ -171,8 +178,9 @@ final class EvictionScheduler {
         return new Partitions(local, ofNode, ofShard);
     }
 
-    private void enforceLimits(ShardSample.Result found, long sampledNanos, Partitions partitions) {
-        caches.values().forEach(cache -> cache.measure(found));
+    private void enforceLimits(
+            ShardSample.Result found, List<ShardSample.Value> large, long sampledNanos, Partitions partitions) {
+        caches.values().forEach(cache -> cache.measure(found, large));
         double pinned =
                 caches.values().stream().mapToDouble(BoundedCache::pinnedBytes).sum();
         double all = caches.values().stream().mapToDouble(BoundedCache::bytes).sum();

@@ -1,5 +1,6 @@
 package io.murmur.cache.eviction;
 
+import io.murmur.cluster.CellObserver;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.quorum.QuorumShard;
@@ -36,6 +37,11 @@ public final class ShardEviction implements AccessListener {
     /** Switches to the current cache definitions and their size limits. */
     public void cachesChanged() {
         scheduler.sizeLimitsChanged();
+    }
+
+    /** Returns the observer of the shard's storage that finds large collections. */
+    public CellObserver largeRoots() {
+        return scheduler.largeRoots();
     }
 
     /** Returns the usage of each cache that has been accessed or has a size limit. */

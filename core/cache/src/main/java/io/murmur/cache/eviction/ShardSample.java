@@ -3,10 +3,13 @@ package io.murmur.cache.eviction;
 import io.murmur.cluster.Storage;
 import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Cell;
+import io.murmur.model.ClearMark;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
+import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Ring;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +60,7 @@ public final class ShardSample {
     private final Consumer<@Nullable Result> callback;
     private final Map<String, CacheSample> caches = new TreeMap<>();
     private final Map<String, Integer> ghosts = new HashMap<>();
+    private final List<Value> largeRoots = new ArrayList<>();
     private boolean hasWrapped;
     private @Nullable Key last;
     private int limit = FIRST_PAGE_SIZE;
@@ -84,10 +88,19 @@ public final class ShardSample {
      * Describes a sampled value.
      *
      * @param timestamp timestamp of its version
-     * @param bytes its size according to {@link CacheSizeLimit#bytesOf}
+     * @param bytes its size according to {@link CacheSizeLimit#bytesOf}, plus the pages of a collection
      * @param expiresAtMillis its expiry time, as in {@link Cell.Live}
      */
-    public record Value(Key key, long timestamp, long bytes, long expiresAtMillis) {}
+    public record Value(Key key, long timestamp, long bytes, long expiresAtMillis) {
+        static Value of(Key key, Cell.Live cell) {
+            long pageBytes = Math.max(0, LargeRoots.collectionBytes(cell) - cell.value().length);
+            return new Value(
+                    key,
+                    cell.version().timestamp(),
+                    CacheSizeLimit.bytesOf(key, cell) + pageBytes,
+                    cell.expiresAtMillis());
+        }
+    }
 
     /**
      * A completed sample.
@@ -97,9 +110,14 @@ public final class ShardSample {
      * @param scale factor that extrapolates the sample to the whole shard
      * @param crowdedSlot a slot crowded by hash tags, which a sample that starts elsewhere might miss; present only if
      *     all slots were scanned
+     * @param largeRoots the scanned collections that are too large to extrapolate; {@code byCache} includes them
      */
     public record Result(
-            Map<String, List<Value>> byCache, Map<String, Integer> ghosts, double scale, OptionalInt crowdedSlot) {
+            Map<String, List<Value>> byCache,
+            Map<String, Integer> ghosts,
+            double scale,
+            OptionalInt crowdedSlot,
+            List<Value> largeRoots) {
 
         /** Returns whether the sample contains all values of the shard. */
         boolean isComplete() {
@@ -172,7 +190,7 @@ public final class ShardSample {
                 end(scale(slot));
                 return;
             }
-            last = entry.key();
+            last = ClearMark.skipCompanion(entry.key());
             scannedCells++;
             bytes += entry.cell().weightBytes();
             inSlot = isNextSlot ? 1 : inSlot + 1;
@@ -188,11 +206,11 @@ public final class ShardSample {
             Cell.Live live = Cell.visible(entry.cell(), now);
             largest = Math.max(largest, live == null ? 0 : live.value().length);
             if (live != null && isWanted && owned.test(slot)) {
-                add(new Value(
-                        entry.key(),
-                        live.version().timestamp(),
-                        CacheSizeLimit.bytesOf(entry.key(), live),
-                        live.expiresAtMillis()));
+                Value value = Value.of(entry.key(), live);
+                add(value);
+                if (value.bytes() >= LargeRoots.MIN_BYTES && TypedValue.isPaged(live.value())) {
+                    largeRoots.add(value);
+                }
             }
         }
         boolean hasMore = page.more() && !page.entries().isEmpty();
@@ -240,7 +258,8 @@ public final class ShardSample {
         Map<String, List<Value>> values = new HashMap<>();
         caches.forEach((name, cache) -> values.put(name, cache.values(stride, scale)));
         ghosts.replaceAll((name, count) -> count / stride);
-        callback.accept(new Result(values, ghosts, scale * stride, scale == 1 ? crowded() : OptionalInt.empty()));
+        callback.accept(
+                new Result(values, ghosts, scale * stride, scale == 1 ? crowded() : OptionalInt.empty(), largeRoots));
     }
 
     /** Returns the ratio of all local slots to those scanned before slot {@code end}. */

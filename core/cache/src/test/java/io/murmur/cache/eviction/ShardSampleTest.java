@@ -3,6 +3,7 @@ package io.murmur.cache.eviction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.Cell;
+import io.murmur.model.CompanionCache;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.quorum.ShardTestBench;
@@ -97,5 +98,14 @@ class ShardSampleTest {
 
         assertThat(found.of("crowded")).hasSizeLessThan(500);
         assertThat(estimate(found, "crowded")).isBetween(800.0, 1_600.0);
+    }
+
+    @Test
+    void skipsThePagesOfCollections() {
+        storeValues(CompanionCache.of("cache"), "{tag}", 1_000);
+        storeValues("other", "{tag}", 3);
+        ShardSample.Result found = sampleFrom(0);
+        assertThat(found.of(CompanionCache.of("cache"))).hasSizeLessThan(10);
+        assertThat(found.of("other")).hasSize(3);
     }
 }

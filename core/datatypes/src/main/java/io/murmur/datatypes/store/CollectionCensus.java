@@ -61,7 +61,7 @@ final class CollectionCensus {
                 isInPartition = false;
                 add(partition);
             } else if (page.entries().stream().allMatch(this::visit)) {
-                isInPartition = page.more();
+                isInPartition = page.more() && !page.entries().isEmpty();
                 loop.execute(() -> resume(ring));
             }
         });

@@ -201,7 +201,9 @@ final class CollectionSweep {
                     .map(entry -> Objects.requireNonNull(PageKeys.nameOf(entry.key())))
                     .toList();
             CompletableFuture<Void> handled = names.isEmpty() ? completedFuture(null) : action.apply(names);
-            Key last = page.more() ? page.entries().getLast().key() : end;
+            Key last = page.more() && !page.entries().isEmpty()
+                    ? page.entries().getLast().key()
+                    : end;
             return last.compareTo(end) < 0
                     ? handled.thenCompose(done -> scan(last, end, PageRequests.MAX_BATCH, action))
                     : handled;

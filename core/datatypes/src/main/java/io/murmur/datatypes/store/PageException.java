@@ -22,14 +22,10 @@ final class PageException extends RuntimeException {
     }
 
     static PageException missing(Key key, PageName name) {
-        return new PageException(
-                damaged("page " + name.number() + " of the collection '" + key + "' is missing or damaged"));
-    }
-
-    private static Failure damaged(String detail) {
-        return new Failure.StorageFailed(
-                detail + "; run 'murmur repair', and if the error remains, restore or delete the key",
-                Failure.Effect.NONE);
+        return new PageException(new Failure.StorageFailed(
+                "page " + name.number() + " of the collection '" + key + "' is missing or damaged; run 'murmur repair',"
+                        + " and if the error remains, restore or delete the key",
+                Failure.Effect.NONE));
     }
 
     /** Returns the failure to report. It has no effect, because only a committed root makes pages visible. */
@@ -38,10 +34,10 @@ final class PageException extends RuntimeException {
         if (cause instanceof PageException exception) {
             return QuorumFailures.withoutEffect(exception.failure);
         }
-        LOG.error("cannot process the pages of a collection", thrown);
-        return damaged(
-                cause instanceof DamagedCollectionException
-                        ? String.valueOf(cause.getMessage())
-                        : String.valueOf(cause));
+        if (cause instanceof DamagedCollectionException) {
+            return new Failure.StorageFailed(String.valueOf(cause.getMessage()), Failure.Effect.NONE);
+        }
+        LOG.error("an operation on a collection threw an exception", thrown);
+        return new Failure.StorageFailed("internal error (" + cause + "); see the node's log", Failure.Effect.NONE);
     }
 }

@@ -1,0 +1,397 @@
+package io.murmur.scenarios;
+
+import static io.murmur.scenarios.PagedCluster.elements;
+import static io.murmur.scenarios.PagedCluster.resultOf;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.StoreWrites;
+import io.murmur.datatypes.store.OwnerRecord;
+import io.murmur.datatypes.store.PageCounter;
+import io.murmur.datatypes.store.RootSteps;
+import io.murmur.datatypes.tree.CollectionId;
+import io.murmur.datatypes.tree.MemoryPages;
+import io.murmur.datatypes.tree.StoredRoot;
+import io.murmur.datatypes.tree.TreeShape;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.CacheSizeLimit;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Message;
+import io.murmur.simulation.ClusterScenario;
+import io.murmur.simulation.register.RegisterAction;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Verifies the rules by which pages are written, read and deleted. Each mutant must break its rule. */
+class PageRulesTest {
+    private static final Key A = key("a");
+    private static final Key B = key("b");
+    private static final String MISSING = "no reachable page is missing";
+    private static final String ORPHANED = "no page is orphaned";
+
+    private PagedCluster cluster;
+    private Mutant mutant;
+    private NodeId sweeper;
+    private NodeId writer;
+    private NodeId reader;
+
+    private static Key key(String name) {
+        return Key.of(ClusterScenario.CACHE.name(), name);
+    }
+
+    private void start(Mutant given) {
+        start(given, 1, ClusterScenario.CACHE);
+    }
+
+    private void start(Mutant given, int regions, CacheSettings cache) {
+        mutant = given;
+        cluster = new PagedCluster(given, regions, cache);
+        sweeper = cluster.replicasOf(A).get(0);
+        writer = cluster.replicasOf(A).get(1);
+        reader = cluster.replicasOf(A).getLast();
+    }
+
+    private void startWithList(Mutant given) {
+        start(given);
+        cluster.append(writer, A, 30);
+        cluster.run(1);
+    }
+
+    private void assertOnlyMutantViolates(String invariant) {
+        if (mutant == Mutant.NONE) {
+            assertThat(cluster.audit()).isEmpty();
+        } else {
+            assertThat(cluster.audit().toString()).contains(invariant);
+        }
+    }
+
+    private static String failureOf(CasOutcome<?> outcome) {
+        return outcome instanceof CasOutcome.Failed<?> failed ? failed.failure().message() : "";
+    }
+
+    private static boolean isPlainWrite(Message message) {
+        return message instanceof StoreWrites || message instanceof PeerRequest.Write;
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "WRITE_PAGES_AT_ONE", "DROP_UNWRITTEN_PAGES"})
+    void pagesStayInlineUntilAMajorityHasThem(Mutant given) {
+        start(given);
+        cluster.drop((to, message) -> isPlainWrite(message));
+        cluster.hold(request -> request instanceof RootSteps.Read);
+        cluster.append(writer, A, 30);
+        cluster.run(6);
+        cluster.world().lose(writer);
+        cluster.drop((to, message) -> false);
+        cluster.release();
+        assertOnlyMutantViolates(MISSING);
+        assertThat(StoredRoot.of(cluster.root(reader, A).value()).inlinePages()).isEmpty();
+    }
+
+    @Test
+    void changesWaitWhileInlinePagesPileUp() {
+        start(Mutant.NONE);
+        cluster.drop((to, message) -> isPlainWrite(message));
+        cluster.append(writer, A, 30);
+        assertThat(failureOf(cluster.edit(writer, A, list -> list.insert(0, elements(30)))))
+                .contains("timeout");
+        cluster.drop((to, message) -> false);
+        cluster.append(writer, A, 30);
+        assertThat(resultOf(cluster.read(reader, A))).isEqualTo(60);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "READ_PAGES_AT_ONE"})
+    void fetchesFromOtherReplicas(Mutant given) {
+        start(given);
+        cluster.drop((to, message) -> to.equals(reader) && isPlainWrite(message));
+        cluster.append(writer, A, 100);
+        assertThat(cluster.read(reader, A) instanceof CasOutcome.Done).isEqualTo(given == Mutant.NONE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void missingOrDamagedPageFailsClearly(boolean isDamaged) {
+        startWithList(Mutant.NONE);
+        Key page = List.copyOf(cluster.pages().keySet()).get(2);
+        cluster.apply(
+                reader,
+                page,
+                isDamaged
+                        ? new RegisterAction.Write("x", RegisterAction.FOREVER, false)
+                        : new RegisterAction.Delete(false));
+        String expected = "of the collection 'cache/a' is missing or damaged; run 'murmur repair'";
+        assertThat(failureOf(cluster.read(reader, A))).contains(expected);
+        assertThat(failureOf(cluster.edit(reader, A, list -> list.remove(0, 30))))
+                .contains(expected);
+        cluster.apply(reader, A, new RegisterAction.Delete(true));
+        assertThat(cluster.audit()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"delete", "overwrite", "clear", "expire", "rename", "crash"})
+    void deletesPagesAfterTheRoot(String cause) {
+        startWithList(Mutant.NONE);
+        assertThat(cluster.audit()).isEmpty();
+        assertThat(cluster.pages()).hasSizeGreaterThan(5);
+        switch (cause) {
+            case "overwrite" -> cluster.put(writer, A, new byte[1], 0);
+            case "clear" -> cluster.apply(writer, A, new RegisterAction.Clear());
+            case "expire" -> cluster.put(writer, A, cluster.root(writer, A).value(), 8_000);
+            case "rename" -> {
+                cluster.swap(writer, A, B);
+                cluster.run(10);
+                cluster.apply(writer, B, new RegisterAction.Delete(false));
+            }
+            default -> cluster.apply(writer, A, new RegisterAction.Delete(false));
+        }
+        if (cause.equals("crash")) {
+            cluster.world().lose(sweeper);
+        }
+        assertThat(cluster.audit()).isEmpty();
+        assertThat(cluster.pages()).isEmpty();
+    }
+
+    @Test
+    void sweepsMoreCollectionsThanFitInMemory() {
+        start(Mutant.NONE);
+        IntStream.range(0, 24).forEach(index -> cluster.append(writer, key("{a}" + index), 10));
+        cluster.run(20);
+        IntStream.range(12, 24)
+                .forEach(index -> cluster.apply(writer, key("{a}" + index), new RegisterAction.Delete(false)));
+        cluster.run(60);
+        assertThat(cluster.audit()).isEmpty();
+    }
+
+    @Test
+    void sweepReadsOnlyTheChangedPart() {
+        start(Mutant.NONE);
+        cluster.append(writer, A, 1_000);
+        assertThat(cluster.audit()).isEmpty();
+        long firstSweep = count(sweeper, PageCounter.FETCHED);
+        resultOf(cluster.edit(writer, A, list -> list.insert(500, elements(20))));
+        assertThat(cluster.audit()).isEmpty();
+        assertThat(count(sweeper, PageCounter.DELETED)).isPositive();
+        assertThat(count(sweeper, PageCounter.FETCHED) - firstSweep).isLessThan(firstSweep / 4);
+    }
+
+    private long count(NodeId node, PageCounter counter) {
+        return cluster.<Long>inProcess(
+                node,
+                (process, callback) -> callback.accept(process.engine().pages().count(counter)));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "SWEEP_WITHOUT_GRACE"})
+    void deletedCollectionStaysReadableForTheGracePeriod(Mutant given) {
+        startWithList(given);
+        cluster.run(10);
+        Cell.Live root = cluster.root(reader, A);
+        cluster.hold(request -> request instanceof ClientRequest.GetAll);
+        cluster.awaitHeld();
+        cluster.apply(writer, A, new RegisterAction.Delete(false));
+        cluster.release();
+        cluster.world().run(MurmurProcess.PAGES.grace());
+        assertThat(resultOf(cluster.read(reader, A, root))).isEqualTo(given == Mutant.NONE ? 30 : 0);
+    }
+
+    @Test
+    void readerOfAnOldRootNeedsALeaseOrGetsTheCurrentValue() {
+        startWithList(Mutant.NONE);
+        Cell.Live root = cluster.root(reader, A);
+        cluster.<Failure>await(
+                reader,
+                (operation, deadline, callback) -> operation.retain(
+                        A, Level.SERIAL, StoredRoot.of(root.value()).id(), Duration.ofSeconds(20), deadline, callback));
+        resultOf(cluster.edit(writer, A, list -> list.remove(0, 29)));
+        cluster.run(15);
+        assertThat(resultOf(cluster.read(reader, A, root))).isEqualTo(30);
+        assertThat(cluster.audit()).isEmpty();
+        assertThat(resultOf(cluster.read(sweeper, A, root))).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "SKIP_OWNER_RECORD", "RENAME_KEEPS_OWNER"})
+    void ownerRecordFollowsTheRoot(Mutant given) {
+        startWithList(given);
+        cluster.run(10);
+        cluster.swap(writer, A, B);
+        assertOnlyMutantViolates(MISSING);
+    }
+
+    @Test
+    void rejectsOneCollectionUnderTwoKeys() {
+        startWithList(Mutant.NONE);
+        Cell.Live root = cluster.root(writer, A);
+        assertThat(failureOf(cluster.transact(writer, A, B, cells -> List.of(root, root))))
+                .contains("cannot share its pages");
+        assertThat(failureOf(cluster.put(writer, B, root.value(), 0))).contains("another key");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "FLUSH_OVERWRITES_OWNER"})
+    void lateFlushDoesNotUndoARename(Mutant given) {
+        start(given);
+        cluster.hold(request ->
+                request instanceof OwnerRecord.Create create && create.key().equals(A));
+        cluster.append(writer, A, 30);
+        cluster.swap(reader, A, B);
+        cluster.run(1);
+        cluster.release();
+        assertOnlyMutantViolates(MISSING);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "IGNORE_LATE_PAGES"})
+    void deletesAPageThatIsWrittenAgain(Mutant given) {
+        startWithList(given);
+        Key page = List.copyOf(cluster.pages().keySet()).get(2);
+        resultOf(cluster.edit(writer, A, list -> list.remove(0, 29)));
+        assertThat(cluster.audit()).isEmpty();
+        cluster.apply(reader, page, new RegisterAction.Write("late", RegisterAction.FOREVER, false));
+        assertOnlyMutantViolates(ORPHANED);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "KEEP_UNCOMMITTED_PAGES"})
+    void deletesThePagesOfAChangeThatNeverCommits(Mutant given) {
+        startWithList(given);
+        int before = cluster.pages().size();
+        boolean[] hasWritten = {false};
+        cluster.drop((to, message) -> {
+            hasWritten[0] |= isPlainWrite(message);
+            return false;
+        });
+        resultOf(cluster.edit(writer, A, list -> list.insert(30, elements(hasWritten[0] ? 0 : 100))));
+        assertThat(cluster.pages()).hasSizeGreaterThan(before);
+        assertOnlyMutantViolates(ORPHANED);
+    }
+
+    /** Uploads the pages of a list, and returns its uncommitted root. */
+    private byte[] upload() {
+        CasOutcome<CollectionId> id = cluster.await(
+                writer, (operation, deadline, callback) -> operation.beginUpload(A, Level.SERIAL, deadline, callback));
+        StoredRoot root = StoredRoot.of(cluster.encode(
+                null, new MemoryPages(TreeShape.TINY, () -> resultOf(id)), list -> list.insert(0, elements(30))));
+        Failure failure = cluster.await(
+                reader,
+                (operation, deadline, callback) ->
+                        operation.writePages(A, Level.SERIAL, root.inlinePages(), deadline, callback));
+        assertThat(failure).isNull();
+        return root.without(name -> true);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "UPLOAD_WITHOUT_LEASE"})
+    void uploadSurvivesAPause(Mutant given) {
+        start(given);
+        byte[] root = upload();
+        cluster.run(7);
+        assertThat(failureOf(cluster.put(writer, A, root, 0)).isEmpty()).isEqualTo(given == Mutant.NONE);
+        assertThat(cluster.audit()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "COMMIT_EXPIRED_UPLOAD"})
+    void rejectsAnExpiredUpload(Mutant given) {
+        start(given);
+        byte[] root = upload();
+        assertThat(cluster.audit()).isEmpty();
+        assertThat(failureOf(cluster.put(writer, A, root, 0)).contains("has expired"))
+                .isEqualTo(given == Mutant.NONE);
+        assertOnlyMutantViolates(MISSING);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "RETIRE_CHANGED_OWNER"})
+    void commitOfAnUploadOvertakesTheSweeper(Mutant given) {
+        start(given);
+        byte[] root = upload();
+        cluster.hold(request -> request instanceof OwnerRecord.Retire);
+        cluster.awaitHeld();
+        resultOf(cluster.put(writer, A, root, 0));
+        cluster.release();
+        assertOnlyMutantViolates(MISSING);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "SKIP_ROOT_FENCE"})
+    void rootThatOneReplicaAcceptedCannotReturn(Mutant given) {
+        start(given);
+        byte[] root = upload();
+        cluster.drop((to, message) -> {
+            if (message instanceof PeerRequest.Accept accept && accept.key().equals(A)) {
+                cluster.drop((receiver, any) -> !(receiver.equals(reader) && any.equals(accept)));
+                return !to.equals(reader);
+            }
+            return false;
+        });
+        assertThat(failureOf(cluster.put(writer, A, root, 0))).contains("may still take effect");
+        cluster.drop((to, message) -> to.equals(reader));
+        cluster.run(30);
+        assertThat(cluster.pages()).isEmpty();
+        assertOnlyMutantViolates(MISSING);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "SWEEP_IN_ONE_REGION"})
+    void keepsThePagesOfARegionThatIsCutOff(Mutant given) {
+        start(given, 2, ClusterScenario.CACHE);
+        cluster.append(writer, A, 60);
+        cluster.run(10);
+        Set<NodeId> near = new LinkedHashSet<>(cluster.replicasOf(A).subList(0, 3));
+        Set<NodeId> far = new LinkedHashSet<>(cluster.replicasOf(A).subList(3, 6));
+        List<Runnable> heal =
+                List.of(cluster.world().cut(near, far), cluster.world().cut(far, near));
+        resultOf(cluster.edit(
+                writer, A, list -> list.insert(0, list.remove(0, 60).subList(30, 60))));
+        cluster.run(15);
+        cluster.append(reader, A, 100);
+        heal.forEach(Runnable::run);
+        cluster.run(20);
+        assertOnlyMutantViolates(MISSING);
+    }
+
+    private void startBounded(CacheSizeLimit.Eviction eviction) {
+        start(Mutant.NONE, 1, ClusterScenario.CACHE.withSizeLimit(new CacheSizeLimit(2_000, Long.MAX_VALUE, eviction)));
+        cluster.append(writer, A, 200);
+        assertThat(cluster.root(writer, A).value()).hasSizeLessThan(500);
+    }
+
+    @Test
+    void evictsACollectionWhosePagesExceedTheLimit() {
+        startBounded(CacheSizeLimit.Eviction.LRU);
+        cluster.run(30);
+        assertThat(cluster.audit()).isEmpty();
+        assertThat(cluster.pages()).isEmpty();
+    }
+
+    @Test
+    void fullCacheRejectsGrowthButAcceptsRemovals() {
+        startBounded(CacheSizeLimit.Eviction.NONE);
+        cluster.run(3);
+        long written = count(writer, PageCounter.WRITTEN);
+        for (int count : List.of(1, 100)) {
+            assertThat(failureOf(cluster.edit(writer, A, list -> list.insert(0, elements(count)))))
+                    .contains("is full");
+        }
+        assertThat(count(writer, PageCounter.WRITTEN)).isEqualTo(written);
+        resultOf(cluster.edit(writer, A, list -> list.remove(100, 101)));
+        resultOf(cluster.edit(writer, A, list -> list.remove(0, 190)));
+        cluster.run(3);
+        cluster.append(writer, A, 1);
+    }
+}

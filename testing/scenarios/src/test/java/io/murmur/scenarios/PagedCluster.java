@@ -1,0 +1,261 @@
+package io.murmur.scenarios;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.datatypes.store.PageKeys;
+import io.murmur.datatypes.store.PageOperation;
+import io.murmur.datatypes.store.RootSteps;
+import io.murmur.datatypes.tree.PageContext;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingPlanner;
+import io.murmur.protocol.Message;
+import io.murmur.scenarios.CheckedLists.Editor;
+import io.murmur.simulation.NodeEnvironment;
+import io.murmur.simulation.Transcript;
+import io.murmur.simulation.Violation;
+import io.murmur.simulation.World;
+import io.murmur.simulation.WorldSettings;
+import io.murmur.simulation.register.RegisterAction;
+import io.murmur.simulation.register.RegisterOperation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A simulated cluster with three nodes per region, and blocking operations on paged lists. */
+final class PagedCluster {
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    private final World world;
+    private final Ring ring;
+    private final List<NodeId> nodes;
+    private final CheckedLists lists;
+    private final Level level;
+    private final List<Runnable> held = new ArrayList<>();
+    private Predicate<Object> isHeld = request -> false;
+    private BiPredicate<NodeId, Message> isDropped = (to, message) -> false;
+
+    PagedCluster(Mutant mutant, int regions, CacheSettings cache) {
+        List<Member> members = IntStream.range(0, 3 * regions)
+                .mapToObj(n ->
+                        new Member(new NodeId(1, n + 1), "node" + n, "host" + n, 7000, "region" + n / 3, "zone", 1))
+                .toList();
+        nodes = members.stream().map(Member::id).toList();
+        level = regions == 1 ? Level.SERIAL : Level.LOCAL_SERIAL;
+        ring = RingPlanner.first(4, 3, members);
+        world = new World(
+                1,
+                WorldSettings.DEFAULT,
+                environment -> {
+                    NodeEnvironment lossy = environment.withNetwork((to, message) -> {
+                        if (!isDropped.test(to, message)) {
+                            environment.network().send(to, message);
+                        }
+                    });
+                    MurmurProcess process = new MurmurProcess(
+                            lossy, mutant, SimulationProfile.PAGED_WITHOUT_REPAIR, null, Map.of(cache.name(), cache));
+                    process.setPageGate((request, send) -> {
+                        if (isHeld.test(request)) {
+                            held.add(() -> environment.shard().execute(send));
+                        } else {
+                            send.run();
+                        }
+                    });
+                    return process;
+                },
+                Transcript.NONE);
+        lists = new CheckedLists(world);
+        members.forEach(member -> world.addNode(member.id(), member.name()));
+        world.publish(ring);
+        world.startAll();
+        run(3);
+    }
+
+    World world() {
+        return world;
+    }
+
+    /** Returns the replicas of a key by region. The first one sweeps the collections that were created at that key. */
+    List<NodeId> replicasOf(Key key) {
+        List<NodeId> owners = ring.owners(ring.partitionOf(key.slot()));
+        String first = ring.regionOf(owners.getFirst());
+        return owners.stream()
+                .sorted(Comparator.comparing(node -> !Objects.equals(first, ring.regionOf(node))))
+                .toList();
+    }
+
+    void run(int seconds) {
+        world.run(Duration.ofSeconds(seconds));
+    }
+
+    void drop(BiPredicate<NodeId, Message> filter) {
+        isDropped = filter;
+    }
+
+    /** Delays the matching requests and steps of the page stores until {@link #release}. */
+    void hold(Predicate<Object> filter) {
+        isHeld = filter;
+    }
+
+    void awaitHeld() {
+        assertThat(world.runUntil(() -> !held.isEmpty(), Duration.ofSeconds(30)))
+                .isTrue();
+    }
+
+    void release() {
+        isHeld = request -> false;
+        held.forEach(Runnable::run);
+        held.clear();
+    }
+
+    /** An asynchronous request to a page store. */
+    interface Request<T> {
+        void start(PageOperation operation, long deadlineNanos, Consumer<T> callback);
+    }
+
+    <T> T await(NodeId node, Request<T> request) {
+        return inProcess(
+                node,
+                (process, callback) -> request.start(
+                        process.newPageOperation(), process.monotonicNanos() + TIMEOUT.toNanos(), callback));
+    }
+
+    <T> T inProcess(NodeId node, BiConsumer<MurmurProcess, Consumer<T>> task) {
+        List<T> results = new ArrayList<>();
+        world.runInProcess(node, process -> task.accept((MurmurProcess) process, results::add));
+        assertThat(world.runUntil(() -> !results.isEmpty(), TIMEOUT.multipliedBy(3)))
+                .as("%s", world.violations())
+                .isTrue();
+        return results.getFirst();
+    }
+
+    static <R> R resultOf(CasOutcome<R> outcome) {
+        assertThat(outcome).isInstanceOf(CasOutcome.Done.class);
+        return ((CasOutcome.Done<R>) outcome).result();
+    }
+
+    static List<String> elements(int count) {
+        return IntStream.range(0, count).mapToObj(index -> "element-" + index).toList();
+    }
+
+    <R> CasOutcome<R> change(NodeId node, Key key, Function<PageContext, ChangeFunction<R>> function) {
+        return await(
+                node,
+                (operation, deadline, callback) -> operation.change(
+                        key,
+                        level,
+                        deadline - TIMEOUT.toNanos(),
+                        deadline,
+                        null,
+                        function.apply(operation.pages(key)),
+                        callback));
+    }
+
+    CasOutcome<Boolean> put(NodeId node, Key key, byte[] value, long ttlMillis) {
+        return change(
+                node,
+                key,
+                pages -> (cell, now) ->
+                        new ChangeFunction.Step.Put<>(value, ttlMillis == 0 ? Cell.NEVER : now + ttlMillis, true));
+    }
+
+    byte[] encode(Cell.@Nullable Live cell, PageContext pages, Consumer<Editor> edit) {
+        Editor list = lists.open(cell, pages);
+        edit.accept(list);
+        return list.encode("test");
+    }
+
+    CasOutcome<Boolean> edit(NodeId node, Key key, Consumer<Editor> edit) {
+        return change(
+                node,
+                key,
+                pages -> (cell, now) -> new ChangeFunction.Step.Put<>(encode(cell, pages, edit), Cell.NEVER, true));
+    }
+
+    void append(NodeId node, Key key, int count) {
+        resultOf(edit(node, key, list -> list.insert(list.size(), elements(count))));
+    }
+
+    void apply(NodeId node, Key key, RegisterAction action) {
+        RegisterOperation.Result result =
+                inProcess(node, (process, callback) -> process.change(key, action, TIMEOUT, null, callback));
+        assertThat(result).isInstanceOf(RegisterOperation.Done.class);
+    }
+
+    CasOutcome<Boolean> transact(NodeId node, Key one, Key other, UnaryOperator<List<Cell>> function) {
+        return await(
+                node,
+                (operation, deadline, callback) -> operation.changeAll(
+                        Stream.of(one, other).sorted().toList(),
+                        level,
+                        deadline - TIMEOUT.toNanos(),
+                        deadline,
+                        (cells, now) -> new TransactionFunction.Changed<>(function.apply(cells), true),
+                        callback));
+    }
+
+    void swap(NodeId node, Key one, Key other) {
+        resultOf(transact(node, one, other, List::reversed));
+    }
+
+    Cell.Live root(NodeId node, Key key) {
+        return resultOf(change(node, key, pages -> new RootSteps.Read(false))).orElseThrow();
+    }
+
+    /** Reads all elements of a root, and returns their number. */
+    CasOutcome<Integer> read(NodeId node, Key key, Cell.Live root) {
+        return await(
+                node,
+                (operation, deadline, callback) -> operation.read(
+                        key,
+                        root,
+                        deadline,
+                        cell -> {
+                            Editor list = lists.open(cell, operation.pages(key));
+                            return list.read(0, list.size()).size();
+                        },
+                        callback));
+    }
+
+    CasOutcome<Integer> read(NodeId node, Key key) {
+        return read(node, key, root(node, key));
+    }
+
+    /** Returns the stored pages and owner records. */
+    Map<Key, byte[]> pages() {
+        Map<Key, byte[]> values = pageAudit().values();
+        values.keySet().removeIf(key -> PageKeys.collectionOf(key) == null);
+        return values;
+    }
+
+    /** Waits for several rounds of the sweeper, and returns the missing and orphaned pages. */
+    List<Violation> audit() {
+        run(20);
+        assertThat(world.violations()).isEmpty();
+        return pageAudit().await(Duration.ZERO);
+    }
+
+    private PageAudit pageAudit() {
+        return new PageAudit(world, nodes.stream().filter(world::isUp).toList());
+    }
+}
