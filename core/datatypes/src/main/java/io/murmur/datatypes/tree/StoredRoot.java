@@ -6,8 +6,10 @@ import io.murmur.model.TypedValue.Kind;
 import io.murmur.protocol.wire.MalformedException;
 import io.murmur.protocol.wire.WireReader;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -141,8 +143,12 @@ public final class StoredRoot {
                 kept.put(page.name(), page);
             }
         }
+        return withInline(kept.values());
+    }
+
+    private byte[] withInline(Collection<Page> pages) {
         PageWriter out = new PageWriter();
-        writeInline(out, kept.values());
+        writeInline(out, pages);
         byte[] inline = out.toByteArray();
         return ByteBuffer.allocate(inlineOffset + inline.length)
                 .put(value, 0, inlineOffset)
@@ -181,6 +187,36 @@ public final class StoredRoot {
                 .flatMap(List::stream)
                 .mapToLong(Subtree::count)
                 .sum();
+    }
+
+    /**
+     * Returns the root of a copy that carries its pages inline.
+     *
+     * @param isCopied tests whether a page and its descendants are already stored under the new id
+     * @throws MissingPages if {@code source} lacks any of the other pages
+     */
+    public byte[] copy(CollectionId newId, PageContext source, Predicate<PageName> isCopied) {
+        List<Page> pages = new ArrayList<>(inlinePages());
+        List<PageName> missing = new ArrayList<>();
+        PageWalk walk = walk();
+        for (List<PageName> next = walk.next(1); !next.isEmpty(); next = walk.next(1)) {
+            PageName name = next.getFirst();
+            if (isCopied.test(name)) {
+                continue;
+            }
+            byte[] content = source.page(name);
+            if (content == null) {
+                missing.add(name);
+            } else {
+                walk.visit(name, content);
+                pages.add(new Page(name, content));
+            }
+        }
+        if (!missing.isEmpty()) {
+            throw new MissingPages(missing);
+        }
+        pages.sort(Comparator.comparingLong(page -> page.name().number()));
+        return of(withId(newId)).withInline(pages);
     }
 
     /** Returns the pages that the root refers to directly, whether inline or not. */

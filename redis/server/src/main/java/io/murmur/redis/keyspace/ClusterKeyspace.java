@@ -132,7 +132,7 @@ public final class ClusterKeyspace implements Keyspace {
         return call.nanosForWrite() + writeTimeoutNanos;
     }
 
-    private static void fail(CommandCall call, Failure failure) {
+    static void fail(CommandCall call, Failure failure) {
         call.reply(ClusterErrors.reply(failure, call.hasChanged()));
     }
 

@@ -4,7 +4,6 @@ import io.murmur.datatypes.store.PageOperation;
 import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.model.Level;
 import io.murmur.protocol.Failure;
-import io.murmur.redis.resp.ClusterErrors;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.CommandWorkerPool;
 import io.murmur.redis.session.Levels;
@@ -83,7 +82,7 @@ final class PagedRead<T extends @Nullable Object, R> {
                         operation.unpin();
                         source.read(call.child(call.cache(), new Levels(Level.QUORUM, null, null), call::reply), rerun);
                     } else {
-                        call.reply(ClusterErrors.reply(failure, call.hasChanged()));
+                        ClusterKeyspace.fail(call, failure);
                     }
                 }));
     }

@@ -10,7 +10,6 @@ import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.protocol.Failure;
 import io.murmur.redis.keyspace.StagedKeyspace.Mode;
-import io.murmur.redis.resp.ClusterErrors;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.CommandWorkerPool;
@@ -115,6 +114,7 @@ final class StagedCall<R> {
     private final ClusterKeyspace keyspace;
     private final CommandCall call;
     private final PageOperation operation;
+    private final CollectionCopies copies;
     private final List<Key> declaredKeys;
     private final Keyspace.TransactionBody<R> work;
     private final Consumer<R> callback;
@@ -141,6 +141,7 @@ final class StagedCall<R> {
         this.keyspace = keyspace;
         this.call = call;
         this.operation = keyspace.newOperation(call);
+        this.copies = new CollectionCopies(keyspace);
         this.declaredKeys = declaredKeys;
         this.work = work;
         this.callback = callback;
@@ -263,6 +264,7 @@ final class StagedCall<R> {
                 seed,
                 keyspace.notifier(),
                 mode == Mode.SHARD ? new EventLoopPages(operation) : operation::pages);
+        staged.uploadCopiesWith(copies);
         if (mode == Mode.WORKER) {
             staged.fetchMissingPagesWith(this::awaitPages);
         }
@@ -323,7 +325,7 @@ final class StagedCall<R> {
             case DiscoveryNeeded ignored -> discover(mode);
             case Offloaded offloaded when mode == Mode.SHARD && fitsOnShard() -> run(offloaded.keys, Mode.SHARD_RETRY);
             case Offloaded offloaded -> runOnWorker(offloaded);
-            case FetchFailed failed -> call.reply(ClusterErrors.reply(failed.failure, call.hasChanged()));
+            case FetchFailed failed -> ClusterKeyspace.fail(call, failed.failure);
             default -> throw outcome.thrown();
         }
     }

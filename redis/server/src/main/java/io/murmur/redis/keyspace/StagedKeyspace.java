@@ -4,6 +4,7 @@ import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.datatypes.tree.PageContext;
+import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
@@ -121,6 +122,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     private Consumer<MissingPages> fetcher = absent -> {
         throw absent;
     };
+    private @Nullable CollectionCopies copies;
     private @Nullable CommandRecorder commands;
 
     /**
@@ -227,6 +229,17 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     /** Makes reads and changes wait for missing pages, instead of ending the attempt. */
     void fetchMissingPagesWith(Consumer<MissingPages> blockingFetcher) {
         fetcher = blockingFetcher;
+    }
+
+    void uploadCopiesWith(CollectionCopies uploader) {
+        copies = uploader;
+    }
+
+    /** Returns the root of an independent copy of a paged collection. Call it within the target's change function. */
+    public byte[] copyOf(StoredRoot root, Key source, Key target) {
+        return copies == null
+                ? CollectionCopies.inline(root, source, target, pages)
+                : copies.copy(root, source, target, pages);
     }
 
     /** Runs a transaction body. On a worker thread, undoes and repeats it if it lacks pages. */
@@ -347,7 +360,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     @Override
     public <R> void readAll(
             CommandCall call, List<byte[]> keys, Function<List<Cell.@Nullable Live>, R> reader, Consumer<R> callback) {
-        getAll(call, keys, cells -> callback.accept(withPages(() -> reader.apply(cells))));
+        getAll(call, keys, (List<Cell.@Nullable Live> cells) -> callback.accept(withPages(() -> reader.apply(cells))));
     }
 
     @Override
@@ -363,10 +376,10 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
 
     @Override
     public void put(CommandCall call, byte[] key, byte[] value, long timeToLiveMillis, Runnable callback) {
+        CommandException.checkStringValue(value);
         int index = use(call, key);
         notifyAfterCommit(call, key, KeyChange.written(liveCell(index), value, timeToLiveMillis > 0, List.of()));
-        stageWrite(
-                index, CommandException.checkStringValue(value), expiresAtMillis(call, timeToLiveMillis, wallMillis));
+        stageWrite(index, value, expiresAtMillis(call, timeToLiveMillis, wallMillis));
         callback.run();
     }
 

@@ -3,7 +3,7 @@ package io.murmur.redis.pubsub;
 import io.murmur.cluster.atomic.ChangeFunction.Step;
 import io.murmur.datatypes.collection.FieldChange;
 import io.murmur.model.Cell;
-import io.murmur.model.TypedValue;
+import io.murmur.redis.value.ValueType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -50,13 +50,8 @@ public record KeyChange(
     /** Describes a write whose previous value is known. */
     public static KeyChange written(
             Cell.@Nullable Live before, byte[] value, boolean hasNewExpiry, List<FieldChange> fieldChanges) {
-        boolean hasTypeChanged = before != null && type(before.value()) != type(value);
+        boolean hasTypeChanged = before != null && !ValueType.name(before).equals(ValueType.name(value));
         return new KeyChange(before != null, true, hasNewExpiry, hasTypeChanged, fieldChanges, true);
-    }
-
-    private static TypedValue.@Nullable Kind type(byte[] value) {
-        TypedValue.Kind kind = TypedValue.kindOf(value);
-        return kind == TypedValue.Kind.EXPIRING_SET ? TypedValue.Kind.SET : kind;
     }
 
     /**

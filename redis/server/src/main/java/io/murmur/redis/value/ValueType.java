@@ -5,6 +5,7 @@ import io.murmur.datatypes.collection.HashFields;
 import io.murmur.datatypes.collection.MemberSet;
 import io.murmur.datatypes.collection.ScoredMembers;
 import io.murmur.datatypes.tree.PageContext;
+import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
 import org.jspecify.annotations.Nullable;
@@ -22,10 +23,12 @@ public final class ValueType {
 
     /** Returns the type name that TYPE reports. */
     public static String name(Cell.@Nullable Live found) {
-        if (found == null) {
-            return "none";
-        }
-        return switch (TypedValue.kindOf(found.value())) {
+        return found == null ? "none" : name(found.value());
+    }
+
+    /** Returns the type name of a stored value. */
+    public static String name(byte[] value) {
+        return switch (TypedValue.kindOf(value)) {
             case null -> "string";
             case HASH, PAGED_HASH -> "hash";
             case SET, EXPIRING_SET, PAGED_SET -> "set";
@@ -51,6 +54,11 @@ public final class ValueType {
             case STREAM -> "stream";
             case LOCK, DECISION, TAG_ENVELOPE -> throw new IllegalStateException("unexpected internal value");
         };
+    }
+
+    /** Returns the stored size of a value in bytes, including its pages. */
+    public static long storedBytes(Cell.Live found) {
+        return TypedValue.isPaged(found.value()) ? StoredRoot.of(found.value()).totalBytes() : found.value().length;
     }
 
     private static boolean isSmall(int size, Cell.Live found) {

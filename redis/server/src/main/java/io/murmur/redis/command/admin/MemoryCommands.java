@@ -14,6 +14,7 @@ import io.murmur.redis.session.ClientInfo;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.KeyPositions;
+import io.murmur.redis.value.ValueType;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
@@ -102,7 +103,8 @@ public final class MemoryCommands implements CommandGroup {
         keyspace.get(
                 call,
                 key,
-                found -> call.reply(found == null ? Reply.NIL : Reply.number(key.length + found.value().length)));
+                found -> call.reply(
+                        found == null ? Reply.NIL : Reply.number(key.length + ValueType.storedBytes(found))));
     }
 
     private static MemoryUsage heap() {

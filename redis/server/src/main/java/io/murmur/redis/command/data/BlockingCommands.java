@@ -367,7 +367,7 @@ public final class BlockingCommands implements CommandGroup {
             isPolling = true;
             shouldPollAgain = false;
             CommandCall part = call.child(this::complete);
-            keyspace.getAll(part, keys, found -> {
+            keyspace.readAll(part, keys, cells -> cells, found -> {
                 List<byte[]> absent = new ArrayList<>();
                 for (int index = 0; index < keys.size(); index++) {
                     int size = size(part, keys.get(index), found.get(index));

@@ -139,7 +139,12 @@ public final class CollectionAccessor<C extends StoredCollection> {
         if (!collection.isChanged()) {
             return;
         }
-        staged.change(call, key, (current, now) -> store(call, collection, current, now, Reply.OK), done -> {});
+        staged.get(call, key, found -> {
+            // Encode outside the change function: missing pages invalidate the collection, so the whole body must
+            // rerun.
+            Step<Reply> step = store(call, collection, found, staged.wallMillis(), Reply.OK);
+            staged.change(call, key, (current, now) -> step, done -> {});
+        });
     }
 
     /** Overwrites a key with a collection within a transaction, regardless of the key's current type. */

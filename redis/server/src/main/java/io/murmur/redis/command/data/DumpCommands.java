@@ -2,12 +2,16 @@ package io.murmur.redis.command.data;
 
 import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.ChangeFunction.Step;
+import io.murmur.datatypes.store.PageOperation;
+import io.murmur.datatypes.tree.PageContext;
+import io.murmur.model.Cell;
 import io.murmur.model.Limits;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.rdb.DumpException;
 import io.murmur.redis.rdb.DumpPayload;
+import io.murmur.redis.rdb.RedisValue;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
@@ -16,7 +20,9 @@ import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.KeyPositions;
 import io.murmur.redis.value.RdbValueConverter;
+import io.murmur.redis.value.ValueType;
 import java.util.List;
+import java.util.Optional;
 
 /** Implements DUMP and RESTORE, which transfer values between servers in Redis' serialization format. */
 public final class DumpCommands implements CommandGroup {
@@ -54,24 +60,34 @@ public final class DumpCommands implements CommandGroup {
 
     private Command restoreCommand(String name, String since, String summary) {
         return Command.writing(name, -4, KeyPositions.ONE, since, summary, this::restore)
+                .wrappedBy(keyspace::atomically)
                 .with(Flag.DENYOOM);
     }
 
     private void dump(CommandCall call) {
-        byte[] key = call.request().argument(1);
         keyspace.read(
                 call,
-                key,
-                found -> {
-                    if (found == null) {
-                        return Reply.NIL;
-                    }
-                    // Use a time at which the cell was live, so that at least one field has not expired.
-                    long now = Math.min(keyspace.wallMillis(), found.expiresAtMillis() - 1);
-                    return new Reply.Bulk(
-                            DumpPayload.write(RdbValueConverter.toRedis(found, now, keyspace.pages(call, key))));
-                },
-                call::reply);
+                call.request().argument(1),
+                found -> Optional.ofNullable(found).map(cell -> load(call, cell)),
+                loaded -> loaded.ifPresentOrElse(
+                        dump -> call.compute(
+                                dump.bytes, () -> new Reply.Bulk(DumpPayload.write(dump.value)), call::reply),
+                        () -> call.reply(Reply.NIL)));
+    }
+
+    /** A value to serialize, and its stored size. */
+    private record Loaded(RedisValue value, long bytes) {}
+
+    private Loaded load(CommandCall call, Cell.Live cell) {
+        long bytes = ValueType.storedBytes(cell);
+        check(
+                bytes <= PageOperation.MAX_BYTES,
+                "ERR DUMP is limited to values of " + (PageOperation.MAX_BYTES >> 20)
+                        + " MiB; read the elements in ranges, or use 'murmur backup'");
+        // Use a time at which the cell was live, so that at least one field has not expired.
+        long now = Math.min(keyspace.wallMillis(), cell.expiresAtMillis() - 1);
+        PageContext pages = keyspace.pages(call, call.request().argument(1));
+        return new Loaded(RdbValueConverter.toRedis(cell, now, pages), bytes);
     }
 
     private void restore(CommandCall call) {

@@ -2,12 +2,16 @@ package io.murmur.redis.command.data;
 
 import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.ChangeFunction.Step;
+import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Databases;
 import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.keyspace.StagedKeyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
@@ -22,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -160,7 +165,7 @@ public final class KeyCommands implements CommandGroup {
                 keyspace.change(
                         target,
                         request.argument(2),
-                        copyOf(source, overwrite),
+                        store(source, overwrite, () -> copyOf(source, call, target, request.argument(2))),
                         isWritten -> call.reply(booleanReply(isWritten)));
             }
         });
@@ -191,7 +196,7 @@ public final class KeyCommands implements CommandGroup {
                 call.reply(Reply.ZERO);
                 return;
             }
-            keyspace.change(target, key, copyOf(source, false), isWritten -> {
+            keyspace.change(target, key, store(source, false, () -> copyOf(source, call, target, key)), isWritten -> {
                 if (isWritten) {
                     keyspace.change(call, key, removeIfUnchanged(source), removed -> call.reply(Reply.ONE));
                 } else {
@@ -225,7 +230,7 @@ public final class KeyCommands implements CommandGroup {
             } else if (Arrays.equals(request.argument(1), request.argument(2))) {
                 callback.accept(false);
             } else {
-                keyspace.change(call, request.argument(2), copyOf(source, overwrite), isWritten -> {
+                keyspace.change(call, request.argument(2), store(source, overwrite, source::value), isWritten -> {
                     if (isWritten) {
                         keyspace.change(
                                 call, request.argument(1), removeIfUnchanged(source), removed -> callback.accept(true));
@@ -243,11 +248,25 @@ public final class KeyCommands implements CommandGroup {
         keyspace.change(call, call.request().argument(1), reading, found -> callback.accept(found.orElse(null)));
     }
 
-    /** Returns a function that writes the source's value and expiry time to the destination key. */
-    private static ChangeFunction<Boolean> copyOf(Cell.Live source, boolean overwrite) {
+    /** Returns a function that writes a value and the source's expiry time to the destination key. */
+    private static ChangeFunction<Boolean> store(Cell.Live source, boolean overwrite, Supplier<byte[]> value) {
         return (current, now) -> !overwrite && current != null
                 ? new Step.Keep<>(false)
-                : StringChanges.put(source.value(), source.expiresAtMillis(), now, true);
+                : StringChanges.put(value.get(), source.expiresAtMillis(), now, true);
+    }
+
+    /** Returns a copy of the value of the command's first key, which shares no pages with it. */
+    private static byte[] copyOf(Cell.Live source, CommandCall call, CommandCall target, byte[] targetKey) {
+        if (!TypedValue.isPaged(source.value())) {
+            return source.value();
+        }
+        if (!(call.stagingArea() instanceof StagedKeyspace staged)) {
+            throw new CommandException("TRYAGAIN the cluster's upgrade is being finalized; the command had no effect");
+        }
+        return staged.copyOf(
+                StoredRoot.of(source.value()),
+                new Key(call.cache().name(), call.request().argument(1)),
+                new Key(target.cache().name(), targetKey));
     }
 
     private static ChangeFunction<Boolean> removeIfUnchanged(Cell.Live source) {
@@ -283,10 +302,11 @@ public final class KeyCommands implements CommandGroup {
                 KeyPositions.AFTER_SUBCOMMAND,
                 "2.2.3",
                 summary,
-                call -> keyspace.get(
+                call -> keyspace.read(
                         call,
                         call.request().argument(2),
-                        found -> call.reply(found == null ? Reply.NIL : reply.apply(call, found))));
+                        found -> found == null ? Reply.NIL : reply.apply(call, found),
+                        call::reply));
     }
 
     private Reply encoding(CommandCall call, Cell.Live found) {
@@ -314,6 +334,7 @@ public final class KeyCommands implements CommandGroup {
     }
 
     private Reply idle(Cell.Live found) {
-        return Reply.number(Math.max(0, keyspace.wallMillis() - found.version().wallMillis()) / 1000);
+        return Reply.number(
+                Math.max(0, keyspace.wallMillis() - found.lastChange().wallMillis()) / 1000);
     }
 }

@@ -6,7 +6,9 @@ import io.murmur.datatypes.collection.ElementList;
 import io.murmur.datatypes.collection.MemberSet;
 import io.murmur.datatypes.collection.ScoredMembers;
 import io.murmur.datatypes.collection.ScoredMembers.Scored;
+import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.datatypes.tree.PageContext;
+import io.murmur.datatypes.tree.PageName;
 import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
 import io.murmur.redis.command.CommandFamily;
@@ -23,9 +25,8 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,15 +83,29 @@ public final class SortCommands implements CommandGroup {
         byte[] source = call.request().argument(1);
         byte[] target = options.target();
         if (target == null) {
-            keyspace.get(call, source, found -> result(call, options, found, values -> replyWithValues(call, values)));
+            keyspace.read(
+                    call,
+                    source,
+                    cell -> source(call, cell),
+                    found -> result(call, options, found, values -> replyWithValues(call, values)));
         } else if (!call.isStaged() && keyspace.canSpanSlots()) {
             keyspace.runAtomically(call, List.of(source, target), staged -> sort(staged, options, attempt));
         } else {
-            keyspace.change(call, source, StringChanges.reading(Optional::ofNullable), read -> {
-                Cell.Live found = read.orElse(null);
-                result(call, options, found, values -> store(call, options, found, target, values, attempt));
-            });
+            keyspace.change(
+                    call,
+                    source,
+                    (cell, now) -> new Step.Keep<>(source(call, cell)),
+                    found -> result(
+                            call, options, found, values -> store(call, options, found.cell, target, values, attempt)));
         }
+    }
+
+    /** The collection to sort. */
+    private record Source(Cell.@Nullable Live cell, List<BinaryString> elements) {}
+
+    private Source source(CommandCall call, Cell.@Nullable Live cell) {
+        PageContext pages = keyspace.pages(call, call.request().argument(1));
+        return new Source(cell, elements(cell, keyspace.wallMillis(), pages));
     }
 
     private static void replyWithValues(CommandCall call, List<byte @Nullable []> values) {
@@ -100,10 +115,7 @@ public final class SortCommands implements CommandGroup {
     }
 
     private void result(
-            CommandCall call,
-            SortOptions options,
-            Cell.@Nullable Live found,
-            Consumer<List<byte @Nullable []>> callback) {
+            CommandCall call, SortOptions options, Source found, Consumer<List<byte @Nullable []>> callback) {
         sorted(call, options, found, elements -> {
             if (options.getPatterns().isEmpty()) {
                 callback.accept(bytes(elements));
@@ -121,18 +133,14 @@ public final class SortCommands implements CommandGroup {
 
     // ---- sorting
 
-    private void sorted(
-            CommandCall call, SortOptions options, Cell.@Nullable Live found, Consumer<List<BinaryString>> callback) {
-        List<BinaryString> elements = elements(
-                found,
-                keyspace.wallMillis(),
-                keyspace.pages(call, call.request().argument(1)));
+    private void sorted(CommandCall call, SortOptions options, Source found, Consumer<List<BinaryString>> callback) {
+        List<BinaryString> elements = found.elements;
         SortPattern weights = options.weights();
         if (weights != null) {
             values(call, List.of(weights), elements, options::sorted, callback);
         } else if (!options.skipsSorting()) {
             call.compute(cost(elements), () -> options.sorted(elements, bytes(elements)), callback);
-        } else if (MemberSet.isSet(found)) {
+        } else if (MemberSet.isSet(found.cell)) {
             call.compute(cost(elements), () -> options.unsortedSet(elements), callback);
         } else {
             callback.accept(options.unsorted(elements));
@@ -142,9 +150,10 @@ public final class SortCommands implements CommandGroup {
     private static List<BinaryString> elements(Cell.@Nullable Live found, long nowMillis, PageContext pages) {
         TypedValue.Kind kind = found == null ? TypedValue.Kind.LIST : TypedValue.kindOf(found.value());
         return switch (kind) {
-            case LIST -> ElementList.of(found, 0, pages).elements();
-            case SET, EXPIRING_SET -> MemberSet.of(found, nowMillis, pages).names();
-            case SORTED_SET ->
+            case LIST, PAGED_LIST -> ElementList.of(found, 0, pages).elements();
+            case SET, EXPIRING_SET, PAGED_SET ->
+                MemberSet.of(found, nowMillis, pages).names();
+            case SORTED_SET, PAGED_SORTED_SET ->
                 ScoredMembers.of(found, 0, pages).sorted().stream()
                         .map(Scored::member)
                         .toList();
@@ -185,44 +194,58 @@ public final class SortCommands implements CommandGroup {
         elements.forEach(element -> patterns.stream()
                 .filter(pattern -> pattern.hasKey(element))
                 .forEach(pattern -> keys.add(pattern.key(element))));
-        keyspace.getAll(call, keys, found -> {
-            Iterator<Cell.@Nullable Live> each = found.iterator();
-            long all = bytes
-                    + found.stream()
-                            .filter(Objects::nonNull)
-                            .mapToLong(cell -> cell.value().length)
-                            .sum();
-            long now = keyspace.wallMillis();
-            call.compute(
-                    all,
-                    () -> combiner.of(
-                            elements,
-                            values(
-                                    patterns,
-                                    elements,
-                                    each,
-                                    now,
-                                    keyspace.pages(call, call.request().argument(1)))),
-                    callback);
-        });
+        keyspace.readAll(
+                call,
+                keys,
+                found -> lookups(call, patterns, elements, found.iterator()),
+                lookups -> call.compute(
+                        bytes + lookups.stream().mapToLong(Lookup::bytes).sum(),
+                        () -> combiner.of(elements, values(lookups)),
+                        callback));
     }
 
-    private static List<byte @Nullable []> values(
+    /** The value of a pattern for one element, which is extracted later from a cell of the given size. */
+    private record Lookup(long bytes, Supplier<byte @Nullable []> value) {}
+
+    /** Prepares the lookups. Those in paged hashes run now, so that all missing pages are requested together. */
+    private List<Lookup> lookups(
+            CommandCall call,
             List<SortPattern> patterns,
             List<BinaryString> elements,
-            Iterator<Cell.@Nullable Live> found,
-            long nowMillis,
-            PageContext pages) {
-        List<byte @Nullable []> values = new ArrayList<>();
+            Iterator<Cell.@Nullable Live> found) {
+        List<Lookup> lookups = new ArrayList<>();
+        List<PageName> missing = new ArrayList<>();
         for (BinaryString element : elements) {
             for (SortPattern pattern : patterns) {
-                if (pattern.isElement()) {
-                    values.add(element.bytes());
-                } else {
-                    values.add(pattern.hasKey(element) ? pattern.value(found.next(), nowMillis, pages) : null);
+                try {
+                    lookups.add(lookup(call, pattern, element, pattern.hasKey(element) ? found.next() : null));
+                } catch (MissingPages e) {
+                    missing.addAll(e.names());
                 }
             }
         }
+        if (!missing.isEmpty()) {
+            throw new MissingPages(missing);
+        }
+        return lookups;
+    }
+
+    private Lookup lookup(CommandCall call, SortPattern pattern, BinaryString element, Cell.@Nullable Live cell) {
+        if (cell == null) {
+            return new Lookup(0, () -> pattern.isElement() ? element.bytes() : null);
+        }
+        PageContext pages = keyspace.pages(call, pattern.key(element));
+        long now = keyspace.wallMillis();
+        if (!TypedValue.isPaged(cell.value())) {
+            return new Lookup(cell.value().length, () -> pattern.value(cell, now, pages));
+        }
+        byte[] value = pattern.value(cell, now, pages);
+        return new Lookup(0, () -> value);
+    }
+
+    private static List<byte @Nullable []> values(List<Lookup> lookups) {
+        List<byte @Nullable []> values = new ArrayList<>(lookups.size());
+        lookups.forEach(lookup -> values.add(lookup.value.get()));
         return values;
     }
 
@@ -238,15 +261,17 @@ public final class SortCommands implements CommandGroup {
             int attempt) {
         boolean isSource =
                 new BinaryString(target).equals(new BinaryString(call.request().argument(1)));
-        ElementList list = ElementList.empty(keyspace.pages(call, target));
-        values.forEach(value -> list.push(new BinaryString(value == null ? new byte[0] : value), false));
-        Reply stored = Reply.number(list.size());
         keyspace.change(
                 call,
                 target,
-                (current, now) -> isSource && !Keyspace.isSame(source, current)
-                        ? new Step.Keep<>(Reply.NIL)
-                        : CollectionAccessor.replacement(call, list, now, stored),
+                (current, now) -> {
+                    if (isSource && !Keyspace.isSame(source, current)) {
+                        return new Step.Keep<>(Reply.NIL);
+                    }
+                    ElementList list = ElementList.empty(keyspace.pages(call, target));
+                    values.forEach(value -> list.push(new BinaryString(value == null ? new byte[0] : value), false));
+                    return CollectionAccessor.replacement(call, list, now, Reply.number(list.size()));
+                },
                 reply -> {
                     if (!(reply instanceof Reply.Nil)) {
                         call.reply(reply);

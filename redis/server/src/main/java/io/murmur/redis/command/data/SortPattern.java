@@ -69,10 +69,7 @@ final class SortPattern {
     }
 
     /** Extracts the referenced string or hash field from a cell. Returns null if it is absent or has the wrong type. */
-    byte @Nullable [] value(Cell.@Nullable Live found, long nowMillis, PageContext pages) {
-        if (found == null) {
-            return null;
-        }
+    byte @Nullable [] value(Cell.Live found, long nowMillis, PageContext pages) {
         TypedValue.Kind kind = TypedValue.kindOf(found.value());
         if (field == null) {
             return kind == null ? found.value() : null;
