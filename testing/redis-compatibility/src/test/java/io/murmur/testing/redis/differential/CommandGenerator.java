@@ -33,9 +33,13 @@ final class CommandGenerator {
     private final Random random;
     private int ttls;
 
-    CommandGenerator(long seed) throws IOException {
+    CommandGenerator(long seed, String... grammars) throws IOException {
         random = new Random(seed);
-        try (InputStream in = Objects.requireNonNull(getClass().getResourceAsStream("/commands.grammar"))) {
+for (String grammar : grammars) { load(grammar); }
+}
+
+private void load(String grammar) throws IOException {
+        try (InputStream in = Objects.requireNonNull(getClass().getResourceAsStream("/" + grammar + ".grammar"))) {
             String name = "";
             for (String line : new String(in.readAllBytes(), ISO_8859_1).lines().toList()) {
                 Deque<String> tokens = new ArrayDeque<>();
@@ -103,6 +107,8 @@ final class CommandGenerator {
             case "$double" ->
                 Double.toString((random.nextDouble() - 0.5) * StrictMath.pow(10, random.nextInt(-12, 26)));
             case "$anyDouble" -> Double.toString(Math.scalb(random.nextDouble(), random.nextInt(-1070, 1024)));
+case "$member" -> Integer.toString(random.nextInt(150) * 1001);
+case "$rank" -> Integer.toString(random.nextInt(60));
             case "$long" -> "long".repeat(260);
             case "$bytes" ->
                 random.ints(random.nextInt(12), 0, 256)

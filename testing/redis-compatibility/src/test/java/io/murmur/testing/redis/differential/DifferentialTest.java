@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DifferentialTest {
 
     private static final long SEED = Long.getLong("seed", 1);
+    private static final String TINY_PAGES = "murmur.test.tiny-pages";
     private static final int LANES = 128;
 
     /** {@code OBJECT} reports internals, and {@code CLUSTERSCAN} needs a Valkey in cluster mode. */
@@ -50,13 +51,33 @@ class DifferentialTest {
 
     @Test
     void matchesRedisOrValkey(@TempDir Path folder) throws IOException {
-        compare(folder, Integer.getInteger("steps", 20_000));
+        assertThat(compare(folder, new CommandGenerator(SEED, "commands"), Integer.getInteger("steps", 20_000))).as("commands that never succeeded").isEmpty();
     }
 
     @Test
     @Tag("soak")
     void matchesRedisOrValkeyInLongRun(@TempDir Path folder) throws IOException {
-        compare(folder, 200_000);
+        assertThat(compare(folder, new CommandGenerator(SEED, "commands"), 200_000)).as("commands that never succeeded").isEmpty();
+    }
+
+    @Test
+    void largeCollectionsMatch(@TempDir Path folder) throws IOException {
+        compareWithTinyPages(folder, Integer.getInteger("steps", 6000));
+    }
+
+    @Test
+    @Tag("soak")
+    void largeCollectionsMatchInLongRun(@TempDir Path folder) throws IOException {
+        compareWithTinyPages(folder, 100_000);
+    }
+
+    private void compareWithTinyPages(Path folder, int steps) throws IOException {
+        System.setProperty(TINY_PAGES, "true");
+        try {
+            compare(folder, new CommandGenerator(SEED, "commands", "large-collections"), steps);
+        } finally {
+            System.clearProperty(TINY_PAGES);
+        }
     }
 
     private static OriginalRedis start(String name, String version, Path folder) throws IOException {
@@ -69,9 +90,9 @@ class DifferentialTest {
                 executable, folder, "--hz", "500", "--locale-collate", "C", "--proto-max-bulk-len", "8mb");
     }
 
-    private void compare(Path folder, int steps) throws IOException {
+    /** Runs the steps, and returns the comparable commands that never succeeded. */
+private Set<String> compare(Path folder, CommandGenerator generator, int steps) throws IOException {
         Normalizer normalizer = new Normalizer();
-        CommandGenerator generator = new CommandGenerator(SEED);
         try (OriginalRedis redisServer = start("redis-server", "8.8.0", folder);
                 OriginalRedis valkeyServer = start("valkey-server", "9.1.0", folder);
                 EmbeddedMurmur node = EmbeddedMurmur.startWithRedisPort();
@@ -98,7 +119,8 @@ class DifferentialTest {
             comparable.addAll(dataCommands(valkey));
             comparable.retainAll(dataCommands(murmur));
             comparable.removeAll(EXCLUDED);
-            assertThat(succeeded).as("commands that succeeded at least once").containsAll(comparable);
+            comparable.removeAll(succeeded);
+return comparable;
         }
     }
 
