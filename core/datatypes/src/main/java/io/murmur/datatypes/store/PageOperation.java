@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -37,14 +38,25 @@ public final class PageOperation {
     /** Maximum size of the pages that one command reads, and of those that it adds to a collection. */
     public static final int MAX_BYTES = 64 << 20;
 
+    private static final long CLIENT_CHECK_NANOS = Duration.ofMillis(100).toNanos();
+
     private final PageStore store;
     private final Executor loop;
+    private BooleanSupplier isClientWaiting = () -> false;
     private @Nullable PinnedPages pinned;
     private @Nullable FreshIds ids;
 
     PageOperation(PageStore store, Executor loop) {
         this.store = store;
         this.loop = loop;
+    }
+
+    /**
+     * Lets reruns start until the deadline, as long as the client is waiting. By default, a change without an
+     * {@link Origin} must start its last run soon after its arrival, because its client may have retried it elsewhere.
+     */
+    public void extendWhile(BooleanSupplier clientCheck) {
+        isClientWaiting = clientCheck;
     }
 
     /** Returns the context in which this operation's functions decode or create the collection at a key. */
@@ -87,10 +99,10 @@ public final class PageOperation {
             Consumer<CasOutcome<R>> callback) {
         new PagedChange<R>(this, level, deadlineNanos, callback) {
             @Override
-            void submit() {
-                store.cluster().change(key, level, sinceNanos, deadlineNanos, origin, wrap(key, function), loop, this);
+            void submit(long startNanos) {
+                store.cluster().change(key, level, startNanos, deadlineNanos, origin, wrap(key, function), loop, this);
             }
-        }.submit();
+        }.start(sinceNanos);
     }
 
     /**
@@ -107,10 +119,10 @@ public final class PageOperation {
             Consumer<CasOutcome<R>> callback) {
         new PagedChange<R>(this, level, deadlineNanos, callback) {
             @Override
-            void submit() {
-                store.cluster().changeAll(keys, level, sinceNanos, deadlineNanos, wrap(keys, function), loop, this);
+            void submit(long startNanos) {
+                store.cluster().changeAll(keys, level, startNanos, deadlineNanos, wrap(keys, function), loop, this);
             }
-        }.submit();
+        }.start(sinceNanos);
     }
 
     /**
@@ -225,6 +237,12 @@ public final class PageOperation {
                 future,
                 result -> callback.accept(new CasOutcome.Done<>(result, null, 0)),
                 failure -> callback.accept(new CasOutcome.Failed<>(failure)));
+    }
+
+    /** Returns the arrival time for a rerun, given that of the previous run. */
+    long rerunNanos(long sinceNanos) {
+        long now = store.clock().monotonicNanos();
+        return now - sinceNanos > CLIENT_CHECK_NANOS && isClientWaiting.getAsBoolean() ? now : sinceNanos;
     }
 
     PageRequests requests(long deadlineNanos) {

@@ -43,6 +43,7 @@ abstract class PagedChange<R> implements Consumer<CasOutcome<Object>> {
     private final long deadlineNanos;
     private final Consumer<CasOutcome<R>> callback;
     private @Nullable RootAdmission admission;
+    private long sinceNanos;
     private boolean hasRun;
 
     private record WithPages(Object result, Map<Key, List<Page>> unflushed) {}
@@ -55,7 +56,12 @@ abstract class PagedChange<R> implements Consumer<CasOutcome<Object>> {
     }
 
     /** Submits the wrapped function, with this object as its callback. */
-    abstract void submit();
+    abstract void submit(long startNanos);
+
+    void start(long startNanos) {
+        sinceNanos = startNanos;
+        submit(startNanos);
+    }
 
     @Override
     public void accept(CasOutcome<Object> outcome) {
@@ -72,7 +78,7 @@ abstract class PagedChange<R> implements Consumer<CasOutcome<Object>> {
 
     private void resubmit() {
         if (requests().remainingTime().isPositive()) {
-            submit();
+            start(operation.rerunNanos(sinceNanos));
         } else {
             fail(new Failure.Timeout(0, 1, Failure.Effect.NONE));
         }

@@ -258,7 +258,10 @@ public final class ClusterKeyspace implements Keyspace {
     }
 
     PageOperation newOperation(CommandCall call) {
-        return data.newOperation(call.session().loop());
+        PageOperation operation = data.newOperation(call.session().loop());
+        operation.extendWhile(
+                () -> !call.isAbandoned() && !call.session().connection().isInputClosed());
+        return operation;
     }
 
     /** Returns the deadline for one round of fetching pages. */

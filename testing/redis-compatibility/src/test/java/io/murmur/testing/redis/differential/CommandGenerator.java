@@ -35,10 +35,12 @@ final class CommandGenerator {
 
     CommandGenerator(long seed, String... grammars) throws IOException {
         random = new Random(seed);
-for (String grammar : grammars) { load(grammar); }
-}
+        for (String grammar : grammars) {
+            load(grammar);
+        }
+    }
 
-private void load(String grammar) throws IOException {
+    private void load(String grammar) throws IOException {
         try (InputStream in = Objects.requireNonNull(getClass().getResourceAsStream("/" + grammar + ".grammar"))) {
             String name = "";
             for (String line : new String(in.readAllBytes(), ISO_8859_1).lines().toList()) {
@@ -107,8 +109,8 @@ private void load(String grammar) throws IOException {
             case "$double" ->
                 Double.toString((random.nextDouble() - 0.5) * StrictMath.pow(10, random.nextInt(-12, 26)));
             case "$anyDouble" -> Double.toString(Math.scalb(random.nextDouble(), random.nextInt(-1070, 1024)));
-case "$member" -> Integer.toString(random.nextInt(150) * 1001);
-case "$rank" -> Integer.toString(random.nextInt(60));
+            case "$member" -> Integer.toString(random.nextInt(150) * 1001);
+            case "$rank" -> Integer.toString(random.nextInt(60));
             case "$long" -> "long".repeat(260);
             case "$bytes" ->
                 random.ints(random.nextInt(12), 0, 256)

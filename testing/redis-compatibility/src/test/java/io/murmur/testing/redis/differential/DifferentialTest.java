@@ -51,13 +51,17 @@ class DifferentialTest {
 
     @Test
     void matchesRedisOrValkey(@TempDir Path folder) throws IOException {
-        assertThat(compare(folder, new CommandGenerator(SEED, "commands"), Integer.getInteger("steps", 20_000))).as("commands that never succeeded").isEmpty();
+        assertThat(compare(folder, new CommandGenerator(SEED, "commands"), Integer.getInteger("steps", 20_000)))
+                .as("commands that never succeeded")
+                .isEmpty();
     }
 
     @Test
     @Tag("soak")
     void matchesRedisOrValkeyInLongRun(@TempDir Path folder) throws IOException {
-        assertThat(compare(folder, new CommandGenerator(SEED, "commands"), 200_000)).as("commands that never succeeded").isEmpty();
+        assertThat(compare(folder, new CommandGenerator(SEED, "commands"), 200_000))
+                .as("commands that never succeeded")
+                .isEmpty();
     }
 
     @Test
@@ -91,7 +95,7 @@ class DifferentialTest {
     }
 
     /** Runs the steps, and returns the comparable commands that never succeeded. */
-private Set<String> compare(Path folder, CommandGenerator generator, int steps) throws IOException {
+    private Set<String> compare(Path folder, CommandGenerator generator, int steps) throws IOException {
         Normalizer normalizer = new Normalizer();
         try (OriginalRedis redisServer = start("redis-server", "8.8.0", folder);
                 OriginalRedis valkeyServer = start("valkey-server", "9.1.0", folder);
@@ -120,7 +124,7 @@ private Set<String> compare(Path folder, CommandGenerator generator, int steps) 
             comparable.retainAll(dataCommands(murmur));
             comparable.removeAll(EXCLUDED);
             comparable.removeAll(succeeded);
-return comparable;
+            return comparable;
         }
     }
 

@@ -1,0 +1,115 @@
+package io.murmur.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.fixtures.RespClient;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Tests commands on paged collections through a node that did not write them, and so must fetch their pages. */
+@Timeout(120)
+class RespLargeCollectionsTest {
+
+    @RegisterExtension
+    static final SharedCluster CLUSTER = new SharedCluster("a", "b", "c");
+
+    private RespClient writer;
+    private RespClient client;
+
+    @BeforeEach
+    void connect() throws Exception {
+        writer = new RespClient(CLUSTER.get().node("a").respPort());
+        client = new RespClient(CLUSTER.get().node("b").respPort());
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        writer.close();
+        client.close();
+    }
+
+    /** Adds distinct elements of the given length with one command. */
+    private void fill(String command, String key, int count, int length) throws IOException {
+        List<String> words = new ArrayList<>(List.of(command, key));
+        for (int index = 0; index < count; index++) {
+            words.add(element(index, length));
+        }
+        assertThat(writer.execute(words.toArray(String[]::new))).matches("\\d+");
+    }
+
+    private static String element(int index, int length) {
+        return ("%0" + length + "d").formatted(index);
+    }
+
+    private static String reply(int index, int length) {
+        return '"' + element(index, length) + '"';
+    }
+
+    /** Runs commands that are separated by semicolons, and returns the last reply. */
+    private String run(String commands) throws IOException {
+        String reply = "";
+        for (String command : commands.split("; ")) {
+            reply = client.run(command);
+        }
+        return reply;
+    }
+
+    @Test
+    void pipelinedCommandsStayInOrder() throws Exception {
+        fill("RPUSH", "list", 2000, 600);
+        for (int index = 0; index < 30; index++) {
+            client.send("LPOP", "list");
+            client.send("LLEN", "list");
+        }
+        for (int index = 0; index < 30; index++) {
+            assertThat(client.receive()).isEqualTo(reply(index, 600));
+            assertThat(client.receive()).isEqualTo(Integer.toString(1999 - index));
+        }
+        assertThat(run("BLMOVE list other RIGHT LEFT 0")).isEqualTo(reply(1999, 600));
+    }
+
+    @Test
+    void scriptThatNeedsManyPagesTakesEffectOnce() throws Exception {
+        fill("RPUSH", "list", 2000, 600);
+        String script = """
+                redis.call('INCR', 'runs')
+                redis.call('RENAME', 'list', 'renamed')
+                local sum = 0
+                for i = 0, 99 do sum = sum + select(2, pcall(redis.call, 'LINDEX', 'renamed', 20 * i)) end
+                for i = 1, 20 do redis.call('LMOVE', 'renamed', 'moved', 'LEFT', 'RIGHT') end
+                return sum""";
+
+        assertThat(client.execute("EVAL", script, "0")).isEqualTo("99000");
+        assertThat(run("MULTI; GET runs; EXISTS list; LLEN renamed; LLEN moved; EXEC"))
+                .isEqualTo("[\"1\", 0, 1980, 20]");
+    }
+
+    @Test
+    void copyIncludesEarlierChangesOfItsTransaction() throws Exception {
+        for (int part = 0; part < 3; part++) {
+            fill("RPUSH", "list", 100, 60_000);
+        }
+
+        assertThat(run("MULTI; LSET list 7 before; COPY list copy DB 1; LSET list 7 after; EXEC"))
+                .isEqualTo("[OK, 1, OK]");
+        assertThat(run("DEL list; SELECT 1; LPOS copy before COUNT 0")).isEqualTo("[7]");
+        assertThat(run("LINDEX copy 150")).isEqualTo(reply(50, 60_000));
+        assertThat(Long.parseLong(run("MEMORY USAGE copy"))).isBetween(17_900_000L, 18_100_000L);
+    }
+
+    @Test
+    void storesResultsAboveTheValueLimit() throws Exception {
+        fill("SADD", "a", 5000, 900);
+        fill("SADD", "b", 5000, 901);
+
+        assertThat(run("SUNIONSTORE union a b")).isEqualTo("10000");
+        assertThat(run("SORT union STORE sorted")).isEqualTo("10000");
+        assertThat(writer.run("LINDEX sorted -1")).isEqualTo(reply(4999, 900));
+    }
+}
