@@ -115,6 +115,17 @@ class KeyEventsTest {
             bzmpop 1 1 min min count 2            | zpopmin min, del min
             rpush left a                          | new left, rpush left
             lmpop 1 left right                    | rpop left, del left
+            xadd x 1 a b                          | new x, xadd x
+            xadd x maxlen 1 2 a b                 | xadd x, xtrim x
+            xtrim x maxlen 1                      |
+            xgroup create x g $                   | xgroup-create x
+            xgroup setid x g 0                    | xgroup-setid x
+            xreadgroup group g c streams x >      | xgroup-createconsumer x
+            xack x g 2                            |
+            xgroup delconsumer x g c              | xgroup-delconsumer x
+            xgroup destroy x g                    | xgroup-destroy x
+            xdel x 2                              | xdel x
+            xsetid x 9                            | xsetid x
             """;
 
     /** Commands newer than Redis 7.0, with the events expected from the Redis documentation and tests. */

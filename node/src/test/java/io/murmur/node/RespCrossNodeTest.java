@@ -128,6 +128,40 @@ class RespCrossNodeTest {
     }
 
     @Test
+    void streamEntryFromAnotherNodeReachesAllReadersAndOneConsumerPerGroup() throws Exception {
+        clientB.run("XGROUP CREATE stream g 0 MKSTREAM");
+        clientB.run("XGROUP CREATE stream h 0");
+        try (RespClient first = client("a");
+                RespClient second = client("a");
+                RespClient otherGroup = client("a");
+                RespClient reader = client("a")) {
+            first.send("XREADGROUP GROUP g first BLOCK 0 STREAMS stream >".split(" "));
+            awaitBlocked("a", 1);
+            second.send("XREADGROUP GROUP g second BLOCK 0 STREAMS stream >".split(" "));
+            otherGroup.send("XREADGROUP GROUP h first BLOCK 0 STREAMS stream >".split(" "));
+            reader.send("XREAD BLOCK 0 STREAMS stream $".split(" "));
+            clientA.send("XREAD BLOCK 0 STREAMS none stream $ $".split(" "));
+            awaitBlocked("a", 5);
+
+            clientB.run("XADD stream 1 a b");
+            assertThat(List.of(first.receive(), otherGroup.receive(), reader.receive(), clientA.receive()))
+                    .containsOnly("[[\"stream\", [[\"1-0\", [\"a\", \"b\"]]]]]");
+            clientB.run("DEL stream");
+            assertThat(second.receive()).startsWith("(error) NOGROUP");
+        }
+    }
+
+    @Test
+    void blockedStreamReadOutlastsChangeOfType() throws Exception {
+        clientB.run("XADD stream 5 a b");
+        clientA.send("XREAD BLOCK 0 STREAMS stream other $ $".split(" "));
+        awaitBlocked("a", 1);
+        clientB.run("SET stream text");
+        clientB.run("XADD other 1 a b");
+        assertThat(clientA.receive()).isEqualTo("[[\"other\", [[\"1-0\", [\"a\", \"b\"]]]]]");
+    }
+
+    @Test
     void doesNotPopForDisconnectedClient() throws Exception {
         clientA.send("BLPOP", "list", "0");
         awaitBlocked("a", 1);

@@ -177,8 +177,9 @@ class RespTest {
 
     @Test
     void rejectsUnknownAndUnsupportedCommands() throws Exception {
-        assertThat(client.run("XADD s * a b"))
-                .isEqualTo("(error) ERR unknown command 'xadd': streams are not supported");
+        assertThat(client.run("XDELEX s IDS 1 1-0"))
+                .isEqualTo("(error) ERR unknown command 'xdelex': the stream commands added in Redis 8 are not"
+                        + " supported; use XACK, XDEL and XCLAIM");
         assertThat(client.run("FOO bar"))
                 .isEqualTo("(error) ERR unknown command 'FOO', with args beginning with: 'bar' ");
         assertThat(client.run("DEBUG SLEEP 1")).isEqualTo("(error) ERR DEBUG is not supported");

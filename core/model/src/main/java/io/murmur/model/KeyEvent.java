@@ -20,7 +20,6 @@ public enum KeyEvent {
     EXPIRED('x'),
     /** Never published, because values are evicted in bulk. */
     EVICTED('e'),
-    /** Never published, because streams are not supported. */
     STREAM('t'),
     /** Never published, because modules are not supported. */
     MODULE('d'),

@@ -36,6 +36,7 @@ import io.murmur.redis.command.connection.PubSubCommands;
 import io.murmur.redis.command.connection.TransactionCommands;
 import io.murmur.redis.command.connection.WaitCommand;
 import io.murmur.redis.command.data.DataCommands;
+import io.murmur.redis.command.stream.StreamCommands;
 import io.murmur.redis.keyspace.CallKeyspace;
 import io.murmur.redis.keyspace.ClusterKeyspace;
 import io.murmur.redis.keyspace.Databases;
@@ -179,6 +180,7 @@ public final class RespPort implements RespServer.Host {
         List<CommandGroup> all = new ArrayList<>(groups);
         all.addAll(
                 DataCommands.of(keys, databases, maxValueBytes(), keyspace.waiters(), this::accessCount, new Random()));
+        all.add(new StreamCommands(keys, keyspace.waiters(), maxValueBytes()));
         return all;
     }
 

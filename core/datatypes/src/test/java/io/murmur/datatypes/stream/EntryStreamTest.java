@@ -171,6 +171,8 @@ class EntryStreamTest {
         disk = new MemoryPages(TreeShape.DEFAULT, () -> ID);
         fill(30_000);
         change(stream -> {
+            // Fetch all entries together, or the loop would restart for each page.
+            stream.after(StreamId.MIN, Long.MAX_VALUE);
             ConsumerGroup group = stream.createGroup(GROUP, StreamId.MIN, 0);
             for (int i = 0; i < 2000; i++) {
                 group.deliver(id(i).bytes(), 10, true, 0);

@@ -8,6 +8,7 @@ public enum CommandFamily {
     LIST("list", "@list"),
     SET("set", "@set"),
     SORTED_SET("sorted-set", "@sortedset"),
+    STREAM("stream", "@stream"),
     GENERIC("generic", "@keyspace"),
     TRANSACTION("transactions", "@transaction"),
     SCRIPT("scripting", "@scripting"),

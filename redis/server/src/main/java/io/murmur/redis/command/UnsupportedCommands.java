@@ -28,7 +28,9 @@ final class UnsupportedCommands {
 
     private static Map<String, List<String>> namesByReason() {
         Map<String, List<String>> reason = new TreeMap<>();
-        reason.put("streams are not supported", List.of("xadd", "xread", "xreadgroup", "xrange", "xlen"));
+        reason.put(
+                "the stream commands added in Redis 8 are not supported; use XACK, XDEL and XCLAIM",
+                List.of("xackdel", "xdelex", "xnack"));
         reason.put(
                 "writes are persisted automatically; use './murmur backup' for backups",
                 List.of("save", "bgsave", "bgrewriteaof", "lastsave"));

@@ -2,6 +2,7 @@ package io.murmur.redis.pubsub;
 
 import io.murmur.cluster.atomic.ChangeFunction.Step;
 import io.murmur.datatypes.collection.FieldChange;
+import io.murmur.datatypes.stream.StreamEvent;
 import io.murmur.model.Cell;
 import io.murmur.redis.value.ValueType;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param hasTypeChanged whether the type of the value changed
  * @param fieldChanges the changes to hash fields or set members, if known
  * @param isPreviousKnown whether the previous value is known; if not, the key is assumed to have existed
+ * @param streamEvents the changes that a stream command made
  */
 public record KeyChange(
         boolean existed,
@@ -23,7 +25,18 @@ public record KeyChange(
         boolean hasNewExpiry,
         boolean hasTypeChanged,
         List<FieldChange> fieldChanges,
-        boolean isPreviousKnown) {
+        boolean isPreviousKnown,
+        List<StreamEvent> streamEvents) {
+
+    private KeyChange(
+            boolean existed,
+            boolean exists,
+            boolean hasNewExpiry,
+            boolean hasTypeChanged,
+            List<FieldChange> fieldChanges,
+            boolean isPreviousKnown) {
+        this(existed, exists, hasNewExpiry, hasTypeChanged, fieldChanges, isPreviousKnown, List.of());
+    }
 
     /** The deletion of an existing key. */
     static final KeyChange DELETED = new KeyChange(true, false, false, false, List.of(), true);
@@ -35,6 +48,9 @@ public record KeyChange(
         return switch (step) {
             case Step.Keep<?> ignored -> null;
             case Step.Remove<?> ignored -> new KeyChange(before != null, false, false, false, fieldChanges, true);
+            case Step.Put<?> put
+            when put.result() instanceof ReplyWithStreamEvents reply ->
+                new KeyChange(before != null, true, false, false, List.of(), true, reply.events());
             case Step.Put<?> put -> {
                 boolean isSame = before != null && before.expiresAtMillis() == put.expiresAtMillis();
                 yield written(before, put.value(), put.expiresAtMillis() != Cell.NEVER && !isSame, fieldChanges);

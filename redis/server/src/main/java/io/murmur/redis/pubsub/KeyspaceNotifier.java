@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.murmur.cluster.message.Publication;
 import io.murmur.datatypes.collection.FieldChange;
+import io.murmur.datatypes.stream.StreamEvent;
 import io.murmur.model.Database;
 import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
@@ -115,9 +116,27 @@ public final class KeyspaceNotifier {
             return;
         }
         Event event = event(call.request(), key, change);
+        Notification notification =
+                new Notification(subscriberCache(call), call.cache().name(), key, enabledEvents);
         if (event != null) {
-            new Notification(subscriberCache(call), call.cache().name(), key, enabledEvents).publishAll(event, change);
+            notification.publishAll(event, change);
+        } else if (!change.streamEvents().isEmpty()) {
+            notification.publishStreamEvents(change);
         }
+    }
+
+    private static String nameOf(StreamEvent event) {
+        return switch (event) {
+            case ADDED -> "xadd";
+            case TRIMMED -> "xtrim";
+            case DELETED -> "xdel";
+            case HISTORY_SET -> "xsetid";
+            case GROUP_CREATED -> "xgroup-create";
+            case GROUP_POSITION_SET -> "xgroup-setid";
+            case GROUP_DESTROYED -> "xgroup-destroy";
+            case CONSUMER_CREATED -> "xgroup-createconsumer";
+            case CONSUMER_DELETED -> "xgroup-delconsumer";
+        };
     }
 
     /**
@@ -234,6 +253,13 @@ public final class KeyspaceNotifier {
             if (change.existed() && !change.exists() && !event.name().endsWith("_from")) {
                 publish(DELETED.kind(), DELETED.name());
             }
+        }
+
+        void publishStreamEvents(KeyChange change) {
+            if (!change.existed()) {
+                publish(KeyEvent.NEW, "new");
+            }
+            change.streamEvents().forEach(event -> publish(KeyEvent.STREAM, nameOf(event)));
         }
 
         /** Publishes one event for each group of fields or members with the same kind of change. */

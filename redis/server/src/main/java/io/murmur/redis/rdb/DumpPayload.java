@@ -12,6 +12,9 @@ public final class DumpPayload {
     /** The RDB version of Redis 5, which all later Redis and Valkey releases can read. */
     private static final int BASE_VERSION = 9;
 
+    /** The RDB version of Redis 7.2, which introduced the active time of stream consumers. */
+    private static final int WITH_ACTIVE_TIMES = 11;
+
     /** The RDB version of Redis 7.4, which introduced hash field expiry. */
     private static final int WITH_EXPIRING_FIELDS = 12;
 
@@ -92,6 +95,7 @@ public final class DumpPayload {
             case RedisValue.Members set
             when set.members().stream().anyMatch(member -> member.expiresAtMillis() != RedisValue.Field.NEVER) ->
                 WITH_EXPIRING_MEMBERS;
+            case RedisValue.Stream ignored -> WITH_ACTIVE_TIMES;
             default -> BASE_VERSION;
         };
     }

@@ -6,7 +6,7 @@ package io.murmur.redis.rdb;
  */
 final class Listpack {
 
-    private static final int END = 0xFF;
+    static final int END = 0xFF;
 
     private Listpack() {}
 
@@ -50,7 +50,7 @@ final class Listpack {
     }
 
     /** Returns the size of the length field that follows an entry of the given size. */
-    private static int backlenBytes(int entry) {
+    static int backlenBytes(int entry) {
         if (entry <= 127) {
             return 1;
         }

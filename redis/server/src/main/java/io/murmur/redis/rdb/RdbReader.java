@@ -65,6 +65,11 @@ final class RdbReader {
         anyLength(readByte());
     }
 
+    /** Reads a length-encoded number that may use all 64 bits. */
+    long readUnsigned() throws IOException {
+        return anyLength(readByte());
+    }
+
     private long length(int first) throws IOException {
         long length = anyLength(first);
         if (length < 0) {
@@ -136,7 +141,7 @@ final class RdbReader {
     }
 
     /** Counts bytes against the current value's size limit. */
-    private void countBytes(long bytes) throws DumpException {
+    void countBytes(long bytes) throws DumpException {
         if (bytes > bytesLeft) {
             throw tooLarge();
         }

@@ -55,7 +55,7 @@ final class RdbSkipper {
      * Skips a stream's idempotent-producer state: two settings, the producers with their message and entry ids, and two
      * counters.
      */
-    private void idempotentProducers() throws IOException {
+    void idempotentProducers() throws IOException {
         lengths(2);
         for (long producers = in.readLength(); producers > 0; producers--) {
             in.startValue();

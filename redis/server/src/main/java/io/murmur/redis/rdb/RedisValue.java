@@ -1,5 +1,10 @@
 package io.murmur.redis.rdb;
 
+import io.murmur.datatypes.stream.GroupConsumer;
+import io.murmur.datatypes.stream.PendingEntry;
+import io.murmur.datatypes.stream.StreamEntry;
+import io.murmur.datatypes.stream.StreamHistory;
+import io.murmur.datatypes.stream.StreamId;
 import java.util.List;
 
 /** A Redis value as read from or written to RDB data. Arrays are not copied and must not be modified. */
@@ -26,6 +31,17 @@ public sealed interface RedisValue {
 
     /** A member of a sorted set, and its score, which is a number or an infinity. */
     record ScoredMember(byte[] member, double score) {}
+
+    /** A stream, with its entries in the order of their IDs. */
+    record Stream(List<StreamEntry> entries, StreamHistory history, List<Group> groups) implements RedisValue {}
+
+    /** A consumer group of a stream, with its pending entries in the order of their IDs. */
+    record Group(
+            byte[] name,
+            StreamId lastDelivered,
+            long entriesRead,
+            List<GroupConsumer> consumers,
+            List<PendingEntry> pending) {}
 
     /** A hash. */
     record Fields(List<Field> fields) implements RedisValue {}

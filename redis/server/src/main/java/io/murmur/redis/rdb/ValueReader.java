@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Decodes RDB values in all encodings up to Redis 8 and Valkey 9, except streams, arrays and module values. */
+/** Decodes RDB values in all encodings up to Redis 8 and Valkey 9, except arrays and module values. */
 final class ValueReader {
 
     /** The number of elements in a field-value or member-score pair. */
@@ -68,7 +68,7 @@ final class ValueReader {
             case RdbType.EXPIRING_HASH_OF_VALKEY -> expiringHashOfValkey();
             case RdbType.EXPIRING_HASH_IN_LISTPACK -> expiringHashInListpack();
             case RdbType.STREAM, RdbType.STREAM_2, RdbType.STREAM_3, RdbType.STREAM_4, RdbType.STREAM_5 ->
-                throw new DumpException("a stream, which Murmur does not support");
+                new StreamReader(in, type).read();
             case RdbType.ARRAY -> throw new DumpException("an array, which Murmur does not support");
             case RdbType.MODULE -> throw new DumpException("a module value, which Murmur does not support");
             default -> {
@@ -278,7 +278,7 @@ final class ValueReader {
         return time == 0 ? Field.NEVER : time(time);
     }
 
-    private static long number(byte[] text) throws DumpException {
+    static long number(byte[] text) throws DumpException {
         try {
             return Long.parseLong(new String(text, US_ASCII));
         } catch (NumberFormatException e) {

@@ -6,7 +6,7 @@ import io.murmur.redis.rdb.RedisValue.ScoredMember;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 
-/** Writes RDB values in the non-compact encodings of Redis 4, or in newer ones if fields or members expire. */
+/** Writes RDB values in the non-compact encodings of Redis 4, or in newer ones for streams and expiring elements. */
 final class ValueWriter {
 
     private static final int LENGTH_OF_32_BITS = 0x80;
@@ -43,6 +43,7 @@ final class ValueWriter {
                     writeNumber(Double.doubleToLongBits(each.score()), Long.BYTES);
                 }
             }
+            case RedisValue.Stream stream -> new StreamWriter(this).write(stream);
             case RedisValue.Fields hash -> writeHash(hash.fields());
         }
     }
@@ -95,19 +96,24 @@ final class ValueWriter {
         }
     }
 
-    private void writeString(byte[] bytes) {
+    void writeRaw(byte[] bytes) {
+        out.writeBytes(bytes);
+    }
+
+    void writeString(byte[] bytes) {
         writeLength(bytes.length);
         out.writeBytes(bytes);
     }
 
-    private void writeLength(long length) {
-        if (length < 1 << 6) {
+    /** Writes an unsigned number in the length encoding. */
+    void writeLength(long length) {
+        if (length >>> 6 == 0) {
             out.write((int) length);
-        } else if (length < 1 << 14) {
+        } else if (length >>> 14 == 0) {
             out.write((1 << 6) | (int) (length >>> 8));
             out.write((int) length);
         } else {
-            boolean isShort = length <= 0xFFFF_FFFFL;
+            boolean isShort = length >>> 32 == 0;
             out.write(isShort ? LENGTH_OF_32_BITS : LENGTH_OF_32_BITS + 1);
             for (int shift = isShort ? 24 : 56; shift >= 0; shift -= Byte.SIZE) {
                 out.write((int) (length >>> shift));
@@ -116,7 +122,7 @@ final class ValueWriter {
     }
 
     /** Writes a little-endian integer of the given size. */
-    private void writeNumber(long number, int bytes) {
+    void writeNumber(long number, int bytes) {
         for (int i = 0; i < bytes; i++) {
             out.write((int) (number >>> (i * Byte.SIZE)));
         }

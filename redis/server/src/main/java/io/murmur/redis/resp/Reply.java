@@ -62,6 +62,17 @@ public sealed interface Reply {
     /** A map. An array of alternating keys and values in RESP2. */
     record Pairs(List<? extends Map.Entry<? extends Reply, ? extends Reply>> pairs) implements Reply {}
 
+    /** A map. An array of two-element arrays in RESP2. */
+    record NestedPairs(Pairs map) implements Reply {
+
+        /** Returns the RESP2 form. */
+        public Array asArray() {
+            return new Array(map.pairs().stream()
+                    .map(pair -> new Array(List.of(pair.getKey(), pair.getValue())))
+                    .toList());
+        }
+    }
+
     /** An array of arrays. Flattened into one array in RESP2. */
     record Rows(List<? extends List<? extends Reply>> rows) implements Reply {}
 

@@ -120,6 +120,7 @@ public final class ReplyWriter {
                         }
                         yield bytes;
                     }
+                    case Reply.NestedPairs nested -> bytesOf(nested.asArray(), overhead);
                     case Reply.Rows rows ->
                         rows.rows().stream()
                                 .mapToLong(row -> bytesOf(row, overhead))
@@ -170,6 +171,7 @@ public final class ReplyWriter {
                     write(pair.getValue(), protocol);
                 }
             }
+            case Reply.NestedPairs nested -> write(isResp3 ? nested.map() : nested.asArray(), protocol);
             case Reply.Rows rows
             when isResp3 -> {
                 header('*', rows.rows().size());

@@ -70,6 +70,7 @@ final class LuaReplies {
                     pushItems(lua, items, protocol);
                 }
             }
+            case Reply.NestedPairs nested -> push(lua, isResp3 ? nested.map() : nested.asArray(), protocol);
             case Reply.Rows rows ->
                 pushItems(
                         lua,

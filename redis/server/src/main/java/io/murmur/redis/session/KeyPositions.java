@@ -17,9 +17,16 @@ import org.jspecify.annotations.Nullable;
  * @param option an option after the range that names one more key, or null
  * @param patterns options that take a key pattern, such as {@code BY} in {@code SORT}; those keys are only known during
  *     execution
+ * @param followStreamsKeyword whether the keys are instead the first half of the arguments after {@code STREAMS}
  */
 public record KeyPositions(
-        int first, int last, int step, int count, @Nullable KeyOption option, List<String> patterns) {
+        int first,
+        int last,
+        int step,
+        int count,
+        @Nullable KeyOption option,
+        List<String> patterns,
+        boolean followStreamsKeyword) {
 
     public static final KeyPositions NONE = new KeyPositions(0, 0, 0);
     public static final KeyPositions ONE = new KeyPositions(1, 1, 1);
@@ -31,12 +38,15 @@ public record KeyPositions(
     /** The key is the first argument after the subcommand. */
     public static final KeyPositions AFTER_SUBCOMMAND = new KeyPositions(2, 2, 1);
 
+    /** The keys of {@code XREAD} and {@code XREADGROUP}. */
+    public static final KeyPositions STREAMS = new KeyPositions(0, 0, 0, 0, null, List.of(), true);
+
     public KeyPositions(int first, int last, int step) {
         this(first, last, step, 0);
     }
 
     public KeyPositions(int first, int last, int step, int count) {
-        this(first, last, step, count, null, List.of());
+        this(first, last, step, count, null, List.of(), false);
     }
 
     /** Describes keys that follow a {@code numkeys} argument at the given index. */
@@ -46,12 +56,12 @@ public record KeyPositions(
 
     /** Returns a copy that also includes the key of an option. */
     public KeyPositions with(KeyOption named) {
-        return new KeyPositions(first, last, step, count, named, patterns);
+        return new KeyPositions(first, last, step, count, named, patterns, followStreamsKeyword);
     }
 
     /** Returns a copy in which the given options take key patterns. */
     public KeyPositions withPatterns(String... options) {
-        return new KeyPositions(first, last, step, count, option, List.of(options));
+        return new KeyPositions(first, last, step, count, option, List.of(options), followStreamsKeyword);
     }
 
     /** Returns whether all keys of the command can be determined from its arguments. */
@@ -79,13 +89,16 @@ public record KeyPositions(
 
     /** Returns whether the command can have keys. */
     public boolean hasKeys() {
-        return first != 0 || count != 0;
+        return first != 0 || count != 0 || followStreamsKeyword;
     }
 
     /** Extracts the keys from a request whose arity has been checked. */
     public List<byte[]> of(CommandRequest request) {
         if (!hasKeys()) {
             return List.of();
+        }
+        if (followStreamsKeyword) {
+            return streamKeys(request);
         }
         if (first == last && count == 0 && option == null && first < request.size()) {
             return List.of(request.argument(first));
@@ -110,6 +123,20 @@ public record KeyPositions(
             keys.add(named);
         }
         return keys;
+    }
+
+    private static List<byte[]> streamKeys(CommandRequest request) {
+        for (int index = 1; index < request.size(); index++) {
+            if (request.is(index, "STREAMS")) {
+                List<byte[]> keysAndIds = request.arguments(index + 1);
+                return keysAndIds.subList(0, keysAndIds.size() / 2);
+            }
+            if (request.is(index, "GROUP")) {
+                // The group or the consumer may be named "streams".
+                index += 2;
+            }
+        }
+        return List.of();
     }
 
     /** Parses {@code numkeys}. Returns 0 if it is invalid, leaving the error to the command's handler. */

@@ -6,9 +6,11 @@ import io.murmur.datatypes.collection.HashFields;
 import io.murmur.datatypes.collection.MemberSet;
 import io.murmur.datatypes.collection.ScoredMembers;
 import io.murmur.datatypes.collection.StoredCollection;
+import io.murmur.datatypes.stream.EntryStream;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.redis.rdb.RedisValue;
 import io.murmur.redis.resp.CommandException;
 import java.util.ArrayList;
@@ -42,6 +44,14 @@ public final class RdbValueConverter {
                 ScoredMembers set = ScoredMembers.empty(pages);
                 members.members().forEach(each -> set.put(new BinaryString(each.member()), each.score()));
                 yield of(set, members.members().size());
+            }
+            case RedisValue.Stream source -> {
+                if (pages.shape().equals(pages.shape().withoutPaging())) {
+                    throw new CommandException("ERR " + ClusterVersion.notFinalized("a stream", ClusterVersion.V3));
+                }
+                EntryStream stream = EntryStream.empty(pages);
+                RdbStreamConverter.restore(source, stream);
+                yield stream.encode();
             }
             case RedisValue.Fields fields -> {
                 HashFields hash = HashFields.empty(pages);
@@ -83,8 +93,8 @@ public final class RdbValueConverter {
                 HashFields.of(cell, nowMillis, pages).forEach((name, field) -> fields.add(field(name, field)));
                 yield new RedisValue.Fields(fields);
             }
-            case STREAM, LOCK, DECISION, TAG_ENVELOPE ->
-                throw new IllegalStateException("cannot dump an internal value");
+            case STREAM -> RdbStreamConverter.toRedis(EntryStream.of(cell, nowMillis, pages));
+            case LOCK, DECISION, TAG_ENVELOPE -> throw new IllegalStateException("cannot dump an internal value");
         };
     }
 

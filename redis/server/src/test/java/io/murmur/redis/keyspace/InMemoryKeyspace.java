@@ -1,6 +1,7 @@
 package io.murmur.redis.keyspace;
 
 import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.model.Cell;
@@ -76,6 +77,7 @@ public final class InMemoryKeyspace implements Keyspace {
     /** Behaves like a cluster whose upgrade to version 3 has not been finalized. */
     public void useClusterVersion2() {
         canSpanSlots = false;
+        pageStore.setShape(TreeShape.DEFAULT.withoutPaging());
     }
 
     @Override

@@ -103,7 +103,7 @@ final class DumpPayloadTest {
                 "00 0161 00                              | Bad data format",
                 "''                                      | Bad data format",
                 "63 00                                   | Bad data format",
-                "0f 00                                   | a stream, which Murmur does not support",
+                "0f 00                                   | Bad data format",
                 "07 00                                   | a module value, which Murmur does not support",
             })
     void rejectsInvalidPayloadWithSpecificError(String content, String error) {

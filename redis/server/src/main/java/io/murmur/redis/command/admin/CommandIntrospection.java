@@ -121,29 +121,50 @@ public final class CommandIntrospection implements CommandGroup {
     }
 
     private static Reply keySpecification(Command command) {
-        KeyPositions keys = command.keys();
-        int last = keys.last() < 0 ? keys.last() : keys.last() - keys.first();
         String access = command.isReadOnly() ? "RO" : "RW";
-        boolean isCounted = keys.first() == 0;
-        Reply findKeys = isCounted
-                ? specification(
-                        "keynum",
-                        List.of(
-                                CommandSupport.pair("keynumidx", Reply.ZERO),
-                                CommandSupport.pair("firstkey", Reply.ONE),
-                                CommandSupport.pair("keystep", Reply.number(keys.step()))))
-                : specification(
-                        "range",
-                        List.of(
-                                CommandSupport.pair("lastkey", Reply.number(last)),
-                                CommandSupport.pair("keystep", Reply.number(keys.step())),
-                                CommandSupport.pair("limit", Reply.ZERO)));
-        Reply first = Reply.number(isCounted ? keys.count() : keys.first());
         return new Reply.Pairs(List.of(
                 CommandSupport.pair("flags", new Reply.Distinct(List.of(new Reply.Simple(access)))),
-                CommandSupport.pair(
-                        "begin_search", specification("index", List.of(CommandSupport.pair("index", first)))),
-                CommandSupport.pair("find_keys", findKeys)));
+                CommandSupport.pair("begin_search", beginSearch(command)),
+                CommandSupport.pair("find_keys", findKeys(command.keys()))));
+    }
+
+    private static Reply beginSearch(Command command) {
+        KeyPositions keys = command.keys();
+        if (keys.followStreamsKeyword()) {
+            // The shortest request ends with the keyword, one key and one ID.
+            int earliestIndex = -command.arity() - 3;
+            return specification(
+                    "keyword",
+                    List.of(
+                            CommandSupport.pair("keyword", Reply.bulk("STREAMS")),
+                            CommandSupport.pair("startfrom", Reply.number(earliestIndex))));
+        }
+        Reply first = Reply.number(keys.first() == 0 ? keys.count() : keys.first());
+        return specification("index", List.of(CommandSupport.pair("index", first)));
+    }
+
+    private static Reply findKeys(KeyPositions keys) {
+        if (keys.followStreamsKeyword()) {
+            return keyRange(-1, 1, 2);
+        }
+        if (keys.first() != 0) {
+            return keyRange(keys.last() < 0 ? keys.last() : keys.last() - keys.first(), keys.step(), 0);
+        }
+        return specification(
+                "keynum",
+                List.of(
+                        CommandSupport.pair("keynumidx", Reply.ZERO),
+                        CommandSupport.pair("firstkey", Reply.ONE),
+                        CommandSupport.pair("keystep", Reply.number(keys.step()))));
+    }
+
+    private static Reply keyRange(int last, int step, int limit) {
+        return specification(
+                "range",
+                List.of(
+                        CommandSupport.pair("lastkey", Reply.number(last)),
+                        CommandSupport.pair("keystep", Reply.number(step)),
+                        CommandSupport.pair("limit", Reply.number(limit))));
     }
 
     private static Reply specification(String type, List<Map.Entry<Reply, Reply>> fields) {

@@ -9,35 +9,28 @@ import io.murmur.datatypes.collection.ScoredMembers.Scored;
 import io.murmur.datatypes.collection.StoredCollection;
 import io.murmur.datatypes.collection.WrongTypeException;
 import io.murmur.model.Cell;
-import io.murmur.model.Key;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.BlockedCommands;
+import io.murmur.redis.keyspace.BlockingCall;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
-import io.murmur.redis.resp.SessionErrors;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.KeyPositions;
-import io.netty.util.concurrent.Future;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements the blocking pop and move commands, such as BLPOP and BZPOPMIN, and the non-blocking LMPOP and ZMPOP. A
- * blocked client is woken immediately by writes through the local node, and polls every {@value #POLL_INTERVAL_MILLIS}
- * ms for writes through other nodes.
+ * Implements the blocking pop and move commands, such as BLPOP and BZPOPMIN, and the non-blocking LMPOP and ZMPOP.
  */
 public final class BlockingCommands implements CommandGroup {
 
-    private static final long POLL_INTERVAL_MILLIS = 100;
     private static final KeyPositions ALL_BUT_LAST = new KeyPositions(1, -2, 1);
 
     private final Keyspace keyspace;
@@ -220,7 +213,7 @@ public final class BlockingCommands implements CommandGroup {
                         Reply.NIL_ARRAY,
                         (part, key) ->
                                 ListCommands.move(part, keyspace, lists, move, ListCommands::arrayReply, Reply.NIL))
-                .poll();
+                .start();
     }
 
     private void moveMembers(CommandCall call) {
@@ -298,7 +291,8 @@ public final class BlockingCommands implements CommandGroup {
 
     private void takeElements(
             CommandCall call, List<byte[]> keys, long timeoutMillis, Reply emptyReply, PopAction popAction) {
-        new PendingPop(call, keys, CommandFamily.LIST, ElementList::of, 1, timeoutMillis, emptyReply, popAction).poll();
+        new PendingPop(call, keys, CommandFamily.LIST, ElementList::of, 1, timeoutMillis, emptyReply, popAction)
+                .start();
     }
 
     private void takeMembers(CommandCall call, List<byte[]> keys, long timeoutMillis, PopAction popAction) {
@@ -311,26 +305,15 @@ public final class BlockingCommands implements CommandGroup {
                         timeoutMillis,
                         Reply.NIL_ARRAY,
                         popAction)
-                .poll();
+                .start();
     }
 
     /** A pop or move command in progress. Confined to the connection's event loop. */
-    private final class PendingPop {
-        private final CommandCall call;
+    private final class PendingPop extends BlockingCall {
         private final List<byte[]> keys;
-        private final List<Key> cacheKeys;
-        private final CommandFamily family;
         private final StoredCollection.Decoder<? extends StoredCollection> decoder;
         private final long minSize;
-        private final long startNanos = System.nanoTime();
-        private final long timeoutMillis;
-        private final Reply emptyReply;
         private final PopAction popAction;
-        private final Runnable wakeUp = this::wake;
-        private boolean isPolling;
-        private boolean shouldPollAgain;
-        private @Nullable Future<?> scheduledPoll;
-        private @Nullable Reply unblockReply;
 
         PendingPop(
                 CommandCall call,
@@ -341,53 +324,29 @@ public final class BlockingCommands implements CommandGroup {
                 long timeoutMillis,
                 Reply emptyReply,
                 PopAction popAction) {
-            this.call = call;
+            super(call, waiters, family, keys, minSize, timeoutMillis, emptyReply);
             this.keys = keys;
-            this.cacheKeys =
-                    keys.stream().map(key -> new Key(call.cache().name(), key)).toList();
-            this.family = family;
             this.decoder = decoder;
             this.minSize = minSize;
-            this.timeoutMillis = timeoutMillis;
-            this.emptyReply = emptyReply;
             this.popAction = popAction;
         }
 
-        private void wake() {
-            call.session().loop().execute(() -> {
-                if (isPolling) {
-                    shouldPollAgain = true;
-                } else if (scheduledPoll != null && scheduledPoll.cancel(false)) {
-                    poll();
-                }
-            });
-        }
-
-        void poll() {
-            isPolling = true;
-            shouldPollAgain = false;
-            CommandCall part = call.child(this::complete);
+        @Override
+        protected void poll(CommandCall part) {
             keyspace.readAll(part, keys, cells -> cells, found -> {
                 List<byte[]> absent = new ArrayList<>();
                 for (int index = 0; index < keys.size(); index++) {
                     int size = size(part, keys.get(index), found.get(index));
-                    if (size >= minSize && mayPop(cacheKeys.get(index), size)) {
-                        takeFrom(keys.get(index), absent);
+                    if (size >= minSize && mayTake(index, size)) {
+                        takeFrom(part, keys.get(index), absent);
                         return;
                     }
                     if (found.get(index) == null) {
                         absent.add(keys.get(index));
                     }
                 }
-                pollLater();
+                part.reply(Reply.NIL);
             });
-        }
-
-        /**
-         * Returns whether popping now is fair to clients that have waited longer. Non-blocking commands skip the queue.
-         */
-        private boolean mayPop(Key key, int size) {
-            return timeoutMillis == 0 || call.isStaged() || waiters.isFirst(family, key, wakeUp, size);
         }
 
         /**
@@ -399,7 +358,7 @@ public final class BlockingCommands implements CommandGroup {
                 return decoder.of(cell, keyspace.wallMillis(), keyspace.pages(part, key))
                         .size();
             } catch (WrongTypeException e) {
-                if (scheduledPoll != null) {
+                if (isBlocked()) {
                     return 0;
                 }
                 throw CommandException.wrongType();
@@ -407,15 +366,7 @@ public final class BlockingCommands implements CommandGroup {
         }
 
         /** Pops from a key, provided that the {@code absent} keys, which have priority, are still absent. */
-        private void takeFrom(byte[] key, List<byte[]> absent) {
-            CommandCall part = call.child(reply -> {
-                if (reply instanceof Reply.Nil) {
-                    // Another client has changed the keys since the poll.
-                    pollLater();
-                } else {
-                    complete(reply);
-                }
-            });
+        private void takeFrom(CommandCall part, byte[] key, List<byte[]> absent) {
             if (absent.isEmpty() || !keyspace.canSpanSlots()) {
                 popAction.from(part, key);
                 return;
@@ -432,61 +383,6 @@ public final class BlockingCommands implements CommandGroup {
                             staged.reply(Reply.NIL);
                         }
                     }));
-        }
-
-        private void pollLater() {
-            isPolling = false;
-            if (unblockReply != null || call.isStaged() || remainingMillis() <= 0) {
-                complete(Objects.requireNonNullElse(unblockReply, emptyReply));
-                return;
-            }
-            if (scheduledPoll == null) {
-                // Poll again immediately, because a write may have occurred between the read and this registration.
-                waiters.add(family, cacheKeys, wakeUp, minSize);
-                call.session().block(this::unblock);
-                shouldPollAgain = true;
-            }
-            schedule(shouldPollAgain ? 0 : POLL_INTERVAL_MILLIS);
-        }
-
-        private long remainingMillis() {
-            return timeoutMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-        }
-
-        private void schedule(long pauseMillis) {
-            long millis = Math.max(0, Math.min(remainingMillis(), pauseMillis));
-            scheduledPoll = call.session()
-                    .loop()
-                    .schedule(() -> call.child(this::complete).runStep(this::tick), millis, TimeUnit.MILLISECONDS);
-        }
-
-        private void tick() {
-            if (remainingMillis() <= 0 || call.session().connection().isInputClosed()) {
-                complete(emptyReply);
-            } else if (shouldPollAgain || waiters.isNext(family, cacheKeys, wakeUp)) {
-                poll();
-            } else {
-                schedule(POLL_INTERVAL_MILLIS);
-            }
-        }
-
-        /**
-         * Unblocks the client. Waits for any poll in flight, because elements that it has already popped must not be
-         * lost.
-         */
-        private void unblock(boolean isError) {
-            unblockReply = isError ? new Reply.Failed(SessionErrors.UNBLOCKED) : emptyReply;
-            if (!isPolling && scheduledPoll != null && scheduledPoll.cancel(false)) {
-                complete(unblockReply);
-            }
-        }
-
-        private void complete(Reply reply) {
-            if (scheduledPoll != null) {
-                waiters.remove(family, cacheKeys, wakeUp);
-                call.session().block(null);
-            }
-            call.reply(reply);
         }
     }
 }

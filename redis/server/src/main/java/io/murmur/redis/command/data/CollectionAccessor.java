@@ -15,6 +15,7 @@ import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.CommandCall;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -86,6 +87,11 @@ public final class CollectionAccessor<C extends StoredCollection> {
         } else {
             keyspace.change(call, key, function(call, key, recordingChanges(change)), done -> call.reply(done.reply()));
         }
+    }
+
+    /** Atomically updates the collection at {@code key}, and passes the function's result to the callback. */
+    public <R> void change(CommandCall call, byte[] key, Function<C, R> change, Consumer<R> callback) {
+        keyspace.change(call, key, function(call, key, change), callback);
     }
 
     /** Wraps an update so that it also records the changed fields or members for keyspace notifications. */

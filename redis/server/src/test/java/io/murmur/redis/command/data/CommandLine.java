@@ -7,6 +7,7 @@ import io.murmur.model.ring.Caches;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.Commands;
 import io.murmur.redis.command.connection.TransactionCommands;
+import io.murmur.redis.command.stream.StreamCommands;
 import io.murmur.redis.keyspace.BlockedCommands;
 import io.murmur.redis.keyspace.CallKeyspace;
 import io.murmur.redis.keyspace.Databases;
@@ -68,6 +69,7 @@ public final class CommandLine {
         List<CommandGroup> groups =
                 new ArrayList<>(List.of(new TransactionCommands(keys), ScriptCommands.withoutLibraryCache(keys)));
         groups.addAll(DataCommands.of(keys, databases, MAX_BYTES, new BlockedCommands(), key -> -1, new Random(3)));
+        groups.add(new StreamCommands(keys, new BlockedCommands(), MAX_BYTES));
         commands = new Commands(groups);
         session = new ClientSession(1, new DefaultEventLoop(), cache, new StubConnection() {
             @Override
@@ -158,6 +160,7 @@ public final class CommandLine {
                 });
                 yield list(items);
             }
+            case Reply.NestedPairs nested -> text(nested.asArray());
             case Reply.Rows rows ->
                 list(rows.rows().stream().flatMap(List::stream).toList());
             case Reply.Real real -> "\"" + Reply.Real.text(real.value()) + "\"";

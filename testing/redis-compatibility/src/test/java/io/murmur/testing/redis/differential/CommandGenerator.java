@@ -2,6 +2,11 @@ package io.murmur.testing.redis.differential;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.murmur.datatypes.stream.GroupConsumer;
+import io.murmur.datatypes.stream.PendingEntry;
+import io.murmur.datatypes.stream.StreamEntry;
+import io.murmur.datatypes.stream.StreamHistory;
+import io.murmur.datatypes.stream.StreamId;
 import io.murmur.redis.rdb.DumpPayload;
 import io.murmur.redis.rdb.RedisValue;
 import java.io.IOException;
@@ -19,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Generates seeded random commands from {@code commands.grammar}, which explains its own syntax. */
 final class CommandGenerator {
@@ -118,6 +124,7 @@ final class CommandGenerator {
                         .mapToObj(Character::toString)
                         .collect(Collectors.joining());
             case "$payload" -> new String(DumpPayload.write(dumpedValue()), ISO_8859_1);
+            case "$streamPayload" -> new String(DumpPayload.write(dumpedStream()), ISO_8859_1);
             default -> throw new IllegalArgumentException(name);
         };
     }
@@ -135,6 +142,24 @@ final class CommandGenerator {
                 new RedisValue.Members(List.of(new RedisValue.Member(a, RedisValue.Field.NEVER))),
                 new RedisValue.SortedMembers(List.of(new RedisValue.ScoredMember(a, 0.1))),
                 new RedisValue.Fields(List.of(new RedisValue.Field(a, a, Normalizer.MIN_ABSOLUTE_MILLIS)))));
+    }
+
+    private RedisValue dumpedStream() {
+        byte[] a = {'a'};
+        List<StreamEntry> entries = IntStream.range(0, 12)
+                .mapToObj(i -> new StreamEntry(
+                        i == 0 ? new StreamId(1, 500) : new StreamId(2, i), List.of(a, new byte[random.nextInt(200)])))
+                .toList();
+        StreamId delivered = entries.get(1).id();
+        long now = System.currentTimeMillis();
+        RedisValue.Group group = new RedisValue.Group(
+                new byte[] {'g'},
+                delivered,
+                2,
+                List.of(new GroupConsumer(a, now, now)),
+                List.of(new PendingEntry(delivered, a, now, 3)));
+        return new RedisValue.Stream(
+                entries, new StreamHistory(entries.getLast().id(), StreamId.MIN, entries.size()), List.of(group));
     }
 
     /** Returns a step on the keys of one lane. */

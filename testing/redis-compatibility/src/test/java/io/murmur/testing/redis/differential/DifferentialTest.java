@@ -130,7 +130,7 @@ class DifferentialTest {
 
     private static Set<String> dataCommands(ServerDriver server) throws IOException {
         Set<String> names = new TreeSet<>();
-        for (String category : List.of("string", "bitmap", "hash", "list", "set", "sortedset", "keyspace")) {
+        for (String category : List.of("string", "bitmap", "hash", "list", "set", "sortedset", "stream", "keyspace")) {
             for (Resp name : server.call("COMMAND", "LIST", "FILTERBY", "ACLCAT", category)
                     .items()) {
                 names.add(name.text().replaceAll("\\|.*", "").toUpperCase(Locale.ROOT));
@@ -211,7 +211,8 @@ class DifferentialTest {
         }
         boolean isAboutKey = expected.isError()
                 ? expected.text()
-                        .matches("WRONGTYPE .*|ERR no such key|ERR The specified keys must contain string values")
+                        .matches(
+                                "(WRONGTYPE|NOGROUP) .*|ERR no such key|ERR The specified keys must contain string values")
                 : !step.keys().isEmpty()
                         && Outcome.ABSENT.equals(
                                 reference.state().get(step.keys().getFirst()));

@@ -6,6 +6,7 @@ import io.murmur.redis.rdb.DumpException;
 import io.murmur.redis.rdb.DumpPayload;
 import io.murmur.redis.rdb.RedisValue;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -42,9 +43,50 @@ final class Normalizer {
             case "PTTL", "HPTTL" -> map(reply, ":", text -> ttl(Long.parseLong(text), 1));
             case "EXPIRETIME", "HEXPIRETIME" -> map(reply, ":", text -> time(Long.parseLong(text), 1000));
             case "PEXPIRETIME", "HPEXPIRETIME" -> map(reply, ":", text -> time(Long.parseLong(text), 1));
+            case "XPENDING" ->
+                command.size() == 3
+                        ? reply
+                        : reply.withItems(reply.items().stream()
+                                .map(Normalizer::pendingRow)
+                                .toList());
+            case "XINFO" -> streamInfo(reply);
             case "DUMP" -> map(reply, "$", this::decode);
             default -> reply;
         };
+    }
+
+    /** Rounds the idle time of a pending entry to days. */
+    private static Resp pendingRow(Resp row) {
+        List<Resp> items = new ArrayList<>(row.items());
+        items.set(2, map(items.get(2), ":", Normalizer::days));
+        return row.withItems(items);
+    }
+
+    private static String days(String millis) {
+        return millis.equals("-1") ? millis : Math.round(Long.parseLong(millis) / DAY_MILLIS) + " days";
+    }
+
+    /** Rounds times, sorts maps, and removes the fields that describe internals or that only Redis 8 has. */
+    private Resp streamInfo(Resp reply) {
+        List<Resp> items = reply.items().stream().map(this::streamInfo).toList();
+        if (items.isEmpty()) {
+            return map(reply, ":", text -> text.length() == 13 ? time(Long.parseLong(text), 1) : text);
+        }
+        if (items.stream().noneMatch(item -> item.text().matches("name|length"))) {
+            return reply.withItems(items);
+        }
+        List<Resp> fields = new ArrayList<>();
+        for (int i = 0; i < items.size(); i += 2) {
+            String name = items.get(i).text();
+            if (!name.matches("(radix|idmp|pids|iids|nacked)-.*")) {
+                fields.add(items.get(i));
+                fields.add(
+                        name.matches("idle|inactive")
+                                ? map(items.get(i + 1), ":", Normalizer::days)
+                                : items.get(i + 1));
+            }
+        }
+        return reply.withItems(reply.type() == '%' ? sorted(fields, 2) : fields);
     }
 
     /** The number of digits that ZSCAN prints in Redis depends on the encoding of the sorted set. */
@@ -77,11 +119,15 @@ final class Normalizer {
     private static Resp sorted(Resp reply, boolean hasPairs) {
         List<Resp> items = reply.items();
         int width = hasPairs && items.stream().allMatch(item -> item.items().isEmpty()) ? 2 : 1;
-        return reply.withItems(IntStream.iterate(0, i -> i < items.size(), i -> i + width)
+        return reply.withItems(sorted(items, width));
+    }
+
+    private static List<Resp> sorted(List<Resp> items, int width) {
+        return IntStream.iterate(0, i -> i < items.size(), i -> i + width)
                 .mapToObj(i -> items.subList(i, Math.min(items.size(), i + width)))
                 .sorted(Comparator.comparing(Object::toString))
                 .flatMap(List::stream)
-                .toList());
+                .toList();
     }
 
     private String ttl(long ttl, long unitMillis) {
@@ -118,12 +164,32 @@ final class Normalizer {
                                     .map(each -> text(each.member()) + "=" + (each.score() + 0.0))
                                     .sorted()
                                     .toList();
+                case RedisValue.Stream stream ->
+                    "stream " + stream.history()
+                            + stream.entries().stream()
+                                    .map(each -> each.id() + "="
+                                            + each.fields().stream()
+                                                    .map(Normalizer::text)
+                                                    .toList())
+                                    .toList()
+                            + stream.groups().stream().map(this::group).toList();
                 case RedisValue.Fields hash ->
                     "hash " + hash.fields().stream().map(this::field).sorted().toList();
             };
         } catch (DumpException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private String group(RedisValue.Group group) {
+        return text(group.name()) + " at " + group.lastDelivered() + " read " + group.entriesRead()
+                + group.consumers().stream()
+                        .map(each -> text(each.name()) + " active " + time(each.activeMillis(), 1))
+                        .toList()
+                + group.pending().stream()
+                        .map(each -> each.id() + text(each.consumer()) + each.deliveryCount() + " "
+                                + time(each.deliveredMillis(), 1))
+                        .toList();
     }
 
     private String field(RedisValue.Field field) {

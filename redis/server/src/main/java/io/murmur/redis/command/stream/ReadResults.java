@@ -1,0 +1,38 @@
+package io.murmur.redis.command.stream;
+
+import io.murmur.datatypes.stream.StreamEntry;
+import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.resp.ReplyWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Collects the reply to XREAD or XREADGROUP. Limits its size, because a request can repeat a key. Not thread-safe. */
+final class ReadResults {
+
+    private final List<Map.Entry<Reply, Reply>> streams = new ArrayList<>();
+    private long bytes;
+
+    /** Adds the entries of a stream, unless they are {@link Reply#NIL}. */
+    void add(byte[] key, Reply entries) {
+        if (entries instanceof Reply.Nil) {
+            return;
+        }
+        StreamArguments.check(
+                bytes <= Keyspace.MAX_VALUE_BYTES,
+                "ERR the requested entries exceed " + Keyspace.MAX_VALUE_BYTES + " bytes in total; use a lower COUNT");
+        bytes += ReplyWriter.bytesOf(entries);
+        streams.add(Map.entry(new Reply.Bulk(key), entries));
+    }
+
+    /** Formats new entries, or returns {@link Reply#NIL} if there are none. */
+    static Reply entriesOrNil(List<StreamEntry> entries) {
+        return entries.isEmpty() ? Reply.NIL : StreamReplies.entries(entries);
+    }
+
+    /** Returns the reply, or {@link Reply#NIL} if no stream was added. */
+    Reply reply() {
+        return streams.isEmpty() ? Reply.NIL : new Reply.NestedPairs(new Reply.Pairs(streams));
+    }
+}

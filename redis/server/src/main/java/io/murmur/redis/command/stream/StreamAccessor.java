@@ -1,0 +1,88 @@
+package io.murmur.redis.command.stream;
+
+import io.murmur.datatypes.stream.ConsumerGroup;
+import io.murmur.datatypes.stream.EntryStream;
+import io.murmur.model.Cell;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.redis.command.data.CollectionAccessor;
+import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.pubsub.ReplyWithStreamEvents;
+import io.murmur.redis.resp.CommandException;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.CommandCall;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and updates keys that store streams. Functions may run several times, and on any thread. */
+final class StreamAccessor {
+
+    private final Keyspace keyspace;
+    private final CollectionAccessor<EntryStream> streams;
+
+    StreamAccessor(Keyspace keyspace) {
+        this.keyspace = keyspace;
+        this.streams = new CollectionAccessor<>(keyspace, EntryStream::of);
+    }
+
+    /** Returns the Unix time in milliseconds, for IDs and delivery times. */
+    long nowMillis() {
+        return keyspace.wallMillis() - keyspace.leadMillis();
+    }
+
+    /** Decodes a cell within a function of the keyspace. */
+    EntryStream decode(CommandCall call, byte[] key, Cell.@Nullable Live cell) {
+        if (cell != null && !EntryStream.isStream(cell)) {
+            throw CommandException.wrongType();
+        }
+        return EntryStream.of(cell, keyspace.wallMillis(), keyspace.pages(call, key));
+    }
+
+    /** Reads the stream whose key is at an index of the request, and replies with the function's result. */
+    void read(CommandCall call, int keyIndex, Function<EntryStream, Reply> toReply) {
+        byte[] key = call.request().argument(keyIndex);
+        keyspace.read(call, key, cell -> toReply.apply(decode(call, key, cell)), call::reply);
+    }
+
+    /** Atomically updates the stream whose key is at an index of the request, and replies with the function's result. */
+    void change(CommandCall call, int keyIndex, Function<EntryStream, Reply> change) {
+        change(call, keyIndex, change, call::reply);
+    }
+
+    /** Atomically updates a stream, and passes the function's result to the callback. */
+    void change(CommandCall call, int keyIndex, Function<EntryStream, Reply> change, Consumer<Reply> callback) {
+        if (!keyspace.canSpanSlots()) {
+            throw new CommandException("ERR " + ClusterVersion.notFinalized("a stream", ClusterVersion.V3));
+        }
+        streams.change(
+                call,
+                call.request().argument(keyIndex),
+                stream -> new ReplyWithStreamEvents(change.apply(stream), stream.events()),
+                result -> callback.accept(result.reply()));
+    }
+
+    /** Returns the group of a request that starts with {@code COMMAND key group}, or throws {@code NOGROUP}. */
+    static ConsumerGroup group(EntryStream stream, CommandRequest request) {
+        ConsumerGroup group = stream.group(request.argument(2));
+        if (group == null) {
+            throw new CommandException(noGroupError(request, 1, 2));
+        }
+        return group;
+    }
+
+    static String noGroupError(CommandRequest request, int keyIndex, int groupIndex) {
+        return "NOGROUP No such key '" + request.truncated(keyIndex) + "' or consumer group '"
+                + request.truncated(groupIndex) + "'";
+    }
+
+    /** Returns the group of a request that starts with {@code COMMAND SUBCOMMAND key group}, or throws {@code NOGROUP}. */
+    static ConsumerGroup groupOfSubcommand(EntryStream stream, CommandRequest request) {
+        ConsumerGroup group = stream.group(request.argument(3));
+        if (group == null) {
+            throw new CommandException("NOGROUP No such consumer group '" + request.truncated(3) + "' for key name '"
+                    + request.truncated(2) + "'");
+        }
+        return group;
+    }
+}

@@ -1,0 +1,116 @@
+package io.murmur.redis.command.stream;
+
+import io.murmur.datatypes.stream.ConsumerGroup;
+import io.murmur.datatypes.stream.StreamId;
+import io.murmur.redis.resp.CommandException;
+import io.murmur.redis.resp.CommandRequest;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Parses the arguments that stream commands share. Invalid arguments cause a {@link CommandException}. */
+final class StreamArguments {
+
+    private static final Pattern ID = Pattern.compile("\\s*(\\+?\\d+)(?:-\\s*(\\+?\\d+))?");
+
+    /** The greatest unsigned sequence number. */
+    private static final long MAX_SEQUENCE = -1;
+
+    private StreamArguments() {}
+
+    static void check(boolean isValid, String error) {
+        if (!isValid) {
+            throw new CommandException(error);
+        }
+    }
+
+    /** Parses {@code millis} or {@code millis-sequence}. */
+    static StreamId id(CommandRequest request, int index) {
+        return id(request.truncated(index));
+    }
+
+    static StreamId id(String text) {
+        return required(parse(text, 0));
+    }
+
+    static boolean isId(CommandRequest request, int index) {
+        return parse(request.truncated(index), 0) != null;
+    }
+
+    /** Parses the IDs from index {@code from}, inclusive, to {@code to}, exclusive. */
+    static List<StreamId> ids(CommandRequest request, int from, int to) {
+        return IntStream.range(from, to).mapToObj(index -> id(request, index)).toList();
+    }
+
+    /** Parses an ID, {@code -} or {@code +}. */
+    static StreamId bound(String text, long defaultSequence) {
+        return switch (text) {
+            case "-" -> StreamId.MIN;
+            case "+" -> StreamId.MAX;
+            default -> required(parse(text, defaultSequence));
+        };
+    }
+
+    /** Returns the first ID of a range. A leading parenthesis excludes the given ID. */
+    static StreamId rangeStart(CommandRequest request, int index) {
+        String text = request.truncated(index);
+        if (!text.startsWith("(")) {
+            return bound(text, 0);
+        }
+        StreamId excluded = id(text.substring(1));
+        check(!excluded.equals(StreamId.MAX), "ERR invalid start ID for the interval");
+        return excluded.next();
+    }
+
+    /** Returns the last ID of a range. A leading parenthesis excludes the given ID. */
+    static StreamId rangeEnd(CommandRequest request, int index) {
+        String text = request.truncated(index);
+        if (!text.startsWith("(")) {
+            return bound(text, MAX_SEQUENCE);
+        }
+        StreamId excluded = required(parse(text.substring(1), MAX_SEQUENCE));
+        check(!excluded.equals(StreamId.MIN), "ERR invalid end ID for the interval");
+        return excluded.previous();
+    }
+
+    /** Returns the name of a group or consumer that the command may create. */
+    static byte[] name(CommandRequest request, int index) {
+        byte[] name = request.argument(index);
+        check(
+                name.length <= ConsumerGroup.MAX_NAME_BYTES,
+                "ERR the name of a group or consumer exceeds " + ConsumerGroup.MAX_NAME_BYTES
+                        + " bytes; use a shorter name");
+        return name;
+    }
+
+    static CommandException subcommandSyntax(CommandRequest request) {
+        return new CommandException("ERR unknown subcommand or wrong number of arguments for '" + request.truncated(1)
+                + "'. Try " + request.name().toUpperCase(Locale.ROOT) + " HELP.");
+    }
+
+    private static StreamId required(@Nullable StreamId id) {
+        if (id == null) {
+            throw new CommandException("ERR Invalid stream ID specified as stream command argument");
+        }
+        return id;
+    }
+
+    private static @Nullable StreamId parse(String text, long defaultSequence) {
+        Matcher parts = ID.matcher(text);
+        // The length check rejects an argument that was truncated, with or without its parenthesis.
+        if (text.length() >= CommandRequest.MAX_ECHOED_BYTES - 1 || !parts.matches()) {
+            return null;
+        }
+        try {
+            String sequence = parts.group(2);
+            return new StreamId(
+                    Long.parseUnsignedLong(parts.group(1)),
+                    sequence == null ? defaultSequence : Long.parseUnsignedLong(sequence));
+        } catch (NumberFormatException e) {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,156 @@
+package io.murmur.redis.keyspace;
+
+import io.murmur.model.Key;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.resp.SessionErrors;
+import io.murmur.redis.session.CommandCall;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A command that waits until one of its keys can serve it. It is woken immediately by writes through the local node, and
+ * polls every {@value #POLL_INTERVAL_MILLIS} ms for writes through other nodes. It never waits in a transaction or script.
+ * Confined to the connection's event loop.
+ */
+public abstract class BlockingCall {
+
+    private static final long POLL_INTERVAL_MILLIS = 100;
+
+    private final CommandCall call;
+    private final BlockedCommands waiters;
+    private final Object queue;
+    private final List<Key> keys;
+    private final long minElements;
+    private final long startNanos = System.nanoTime();
+    private final long timeoutMillis;
+    private final Reply emptyReply;
+
+    @SuppressWarnings("this-escape") // Runs only after start().
+    private final Runnable wakeUp = this::wake;
+
+    private boolean isPolling;
+    private boolean shouldPollAgain;
+    private @Nullable Future<?> scheduledPoll;
+    private @Nullable Reply unblockReply;
+
+    /**
+     * Creates a command that has not started.
+     *
+     * @param queue see {@link BlockedCommands#add}
+     * @param timeoutMillis 0 for a single attempt, or {@link Long#MAX_VALUE} for no timeout
+     * @param emptyReply the reply after the timeout
+     */
+    protected BlockingCall(
+            CommandCall call,
+            BlockedCommands waiters,
+            Object queue,
+            List<byte[]> keys,
+            long minElements,
+            long timeoutMillis,
+            Reply emptyReply) {
+        this.call = call;
+        this.waiters = waiters;
+        this.queue = queue;
+        this.keys = keys.stream().map(key -> new Key(call.cache().name(), key)).toList();
+        this.minElements = minElements;
+        this.timeoutMillis = timeoutMillis;
+        this.emptyReply = emptyReply;
+    }
+
+    /** Tries to serve the command. Replies to {@code attempt} with the result, or with {@link Reply#NIL} to keep waiting. */
+    protected abstract void poll(CommandCall attempt);
+
+    /** Makes the first attempt. */
+    public final void start() {
+        pollNow();
+    }
+
+    /** Returns whether the first attempt has found nothing. */
+    protected final boolean isBlocked() {
+        return scheduledPoll != null;
+    }
+
+    /**
+     * Returns whether taking elements from a key is fair to clients that have waited longer. Commands that cannot block skip the queue.
+     */
+    protected final boolean mayTake(int keyIndex, long elements) {
+        return timeoutMillis == 0 || call.isStaged() || waiters.isFirst(queue, keys.get(keyIndex), wakeUp, elements);
+    }
+
+    private void wake() {
+        call.session().loop().execute(() -> {
+            if (isPolling) {
+                shouldPollAgain = true;
+            } else if (scheduledPoll != null && scheduledPoll.cancel(false)) {
+                call.child(this::complete).runStep(this::pollNow);
+            }
+        });
+    }
+
+    private void pollNow() {
+        isPolling = true;
+        shouldPollAgain = false;
+        poll(call.child(reply -> {
+            if (reply instanceof Reply.Nil) {
+                pollLater();
+            } else {
+                complete(reply);
+            }
+        }));
+    }
+
+    private void pollLater() {
+        isPolling = false;
+        if (unblockReply != null || call.isStaged() || remainingMillis() <= 0) {
+            complete(Objects.requireNonNullElse(unblockReply, emptyReply));
+            return;
+        }
+        if (scheduledPoll == null) {
+            // Poll again immediately, because a write may have occurred between the read and this registration.
+            waiters.add(queue, keys, wakeUp, minElements);
+            call.session().block(this::unblock);
+            shouldPollAgain = true;
+        }
+        schedule(shouldPollAgain ? 0 : POLL_INTERVAL_MILLIS);
+    }
+
+    private long remainingMillis() {
+        return timeoutMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+    }
+
+    private void schedule(long pauseMillis) {
+        long millis = Math.max(0, Math.min(remainingMillis(), pauseMillis));
+        scheduledPoll = call.session()
+                .loop()
+                .schedule(() -> call.child(this::complete).runStep(this::tick), millis, TimeUnit.MILLISECONDS);
+    }
+
+    private void tick() {
+        if (remainingMillis() <= 0 || call.session().connection().isInputClosed()) {
+            complete(emptyReply);
+        } else if (shouldPollAgain || waiters.isNext(queue, keys, wakeUp)) {
+            pollNow();
+        } else {
+            schedule(POLL_INTERVAL_MILLIS);
+        }
+    }
+
+    /** Unblocks the client. Waits for any poll in flight, because elements that it has already taken must not be lost. */
+    private void unblock(boolean isError) {
+        unblockReply = isError ? new Reply.Failed(SessionErrors.UNBLOCKED) : emptyReply;
+        if (!isPolling && scheduledPoll != null && scheduledPoll.cancel(false)) {
+            complete(unblockReply);
+        }
+    }
+
+    private void complete(Reply reply) {
+        if (scheduledPoll != null) {
+            waiters.remove(queue, keys, wakeUp);
+            call.session().block(null);
+        }
+        call.reply(reply);
+    }
+}

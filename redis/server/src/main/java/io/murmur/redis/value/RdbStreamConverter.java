@@ -1,0 +1,63 @@
+package io.murmur.redis.value;
+
+import io.murmur.datatypes.stream.ConsumerGroup;
+import io.murmur.datatypes.stream.EntryStream;
+import io.murmur.datatypes.stream.GroupConsumer;
+import io.murmur.datatypes.stream.StreamEntry;
+import io.murmur.datatypes.stream.StreamId;
+import io.murmur.model.Limits;
+import io.murmur.redis.rdb.RedisValue;
+import io.murmur.redis.resp.CommandException;
+import java.util.List;
+
+/** Converts between stored streams and the streams of dump files. */
+final class RdbStreamConverter {
+
+    private RdbStreamConverter() {}
+
+    /**
+     * Appends the dumped entries to a stream that has no groups, and adds the dumped history and groups.
+     *
+     * @throws CommandException if an entry or a name is too long, or a group occurs twice
+     */
+    static void restore(RedisValue.Stream dumped, EntryStream stream) {
+        dumped.entries().forEach(entry -> add(entry, stream));
+        stream.setHistory(dumped.history());
+        for (RedisValue.Group source : dumped.groups()) {
+            checkLength("group name", source.name().length, ConsumerGroup.MAX_NAME_BYTES);
+            if (stream.group(source.name()) != null) {
+                throw new CommandException("ERR Bad data format");
+            }
+            ConsumerGroup group = stream.createGroup(source.name(), source.lastDelivered(), source.entriesRead());
+            for (GroupConsumer consumer : source.consumers()) {
+                checkLength("consumer name", consumer.name().length, ConsumerGroup.MAX_NAME_BYTES);
+                group.putConsumer(consumer);
+            }
+            source.pending().forEach(group::assign);
+        }
+    }
+
+    /** Appends a dumped entry, or throws {@link CommandException} if it is too long. */
+    static void add(StreamEntry entry, EntryStream stream) {
+        checkLength("stream entry", StreamEntry.bytesOf(entry.fields()), Limits.VALUE_CEILING_BYTES);
+        stream.add(entry.id(), entry.fields());
+    }
+
+    private static void checkLength(String subject, long bytes, int maxBytes) {
+        if (bytes > maxBytes) {
+            throw new CommandException("ERR a " + subject + " of more than " + maxBytes + " bytes");
+        }
+    }
+
+    static RedisValue.Stream toRedis(EntryStream stream) {
+        List<RedisValue.Group> groups = stream.groups().stream()
+                .map(group -> new RedisValue.Group(
+                        group.name(),
+                        group.lastDelivered(),
+                        group.entriesRead(),
+                        group.consumers(),
+                        group.pending(StreamId.MIN, StreamId.MAX, Long.MAX_VALUE, null)))
+                .toList();
+        return new RedisValue.Stream(stream.after(StreamId.MIN, Long.MAX_VALUE), stream.history(), groups);
+    }
+}
