@@ -47,7 +47,7 @@ import java.util.stream.Stream;
 final class CollectionLoad implements Load {
     private static final Duration TIMEOUT = ClusterScenario.CLIENT_TIMEOUT.minusMillis(100);
     private static final Duration MAX_UPGRADE_WAIT = Duration.ofSeconds(60);
-    private static final Duration SWEEP_TIMEOUT = Duration.ofSeconds(120);
+    private static final Duration SWEEP_TIMEOUT = Duration.ofMinutes(2);
     private static final int OPERATIONS = 120;
     private static final int MAX_FINAL_ATTEMPTS = 40;
 

@@ -1,5 +1,6 @@
 package io.murmur.datatypes.store;
 
+import com.google.common.util.concurrent.AtomicLongMap;
 import com.google.common.hash.Hashing;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.model.Clock;
@@ -20,8 +21,7 @@ public final class PageStore {
     private final PageFlusher flusher = new PageFlusher(this);
     private final long processId;
     private final AtomicLong lastId = new AtomicLong();
-    private final List<LongAdder> counters =
-            Stream.generate(LongAdder::new).limit(PageCounter.values().length).toList();
+private final AtomicLongMap<PageCounter> counters = AtomicLongMap.create();
 
     /** Creates the store of the node {@code self}. */
     public PageStore(PageSettings settings, PageCluster cluster, Clock clock, NodeId self) {
@@ -46,11 +46,11 @@ public final class PageStore {
 
     /** Returns the number of events since this node started. */
     public long count(PageCounter counter) {
-        return counters.get(counter.ordinal()).sum();
+        return counters.get(counter);
     }
 
     void add(PageCounter counter, int events) {
-        counters.get(counter.ordinal()).add(events);
+        counters.addAndGet(counter, events);
     }
 
     CollectionId newId(Key key) {
