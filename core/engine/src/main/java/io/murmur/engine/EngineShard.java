@@ -152,6 +152,7 @@ public final class EngineShard {
                                                 .observer(observer)
                                                 .and(cache.expiries())
                                                 .and(cache.largeRoots())
+                                                .and(pages.cacheFiller())
                                                 .and(testHooks.sweepObserver(sweeper))
                                                 .and(quorum.decisionPause())
                                                 .and(cache.changeReporter()))),

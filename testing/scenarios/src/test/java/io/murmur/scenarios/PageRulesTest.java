@@ -102,6 +102,19 @@ class PageRulesTest {
     }
 
     @Test
+    void replicaCachesTheNewPagesOfACollectionInUse() {
+        startWithList(Mutant.NONE);
+        resultOf(cluster.read(reader, A));
+        long fetched = count(reader, PageCounter.FETCHED);
+        resultOf(cluster.edit(
+                writer, A, list -> list.insert(0, list.remove(0, 30).subList(10, 20))));
+        cluster.run(1);
+        assertThat(StoredRoot.of(cluster.root(reader, A).value()).references()).isNotEmpty();
+        assertThat(resultOf(cluster.read(reader, A))).isEqualTo(10);
+        assertThat(count(reader, PageCounter.FETCHED)).isEqualTo(fetched);
+    }
+
+    @Test
     void changesWaitWhileInlinePagesPileUp() {
         start(Mutant.NONE);
         cluster.drop((to, message) -> isPlainWrite(message));

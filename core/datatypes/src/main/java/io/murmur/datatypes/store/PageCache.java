@@ -2,18 +2,28 @@ package io.murmur.datatypes.store;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import io.murmur.cluster.CellObserver;
+import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
 import org.jspecify.annotations.Nullable;
 
-/** Caches pages, which are immutable and so need no invalidation. Thread-safe. */
-final class PageCache {
+/**
+ * Caches pages, which are immutable and so need no invalidation. Once a collection is in use, the cache also takes its new
+ * pages from the local replica's writes, so that a command does not keep missing those of other coordinators. Thread-safe.
+ */
+final class PageCache implements CellObserver {
     private static final int ENTRY_OVERHEAD_BYTES = 160;
     private static final int MAX_DURABLE_NAMES = 16_384;
+    private static final int MAX_COLLECTIONS_IN_USE = 1_024;
 
     private final Cache<PageName, byte[]> contents;
     private final Cache<PageName, Boolean> durable =
             CacheBuilder.newBuilder().maximumSize(MAX_DURABLE_NAMES).build();
+    private final Cache<CollectionId, Boolean> inUse =
+            CacheBuilder.newBuilder().maximumSize(MAX_COLLECTIONS_IN_USE).build();
 
     PageCache(long maxBytes) {
         contents = CacheBuilder.newBuilder()
@@ -28,6 +38,7 @@ final class PageCache {
 
     void put(PageName name, byte[] content) {
         contents.put(name, content);
+        inUse.put(name.collection(), true);
     }
 
     /** Adds a page that a majority of its replicas has acknowledged. */
@@ -40,4 +51,23 @@ final class PageCache {
     boolean isDurable(PageName name) {
         return durable.getIfPresent(name) != null;
     }
+
+    @Override
+    public void changed(Key key, @Nullable Cell previous, Cell current) {
+        overwritten(key, current, true);
+    }
+
+    @Override
+    public void overwritten(Key key, Cell written, boolean isVisible) {
+        PageName name = PageKeys.nameOf(key);
+        if (name != null
+                && written instanceof Cell.Live page
+                && inUse.asMap().containsKey(name.collection())
+                && name.matches(page.value())) {
+            contents.put(name, page.value());
+        }
+    }
+
+    @Override
+    public void changed(int firstSlot, int lastSlot) {}
 }

@@ -1,16 +1,14 @@
 package io.murmur.datatypes.store;
 
-import com.google.common.util.concurrent.AtomicLongMap;
 import com.google.common.hash.Hashing;
+import com.google.common.util.concurrent.AtomicLongMap;
+import io.murmur.cluster.CellObserver;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
-import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.LongAdder;
-import java.util.stream.Stream;
 
 /** Stores the pages of large collections in the cluster. Each node has one. Thread-safe. */
 public final class PageStore {
@@ -21,7 +19,7 @@ public final class PageStore {
     private final PageFlusher flusher = new PageFlusher(this);
     private final long processId;
     private final AtomicLong lastId = new AtomicLong();
-private final AtomicLongMap<PageCounter> counters = AtomicLongMap.create();
+    private final AtomicLongMap<PageCounter> counters = AtomicLongMap.create();
 
     /** Creates the store of the node {@code self}. */
     public PageStore(PageSettings settings, PageCluster cluster, Clock clock, NodeId self) {
@@ -42,6 +40,11 @@ private final AtomicLongMap<PageCounter> counters = AtomicLongMap.create();
     /** Creates the page access of one command, whose callbacks run on {@code callerLoop}. */
     public PageOperation newOperation(Executor callerLoop) {
         return new PageOperation(this, callerLoop);
+    }
+
+    /** Returns the observer through which the storage of each shard fills the page cache. */
+    public CellObserver cacheFiller() {
+        return cache;
     }
 
     /** Returns the number of events since this node started. */

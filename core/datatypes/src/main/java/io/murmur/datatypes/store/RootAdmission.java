@@ -74,9 +74,9 @@ final class RootAdmission {
             throw new PageException(new Failure.BadRequest("the command writes more than "
                     + (PageOperation.MAX_BYTES >> 20) + " MiB to '" + next.key + "'; split it into smaller commands"));
         }
-        if (previous != null
-                && addedBytes > 0
-                && bytesOf(backlog) > store.settings().maxBacklogBytes()) {
+        // A change that has waited gets a higher limit, or newer changes could keep overtaking it.
+        long maxBacklogBytes = store.settings().maxBacklogBytes() * (written.isEmpty() ? 1L : 8L);
+        if (previous != null && addedBytes > 0 && bytesOf(backlog) > maxBacklogBytes) {
             throw new Postponed(() -> store.flusher()
                     .flush(previous.key, level, backlog)
                     .thenRunAsync(() -> markWritten(backlog), requests.loop()));
