@@ -69,7 +69,7 @@ public abstract class ExpiringElements<P> extends NamedElements {
         return layout.put(name, element);
     }
 
-    /** Requests the pages for setting the expiry time of several elements at once. */
+    /** Requests the pages for setting the expiry time of several elements together. */
     public final void prefetchForExpiry(Collection<BinaryString> names, long millis) {
         prefetch(names);
         prefetchForChange(names);

@@ -52,21 +52,21 @@ public abstract class NamedElements extends ElementCollection {
         return removed;
     }
 
-    /** Requests the pages for reading several elements at once, so that a loop does not restart for each page. */
+    /** Requests the pages for reading several elements together, so that a loop does not restart for each page. */
     public final void prefetch(Collection<BinaryString> names) {
         if (names.size() > 1) {
             layout().prefetch(names, true);
         }
     }
 
-    /** Requests the pages for checking the existence or the expiry times of several elements at once. */
+    /** Requests the pages for checking the existence or the expiry times of several elements together. */
     public final void prefetchNames(Collection<BinaryString> names) {
         if (names.size() > 1) {
             layout().prefetch(names, false);
         }
     }
 
-    /** Requests the pages for replacing or removing several elements at once. */
+    /** Requests the pages for replacing or removing several elements together. */
     public final void prefetchForChange(Collection<BinaryString> names) {
         if (names.size() > 1) {
             layout().prefetchForChange(names);

@@ -163,7 +163,7 @@ public final class ScoredMembers extends NamedElements {
         members.forEach(each -> put(each.member, each.score));
     }
 
-    /** Requests the pages for setting several scores at once. */
+    /** Requests the pages for setting several scores together. */
     public void prefetchForPut(List<Scored> members) {
         if (members.size() > 1) {
             layout.prefetchForPut(members);
