@@ -35,16 +35,18 @@ final class Patch {
 
     private final long storedCount;
     private final List<Piece> pieces;
+    private long bytes;
 
     private Patch(long storedCount, List<Piece> pieces) {
         this.storedCount = storedCount;
         this.pieces = pieces;
+        this.bytes = bytesOf(pieces);
     }
 
     /** Creates a patch without changes. */
     Patch(long storedCount) {
         this(storedCount, new ArrayList<>(1));
-        pieces.add(new Slice(0, storedCount));
+        add(0, new Slice(0, storedCount));
     }
 
     static Patch read(PageReader in, long storedCount) {
@@ -97,27 +99,38 @@ final class Patch {
 
     /** Returns the approximate encoded size. */
     long bytes() {
-        long bytes = 0;
-        for (Piece piece : pieces) {
-            bytes += piece.bytes();
-        }
         return isEmpty() ? 0 : bytes;
     }
 
+    private static long bytesOf(List<Piece> pieces) {
+        long sum = 0;
+        for (Piece piece : pieces) {
+            sum += piece.bytes();
+        }
+        return sum;
+    }
+
+    private void add(int index, Piece piece) {
+        pieces.add(index, piece);
+        bytes += piece.bytes();
+    }
+
     void insert(long rank, Element element) {
-        pieces.add(splitAt(rank), element);
+        add(splitAt(rank), element);
     }
 
     void remove(long from, long to) {
         int index = splitAt(from);
-        pieces.subList(index, splitAt(to)).clear();
+        List<Piece> removed = pieces.subList(index, splitAt(to));
+        bytes -= bytesOf(removed);
+        removed.clear();
         if (index > 0
                 && index < pieces.size()
                 && pieces.get(index - 1) instanceof Slice left
                 && pieces.get(index) instanceof Slice right
                 && left.to() == right.from()) {
             pieces.set(index - 1, new Slice(left.from(), left.count() + right.count()));
-            pieces.remove(index);
+            bytes -= pieces.remove(index).bytes();
         }
     }
 
@@ -127,7 +140,7 @@ final class Patch {
         for (long rest = rank; rest > 0; index++) {
             if (pieces.get(index) instanceof Slice slice && slice.count() > rest) {
                 pieces.set(index, new Slice(slice.from(), rest));
-                pieces.add(index + 1, new Slice(slice.from() + rest, slice.count() - rest));
+                add(index + 1, new Slice(slice.from() + rest, slice.count() - rest));
             }
             rest -= pieces.get(index).count();
         }

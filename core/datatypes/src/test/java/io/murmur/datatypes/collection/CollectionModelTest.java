@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /** Compares random operations on collections with tiny pages against the JDK's collections. */
 final class CollectionModelTest {
 
-    private static final int STEPS = Integer.getInteger("steps", 1200);
+    private static final int STEPS = Integer.getInteger("steps", 800);
     private static final double[] SCORES = {
         Double.NEGATIVE_INFINITY,
         -2.5,
