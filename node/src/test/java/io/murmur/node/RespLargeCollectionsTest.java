@@ -1,5 +1,23 @@
 package io.murmur.node;
 
+import io.murmur.model.Level;
+import java.util.concurrent.TimeUnit;
+import io.murmur.cluster.atomic.CasOutcome;
+import java.util.concurrent.CompletableFuture;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import io.murmur.cluster.atomic.ChangeFunction.Step;
+import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.datatypes.tree.StoredRoot;
+import io.murmur.datatypes.tree.CollectionId;
+import io.murmur.datatypes.tree.TreeShape;
+import io.murmur.datatypes.tree.MemoryPages;
+import io.murmur.datatypes.collection.BinaryString;
+import io.murmur.datatypes.collection.ElementList;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import java.util.concurrent.atomic.AtomicLong;
+import java.nio.charset.StandardCharsets;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.fixtures.RespClient;
@@ -18,6 +36,9 @@ class RespLargeCollectionsTest {
 
     @RegisterExtension
     static final SharedCluster CLUSTER = new SharedCluster("a", "b", "c");
+
+    private static final Key LIST = new Key("default", "list".getBytes(StandardCharsets.UTF_8));
+    private static final AtomicLong IDS = new AtomicLong();
 
     private RespClient writer;
     private RespClient client;
@@ -101,6 +122,75 @@ class RespLargeCollectionsTest {
         assertThat(run("DEL list; SELECT 1; LPOS copy before COUNT 0")).isEqualTo("[7]");
         assertThat(run("LINDEX copy 150")).isEqualTo(reply(50, 60_000));
         assertThat(Long.parseLong(run("MEMORY USAGE copy"))).isBetween(17_900_000L, 18_100_000L);
+    }
+
+    @Test
+    void missingPageFailsTheWholeTransaction() throws Exception {
+        storeListWithoutFlush();
+        dropInlinePages();
+
+        for (String command : List.of("LRANGE list 0 -1", "LREM list 0 x", "DUMP list", "COPY list other", "SORT list",
+                "MULTI; SET other 1; LINDEX list 50; EXEC",
+                "EVAL redis.call('SET','other',1);pcall(redis.call,'LINDEX','list',50) 0")) {
+            assertThat(run(command)).as(command).contains("IOERR", "list", "missing or damaged");
+        }
+        assertThat(run("LLEN list")).isEqualTo("100");
+        assertThat(run("DEL list other")).isEqualTo("1");
+    }
+
+    @Test
+    void watchIgnoresFlush() throws Exception {
+        storeListWithoutFlush();
+        run("WATCH list");
+        dropInlinePages();
+        assertThat(run("MULTI; LLEN list; EXEC")).isEqualTo("[100]");
+
+        assertThat(run("WATCH list; RPUSH list x")).isEqualTo("101");
+        assertThat(run("MULTI; LLEN list; EXEC")).isEqualTo("nil");
+    }
+
+    @Test
+    void trackingIgnoresFlush() throws Exception {
+        storeListWithoutFlush();
+        run("MURMUR WITH READ all LLEN list; HELLO 3; CLIENT TRACKING on; LLEN list; GET {list}marker");
+        dropInlinePages();
+        writer.run("SET {list}marker 1");
+        assertThat(client.receive()).contains("[\"{list}marker\"]");
+
+        writer.run("RPUSH list x");
+        assertThat(client.receive()).contains("[\"list\"]");
+    }
+
+    private static void storeListWithoutFlush() throws Exception {
+        ElementList list = ElementList.empty(new MemoryPages(TreeShape.DEFAULT, () -> new CollectionId(LIST.slot(), 0, IDS.incrementAndGet())));
+        for (int index = 0; index < 100; index++) {
+            list.push(new BinaryString(new byte[300]), false);
+        }
+        byte[] root = list.encode();
+        changeList((current, now) -> new Step.Put<>(root, Cell.NEVER, true));
+    }
+
+    /** Performs the last step of a flush, although the pages have not been stored. */
+    private static void dropInlinePages() throws Exception {
+        changeList(new ChangeFunction<>() {
+            @Override
+            public Step<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
+                StoredRoot root = StoredRoot.of(Objects.requireNonNull(current).value());
+                return new Step.Put<>(root.without(name -> true), Cell.NEVER, true);
+            }
+
+            @Override
+            public boolean isRewrite() {
+                return true;
+            }
+        });
+    }
+
+    private static void changeList(ChangeFunction<Boolean> change) throws Exception {
+        CompletableFuture<CasOutcome<Boolean>> outcome = new CompletableFuture<>();
+        long now = System.nanoTime();
+        CLUSTER.get().node("a").engine().change(LIST, Level.SERIAL, now, now + TimeUnit.SECONDS.toNanos(10), change, Runnable::run, outcome::complete);
+        assertThat(outcome.join()).isInstanceOf(CasOutcome.Done.class);
     }
 
     @Test
