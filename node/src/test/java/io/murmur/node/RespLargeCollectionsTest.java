@@ -1,29 +1,29 @@
 package io.murmur.node;
 
-import io.murmur.model.Level;
-import java.util.concurrent.TimeUnit;
-import io.murmur.cluster.atomic.CasOutcome;
-import java.util.concurrent.CompletableFuture;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import io.murmur.cluster.atomic.ChangeFunction.Step;
-import io.murmur.cluster.atomic.ChangeFunction;
-import io.murmur.datatypes.tree.StoredRoot;
-import io.murmur.datatypes.tree.CollectionId;
-import io.murmur.datatypes.tree.TreeShape;
-import io.murmur.datatypes.tree.MemoryPages;
-import io.murmur.datatypes.collection.BinaryString;
-import io.murmur.datatypes.collection.ElementList;
-import io.murmur.model.Cell;
-import io.murmur.model.Key;
-import java.util.concurrent.atomic.AtomicLong;
-import java.nio.charset.StandardCharsets;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.ChangeFunction.Step;
+import io.murmur.datatypes.collection.BinaryString;
+import io.murmur.datatypes.collection.ElementList;
+import io.murmur.datatypes.tree.CollectionId;
+import io.murmur.datatypes.tree.MemoryPages;
+import io.murmur.datatypes.tree.StoredRoot;
+import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.fixtures.RespClient;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -113,15 +113,13 @@ class RespLargeCollectionsTest {
 
     @Test
     void copyIncludesEarlierChangesOfItsTransaction() throws Exception {
-        for (int part = 0; part < 3; part++) {
-            fill("RPUSH", "list", 100, 60_000);
-        }
+        fill("RPUSH", "list", 300, 20_000);
 
         assertThat(run("MULTI; LSET list 7 before; COPY list copy DB 1; LSET list 7 after; EXEC"))
                 .isEqualTo("[OK, 1, OK]");
         assertThat(run("DEL list; SELECT 1; LPOS copy before COUNT 0")).isEqualTo("[7]");
-        assertThat(run("LINDEX copy 150")).isEqualTo(reply(50, 60_000));
-        assertThat(Long.parseLong(run("MEMORY USAGE copy"))).isBetween(17_900_000L, 18_100_000L);
+        assertThat(run("LINDEX copy 150")).isEqualTo(reply(150, 20_000));
+        assertThat(Long.parseLong(run("MEMORY USAGE copy"))).isBetween(5_900_000L, 6_100_000L);
     }
 
     @Test
@@ -129,7 +127,12 @@ class RespLargeCollectionsTest {
         storeListWithoutFlush();
         dropInlinePages();
 
-        for (String command : List.of("LRANGE list 0 -1", "LREM list 0 x", "DUMP list", "COPY list other", "SORT list",
+        for (String command : List.of(
+                "LRANGE list 0 -1",
+                "LREM list 0 x",
+                "DUMP list",
+                "COPY list other",
+                "SORT list",
                 "MULTI; SET other 1; LINDEX list 50; EXEC",
                 "EVAL redis.call('SET','other',1);pcall(redis.call,'LINDEX','list',50) 0")) {
             assertThat(run(command)).as(command).contains("IOERR", "list", "missing or damaged");
@@ -162,7 +165,8 @@ class RespLargeCollectionsTest {
     }
 
     private static void storeListWithoutFlush() throws Exception {
-        ElementList list = ElementList.empty(new MemoryPages(TreeShape.DEFAULT, () -> new CollectionId(LIST.slot(), 0, IDS.incrementAndGet())));
+        ElementList list = ElementList.empty(
+                new MemoryPages(TreeShape.DEFAULT, () -> new CollectionId(LIST.slot(), 0, IDS.incrementAndGet())));
         for (int index = 0; index < 100; index++) {
             list.push(new BinaryString(new byte[300]), false);
         }
@@ -189,8 +193,25 @@ class RespLargeCollectionsTest {
     private static void changeList(ChangeFunction<Boolean> change) throws Exception {
         CompletableFuture<CasOutcome<Boolean>> outcome = new CompletableFuture<>();
         long now = System.nanoTime();
-        CLUSTER.get().node("a").engine().change(LIST, Level.SERIAL, now, now + TimeUnit.SECONDS.toNanos(10), change, Runnable::run, outcome::complete);
+        CLUSTER.get()
+                .node("a")
+                .engine()
+                .change(
+                        LIST,
+                        Level.SERIAL,
+                        now,
+                        now + TimeUnit.SECONDS.toNanos(10),
+                        change,
+                        Runnable::run,
+                        outcome::complete);
         assertThat(outcome.join()).isInstanceOf(CasOutcome.Done.class);
+    }
+
+    @Test
+    void rejectsOversizedElementWithoutEffect() throws Exception {
+        assertThat(client.execute("RPUSH", "list", "small", "x".repeat(8 << 20)))
+                .contains("must be below 8 MiB");
+        assertThat(run("EXISTS list")).isEqualTo("0");
     }
 
     @Test

@@ -23,6 +23,7 @@ final class PinnedPages {
     private final Map<CollectionId, Key> keys = new HashMap<>();
     private final Set<PageName> notFound = new HashSet<>();
     private long bytes;
+    private long elements;
 
     PinnedPages(PageStore store) {
         this.store = store;
@@ -43,9 +44,12 @@ final class PinnedPages {
     }
 
     private boolean tryPin(PageName name, byte[] content) {
-        if (bytes + content.length > PageOperation.MAX_BYTES) {
+        long count = Page.elementCount(content);
+        if (bytes + content.length > PageOperation.MAX_BYTES
+                || elements + count > store.settings().maxElementsRead()) {
             return false;
         }
+        elements += count;
         bytes += content.length;
         contents.put(name, content);
         return true;
@@ -74,8 +78,9 @@ final class PinnedPages {
     private void add(Page page) {
         if (!tryPin(page.name(), page.content())) {
             throw new PageException(
-                    new Failure.BadRequest("the command reads more than " + (PageOperation.MAX_BYTES >> 20)
-                            + " MiB of '" + keyOf(page.name()) + "'; use a scan or smaller ranges"));
+                    new Failure.BadRequest("the command reads more than " + (PageOperation.MAX_BYTES >> 20) + " MiB or "
+                            + store.settings().maxElementsRead() + " elements of '" + keyOf(page.name())
+                            + "'; use a scan or smaller ranges"));
         }
         store.cache().put(page.name(), page.content());
     }

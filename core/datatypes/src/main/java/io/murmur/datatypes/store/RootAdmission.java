@@ -9,6 +9,7 @@ import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Level;
+import io.murmur.model.Limits;
 import io.murmur.model.TypedValue;
 import io.murmur.protocol.Failure;
 import java.util.HashMap;
@@ -70,6 +71,11 @@ final class RootAdmission {
         List<Page> backlog =
                 pending.stream().filter(page -> page.name().number() < firstNew).toList();
         long addedBytes = bytesOf(pending) - bytesOf(backlog);
+        if (pending.stream().anyMatch(page -> page.content().length > Limits.VALUE_CEILING_BYTES)) {
+            throw new PageException(new Failure.BadRequest(
+                    "an element of '" + next.key + "' is too large; with its name or fields, it must be below "
+                            + (Limits.VALUE_CEILING_BYTES >> 20) + " MiB"));
+        }
         if (addedBytes > PageOperation.MAX_BYTES) {
             throw new PageException(new Failure.BadRequest("the command writes more than "
                     + (PageOperation.MAX_BYTES >> 20) + " MiB to '" + next.key + "'; split it into smaller commands"));

@@ -1,5 +1,6 @@
 package io.murmur.datatypes.tree;
 
+import io.murmur.protocol.wire.WireReader;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -29,6 +30,11 @@ public record Page(PageName name, byte[] content) {
         PageReader in = new PageReader(name.collection(), content, 0, content.length);
         in.readAll(Node::read);
         return in.references();
+    }
+
+    /** Returns the number of elements in an intact page without decoding them; 0 unless the page is a leaf. */
+    public static long elementCount(byte[] content) {
+        return content[0] == LEAF ? new WireReader(content, 1, content.length).readVarint() : 0;
     }
 
     Node node() {

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CollectionCopies {
 
-    private static final long MAX_INLINE_BYTES = 16 << 20;
+    private static final long MAX_INLINE_BYTES = 2 << 20;
     private static final int BATCH_PAGES = 256;
 
     /** How long the source's pages are kept after each batch, even if the source changes. */

@@ -2,6 +2,7 @@ package io.murmur.redis.keyspace;
 
 import io.murmur.datatypes.store.PageOperation;
 import io.murmur.datatypes.tree.CollectionId;
+import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.TreeShape;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class EventLoopPages implements Function<Key, PageContext> {
 
     private static final int MAX_LOOKUPS = 1000;
+    private static final int MAX_ELEMENTS_PER_COMMAND = 10_000;
 
     private final PageOperation operation;
     private int lookups;
@@ -28,6 +30,8 @@ final class EventLoopPages implements Function<Key, PageContext> {
     public PageContext apply(Key key) {
         PageContext pages = operation.pages(key);
         return new PageContext() {
+            private long elements;
+
             @Override
             public TreeShape shape() {
                 return pages.shape();
@@ -35,10 +39,12 @@ final class EventLoopPages implements Function<Key, PageContext> {
 
             @Override
             public byte @Nullable [] page(PageName name) {
-                if (++lookups > MAX_LOOKUPS) {
+                byte[] content = pages.page(name);
+                elements += content == null ? 0 : Page.elementCount(content);
+                if (++lookups > MAX_LOOKUPS || elements > MAX_ELEMENTS_PER_COMMAND) {
                     throw new StagedKeyspace.WorkerNeeded();
                 }
-                return pages.page(name);
+                return content;
             }
 
             @Override

@@ -26,6 +26,7 @@ class PagedKeyCommandsTest {
     @CsvSource({
         "list, quicklist, RPUSH key #, LRANGE key 0 -1",
         "hash, hashtable, HSET key # v#, HMGET key 1 50 100 0",
+        "stream, stream, XADD key #-0 f v, XRANGE key - +",
         "set, hashtable, SADD key #, SORT key",
         "zset, skiplist, ZADD key # m#, ZRANGE key 0 -1 WITHSCORES"
     })
