@@ -177,6 +177,11 @@ final class Nodes implements AutoCloseable {
         return sizeOf(folder.resolve(LocalCluster.name(node)).toFile());
     }
 
+    /** Returns the total size, in bytes, of a node's SSTables. */
+    long tableBytes(int node) {
+        return sizeOf(folder.resolve(LocalCluster.name(node)).resolve("tables").toFile());
+    }
+
     /** Unlike {@code Files.walk}, tolerates files that a compaction deletes concurrently. */
     private static long sizeOf(File file) {
         File[] children = file.listFiles();

@@ -1,5 +1,8 @@
 package io.murmur.testing.system;
 
+import java.util.stream.IntStream;
+import io.murmur.model.TypedValue;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -62,6 +65,7 @@ class RollingUpgradeTest {
     private final String[] classPaths = new String[NODES + 1];
     private final Map<String, Process> workers = new LinkedHashMap<>();
     private int listedKeys;
+private int collectionSize;
     private final LocalCluster cluster =
             new LocalCluster(FOLDER, 26_190, NODES, NODES + 1, FLAGS, JVM_FLAGS, new LocalCluster.Hosts() {
                 @Override
@@ -97,11 +101,13 @@ class RollingUpgradeTest {
         startWorker("old-client", previous);
         startWorker("new-client", CURRENT);
         awaitProgress();
+assertCollectionsGrow(0, false);
 
-        restart(0, CURRENT);
+restart(0, CURRENT);
         if (isVersionRaised) {
             assertThat(murmur(0, "upgrade", "status")).contains(release.version(), "next: upgrade b, c");
             assertThat(murmur(1, "upgrade", "finalize")).contains("not supported by 'b', 'c'");
+assertRejectsNewCommands();
         }
         // The previous release must read a ring that this build has proposed and stored.
         murmur(0, "cache", "create", "added", "--ttl", "1h");
@@ -119,7 +125,9 @@ class RollingUpgradeTest {
         assertThat(murmur(0, "upgrade", "status")).contains("no upgrade to finalize");
         for (int node = 0; node < NODES; node++) {
             assertCountsAndMatchesKeys(node);
-        }
+assertCollectionsGrow(node, true);
+}
+assertAcceptsNewCommands();
         assertContendedTransactionsAreExact("finalized");
         startWorker("late-old-client", previous);
         if (isVersionRaised) {
@@ -218,7 +226,8 @@ class RollingUpgradeTest {
         stopNode(node);
         startAndAwaitHealthy(node, classPath);
         assertCountsAndMatchesKeys(node);
-        awaitProgress();
+assertCollectionsGrow(node, false);
+awaitProgress();
     }
 
     /** Replicas count keys and match patterns only since cluster version 3. The workers do not use this database. */
@@ -229,6 +238,51 @@ class RollingUpgradeTest {
             redis.set("listed:" + listedKeys, "value");
             assertThat(redis.dbsize()).isEqualTo(listedKeys);
             assertThat(redis.keys("*:" + listedKeys)).containsExactly("listed:" + listedKeys);
+        }
+    }
+
+    /** Adds to a large collection of each type, and checks its elements and its stored format. */
+    private void assertCollectionsGrow(int node, boolean isPaged) {
+        int previousSize = collectionSize;
+        collectionSize += 3;
+        List<String> all = IntStream.range(0, collectionSize).mapToObj("%02000d"::formatted).toList();
+        try (RedisClient client = RedisClient.create("redis://127.0.0.1:" + cluster.respPort(node) + "/8");
+                MurmurClient java = MurmurClient.builder().seed(cluster.address(node)).requestTimeout(Duration.ofSeconds(10)).build()) {
+            RedisCommands<String, String> redis = client.connect().sync();
+            for (String element : all.subList(previousSize, collectionSize)) {
+                redis.rpush("list", element);
+                redis.hset("hash", element, "value");
+                redis.sadd("set", element);
+                redis.zadd("zset", 1, element);
+            }
+            assertThat(redis.lrange("list", 0, -1)).isEqualTo(all);
+            assertThat(redis.hkeys("hash")).containsExactlyInAnyOrderElementsOf(all);
+            assertThat(redis.smembers("set")).containsExactlyInAnyOrderElementsOf(all);
+            assertThat(redis.zrange("zset", 0, -1)).isEqualTo(all);
+            for (String key : List.of("list", "hash", "set", "zset")) {
+                byte[] stored = java.cache("default.db8", Codec.string(), Codec.raw()).get(key).orElseThrow();
+                assertThat(TypedValue.isPaged(stored)).as(key).isEqualTo(isPaged);
+            }
+        }
+    }
+
+    private void assertRejectsNewCommands() {
+        try (RedisClient client = RedisClient.create("redis://127.0.0.1:" + cluster.respPort(0) + "/8")) {
+            RedisCommands<String, String> redis = client.connect().sync();
+            assertThatThrownBy(() -> redis.xadd("stream", "field", "value")).hasMessageContaining("finalize");
+            assertThatThrownBy(() -> redis.msetnx(Map.of("a", "1", "b", "1"))).hasMessageContaining("CROSSSLOT");
+            assertThat(redis.exists("stream", "a", "b")).isZero();
+        }
+    }
+
+    private void assertAcceptsNewCommands() {
+        try (RedisClient client = RedisClient.create("redis://127.0.0.1:" + cluster.respPort(0) + "/8")) {
+            RedisCommands<String, String> redis = client.connect().sync();
+            redis.xadd("stream", "field", "value");
+            assertThat(redis.xlen("stream")).isOne();
+            assertThat(redis.msetnx(Map.of("a", "1", "b", "1"))).isTrue();
+            redis.rename("list", "renamed");
+            assertThat(redis.lrange("renamed", 0, -1)).hasSize(collectionSize);
         }
     }
 

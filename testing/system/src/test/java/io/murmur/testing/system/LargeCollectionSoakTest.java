@@ -1,0 +1,90 @@
+package io.murmur.testing.system;
+
+import java.util.ArrayList;
+import org.awaitility.Awaitility;
+import java.util.Base64;
+import java.util.concurrent.Callable;
+import java.util.Collections;
+import java.time.Duration;
+import java.io.IOException;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.Random;
+import io.lettuce.core.RedisClient;
+import io.lettuce.core.api.sync.RedisCommands;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Timeout;
+import static org.assertj.core.api.Assertions.assertThat;
+/**
+ * Stores a list of ten million elements and 1 GiB on nodes with 256 MiB of heap. {@code -Delements=N} changes the size;
+ * use a multiple of 1,000.
+ */
+@Tag("soak")
+class LargeCollectionSoakTest {
+
+    private static final int ELEMENTS = Integer.getInteger("elements", 10_000_000);
+    private static final int ELEMENT_BYTES = 108;
+    private static final long BYTES = (long) ELEMENTS * ELEMENT_BYTES;
+    private static final int BATCH = 1000;
+    private static final String KEY = "large";
+
+    @Test
+    @Timeout(value = 60, unit = TimeUnit.MINUTES)
+    void listSurvivesRestartAndRebalancingAndDeletionFreesTheDisk() throws Exception {
+        try (Nodes nodes = Nodes.start("large-collection", 26_790);
+                RedisClient client = RedisClient.create("redis://" + nodes.redisAddresses().getFirst())) {
+            try (var connection = client.connect()) {
+                for (int first = 0; first < ELEMENTS; first += BATCH) {
+                    assertThat(connection.sync().rpush(KEY, batch(first).toArray(String[]::new))).isEqualTo(first + BATCH);
+                }
+            }
+            for (int node = 0; node < Nodes.FOUNDERS; node++) {
+                nodes.whileKilled(node, () -> {});
+            }
+            nodes.awaitReady();
+            RedisCommands<String, String> redis = client.connect().sync();
+            assertComplete(redis);
+
+            nodes.startNewcomer();
+            await("the newcomer has joined", () -> hasStableMembers(nodes, Nodes.FOUNDERS + 1));
+            nodes.requestLeave(2);
+            await("a founder has left", () -> hasStableMembers(nodes, Nodes.FOUNDERS));
+            nodes.whileKilled(1, () -> assertComplete(redis));
+
+            List<Integer> replicas = List.of(0, 1, Nodes.NEWCOMER);
+            await("the list is in SSTables", () -> replicas.stream().allMatch(node -> nodes.tableBytes(node) > BYTES / 2));
+            assertThat(redis.dbsize()).isOne();
+            assertThat(redis.del(KEY)).isOne();
+            await("the disk is free", () -> replicas.stream().allMatch(node -> nodes.tableBytes(node) < BYTES / 4));
+        }
+    }
+
+    private static boolean hasStableMembers(Nodes nodes, int count) throws IOException, InterruptedException {
+        JsonNode status = nodes.clusterStatus(0);
+        return !status.hasNonNull("change") && Collections.frequency(status.path("nodes").findValuesAsText("role"), "member") == count;
+    }
+
+    private static void assertComplete(RedisCommands<String, String> redis) {
+        assertThat(redis.llen(KEY)).isEqualTo(ELEMENTS);
+        for (int first = 0; first < ELEMENTS; first += BATCH) {
+            assertThat(redis.lrange(KEY, first, first + BATCH - 1L)).isEqualTo(batch(first));
+        }
+    }
+
+    private static List<String> batch(int first) {
+        Random random = new Random(first);
+        byte[] bytes = new byte[ELEMENT_BYTES / 4 * 3];
+        List<String> elements = new ArrayList<>();
+        while (elements.size() < BATCH) {
+            random.nextBytes(bytes);
+            elements.add(Base64.getEncoder().encodeToString(bytes));
+        }
+        return elements;
+    }
+
+    private static void await(String description, Callable<Boolean> condition) {
+        Awaitility.await(description).pollInSameThread().atMost(Duration.ofMinutes(15)).until(condition);
+    }
+}
