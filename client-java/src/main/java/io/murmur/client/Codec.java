@@ -53,7 +53,8 @@ public interface Codec<T> {
 
     /**
      * Returns a codec for raw stored values, including Redis hashes, sets and lists. Use it to copy values between
-     * caches.
+     * caches. The raw value of a stream or of a collection above 4 KiB only refers to its elements, and
+     * cannot be written.
      */
     static Codec<byte[]> raw() {
         return RawCodec.INSTANCE;

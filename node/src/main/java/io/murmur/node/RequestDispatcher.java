@@ -1,5 +1,8 @@
 package io.murmur.node;
 
+import io.murmur.engine.Engine;
+import io.murmur.node.transfer.TransferHandler;
+import io.murmur.node.transfer.TransferRequest;
 import io.murmur.engine.Receiver;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -15,10 +18,13 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Dispatches cache management requests to {@link CacheAdmin}, and all other messages to the engine. */
+/**
+ * Dispatches cache management requests to {@link CacheAdmin}, page transfers to a {@link TransferHandler}, and all other
+ * messages to the engine.
+ */
 final class RequestDispatcher implements Receiver {
 
-    private final Receiver engine;
+    private final Engine engine;
     private final CacheAdmin caches;
     private final BiConsumer<ClientRequest, ClientReply> onReply;
 
@@ -27,7 +33,7 @@ final class RequestDispatcher implements Receiver {
      *
      * @param onReply called with each request that the engine has handled, before the reply is sent to the client
      */
-    RequestDispatcher(Receiver engine, CacheAdmin caches, BiConsumer<ClientRequest, ClientReply> onReply) {
+    RequestDispatcher(Engine engine, CacheAdmin caches, BiConsumer<ClientRequest, ClientReply> onReply) {
 
         this.engine = engine;
         this.caches = caches;
@@ -46,7 +52,11 @@ final class RequestDispatcher implements Receiver {
 
     @Override
     public void call(ClientRequest request, long sinceNanos, Executor callerLoop, Consumer<ClientReply> reply) {
-        if (!(request instanceof ClientRequest.ManageCache manage)) {
+        if (request instanceof ClientRequest.Change change && TransferRequest.isKey(change.key())) {
+new TransferHandler(engine, change, callerLoop, reply).start(sinceNanos);
+return;
+}
+if (!(request instanceof ClientRequest.ManageCache manage)) {
             engine.call(request, sinceNanos, callerLoop, response -> {
                 onReply.accept(request, response);
                 reply.accept(response);

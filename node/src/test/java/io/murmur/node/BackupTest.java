@@ -82,7 +82,7 @@ class BackupTest {
     }
 
     /** Starts nodes a, b and c, and waits until a knows all HTTP ports through gossip, because a backup needs them. */
-    private TestCluster threeNodes() throws Exception {
+    static TestCluster threeNodes(Path folder) throws Exception {
         TestCluster cluster = TestCluster.started(folder.resolve("first"), "a", "b", "c");
         Await.until(
                 "node a knows all HTTP ports",
@@ -106,7 +106,7 @@ class BackupTest {
         AtomicInteger acknowledged = new AtomicInteger();
         Instant start = Instant.now();
         int before;
-        try (TestCluster cluster = threeNodes();
+        try (TestCluster cluster = threeNodes(folder);
                 MurmurClient client = cluster.client();
                 RespClient redis = new RespClient(cluster.node("b").respPort())) {
             assertThat(runCli(cluster.node("a"), "cache", "create", "orders", "--ttl", "1h"))
@@ -198,7 +198,7 @@ class BackupTest {
 
     @Test
     void backupDuringTransferTransactionsPreservesTotalBalance() throws Exception {
-        try (TestCluster cluster = threeNodes();
+        try (TestCluster cluster = threeNodes(folder);
                 RespClient redis = new RespClient(cluster.node("b").respPort())) {
             transfer(redis);
             FutureTask<Integer> backup = new FutureTask<>(() -> createBackup(cluster.node("a")));
@@ -272,7 +272,7 @@ class BackupTest {
 
     @Test
     void backupToleratesMinorityOfReplicasDown() throws Exception {
-        try (TestCluster cluster = threeNodes()) {
+        try (TestCluster cluster = threeNodes(folder)) {
             cluster.stop("c");
             assertThat(createBackup(cluster.node("a"))).as(err.toString()).isZero();
             assertThat(out.toString()).contains("skipped node c: ").contains("2 nodes");
@@ -419,8 +419,8 @@ class BackupTest {
     }
 
     @Test
-    void importRejectsCorruptDumpAndSkipsOversizedSet() throws Exception {
-        int members = (1 << 20) + 1;
+    void importRejectsCorruptDumpAndSkipsSetWithDuplicates() throws Exception {
+        int members = 100_000;
         // RDB version 9: a string, a set of empty members, a string, the EOF marker and checksum 0 (disabled).
         byte[] dump = ByteBuffer.allocate(members + 36)
                 .put("REDIS0009\0\1a\1x\2\1s\200".getBytes(StandardCharsets.ISO_8859_1))
@@ -441,7 +441,7 @@ class BackupTest {
 
             Files.write(file, dump);
             assertThat(runCli(cluster.node("a"), "import", file.toString())).isEqualTo(1);
-            assertThat(err.toString()).contains("'s': a value with more than 1048576 elements");
+            assertThat(err.toString()).contains("'s': ERR Bad data format");
             assertThat(out.toString()).contains("2 keys were written");
             assertThat(redis.run("MGET a b")).isEqualTo("[\"x\", \"y\"]");
         }

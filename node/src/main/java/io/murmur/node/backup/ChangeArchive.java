@@ -1,5 +1,10 @@
 package io.murmur.node.backup;
 
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.nio.file.Path;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -106,15 +111,33 @@ public final class ChangeArchive {
             return !segments.isEmpty() && segments.getFirst().startsSnapshot();
         }
 
-        /** Applies the segments in order, after all earlier writes of {@code writer} have completed. */
-        public void writeTo(BulkEntryWriter writer) throws IOException, InterruptedException {
-            for (ChangeSegment segment : segments) {
-                writer.finish();
-                for (ChangeSegment.State state : segment.read().states()) {
-                    writer.replace(cache, state.key(), state.value(), state.expiresAtMillis());
-                }
-            }
-        }
+        /**
+         * Applies the segments in order, after all earlier writes of {@code writer} have completed. Writes only the last
+         * state of each paged collection.
+         *
+         * @param tempFolder a directory with space for the archived pages of those collections
+         */
+public void writeTo(BulkEntryWriter writer, PageSource backup, Path tempFolder) throws IOException, InterruptedException {
+ Map<ByteBuffer, ChangeSegment.State> paged = new LinkedHashMap<>();
+ for (ChangeSegment segment : segments) {
+  writer.finish();
+  for (ChangeSegment.State state : segment.read().states()) {
+   if (state.root() == null) {
+    paged.remove(ByteBuffer.wrap(state.key()));
+    writer.replace(cache, state, PageSource.NONE);
+   } else {
+    paged.put(ByteBuffer.wrap(state.key()), state);
+   }
+  }
+ }
+ try (ArchivedPages pages = new ArchivedPages(tempFolder, backup)) {
+  paged.values().forEach(state -> pages.want(Objects.requireNonNull(state.root())));
+  pages.extract(segments);
+  for (ChangeSegment.State state : paged.values()) {
+   writer.replace(cache, state, pages);
+  }
+ }
+}
     }
 
     /**

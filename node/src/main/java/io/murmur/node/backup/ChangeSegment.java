@@ -1,5 +1,10 @@
 package io.murmur.node.backup;
 
+import java.nio.ByteBuffer;
+import io.murmur.datatypes.tree.Page;
+import io.murmur.datatypes.tree.PageName;
+import io.murmur.datatypes.tree.StoredRoot;
+import io.murmur.model.TypedValue;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -36,6 +41,10 @@ public record ChangeSegment(
 
     private static final int FORMAT = 1;
 
+    /** Adds the pages of large collections. Only segments with roots or pages use it, which need cluster version 3. */
+    private static final int PAGED_FORMAT = 2;
+
+
     private static final Pattern NAME = Pattern.compile("(\\d{12})-(\\d{1,15})-(\\d{1,15})(-all)?\\.gz");
 
     /**
@@ -43,9 +52,20 @@ public record ChangeSegment(
      *
      * @param value the value in its stored encoding, or null if the key was removed
      */
-    record State(byte[] key, byte @Nullable [] value, long expiresAtMillis) {}
+    record State(byte[] key, byte @Nullable [] value, long expiresAtMillis) {
 
-    record Content(String position, Collection<State> states) {}
+ /** Returns the value if it is the root of a paged collection, and otherwise null. */
+ @Nullable StoredRoot root() {
+   return value != null && TypedValue.isPaged(value) ? StoredRoot.of(value) : null;
+ }
+}
+
+    /**
+     * The content of a segment.
+     *
+     * @param pages the new pages of the roots in this or a later segment, children before their parents
+     */
+    record Content(String position, Collection<State> states, List<Page> pages) {}
 
     static Optional<ChangeSegment> parseName(ChangeArchive archive, String name) {
         Matcher parts = NAME.matcher(name);
@@ -87,8 +107,16 @@ public record ChangeSegment(
     void write(Content content) throws IOException {
         ByteArrayOutputStream compressed = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(new GZIPOutputStream(compressed)))) {
-            out.writeByte(FORMAT);
-            write(out, content.position.getBytes(StandardCharsets.UTF_8));
+            boolean isPaged = !content.pages.isEmpty() || content.states.stream().anyMatch(state -> state.root() != null);
+out.writeByte(isPaged ? PAGED_FORMAT : FORMAT);
+write(out, content.position.getBytes(StandardCharsets.UTF_8));
+if (isPaged) {
+ out.writeInt(content.pages.size());
+ for (Page page : content.pages) {
+  out.write(page.name().bytes());
+  write(out, page.content());
+ }
+}
             for (State state : content.states) {
                 write(out, state.key);
                 out.writeBoolean(state.value != null);
@@ -117,23 +145,27 @@ public record ChangeSegment(
                 InputStream decompressed = new GZIPInputStream(compressed)) {
             DataInputStream in = new DataInputStream(new ByteArrayInputStream(decompressed.readAllBytes()));
             format = in.readUnsignedByte();
-            if (format == FORMAT) {
+            if (format == FORMAT || format == PAGED_FORMAT) {
                 String position = new String(in.readNBytes(in.readInt()), StandardCharsets.UTF_8);
-                List<State> states = new ArrayList<>();
+                List<Page> pages = new ArrayList<>();
+for (int left = format == PAGED_FORMAT ? in.readInt() : 0; left > 0; left--) {
+ pages.add(new Page(PageName.read(ByteBuffer.wrap(in.readNBytes(PageName.BYTES))), in.readNBytes(in.readInt())));
+}
+List<State> states = new ArrayList<>();
                 while (in.available() > 0) {
                     states.add(new State(
                             in.readNBytes(in.readInt()),
                             in.readBoolean() ? in.readNBytes(in.readInt()) : null,
                             in.readLong()));
                 }
-                return new Content(position, states);
+                return new Content(position, states, pages);
             }
         } catch (BackupStore.Unavailable e) {
             throw e;
         } catch (IOException e) {
             throw new IOException(location() + " is damaged", e);
         }
-        throw new IOException(location() + " has format " + format + ", but this build reads only format " + FORMAT
+        throw new IOException(location() + " has format " + format + ", but this build reads only formats up to " + PAGED_FORMAT
                 + "; use the build that wrote it, which is " + (format > FORMAT ? "newer" : "older"));
     }
 }

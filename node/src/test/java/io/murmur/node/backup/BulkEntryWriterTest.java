@@ -1,5 +1,6 @@
 package io.murmur.node.backup;
 
+import io.murmur.model.ring.ClusterVersion;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.client.MurmurClient;
@@ -19,12 +20,12 @@ class BulkEntryWriterTest {
         byte[] bytes = {'a'};
         try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c")) {
             MurmurClient client = cluster.client();
-            BulkEntryWriter writer = new BulkEntryWriter(client);
+            BulkEntryWriter writer = new BulkEntryWriter(client, ClusterVersion.V3);
             client.close();
-            writer.write("default", bytes, bytes, Cell.NEVER);
+            writer.write("default", bytes, bytes, Cell.NEVER, PageSource.NONE);
             assertThatThrownBy(writer::finish).isInstanceOf(IOException.class);
 
-            assertThatThrownBy(() -> writer.write("default", bytes, bytes, Cell.NEVER))
+            assertThatThrownBy(() -> writer.write("default", bytes, bytes, Cell.NEVER, PageSource.NONE))
                     .isInstanceOf(IOException.class);
 
             assertThatThrownBy(writer::finish).isInstanceOf(IOException.class);

@@ -27,7 +27,7 @@ class ChangeArchiveTest {
                 Instant.ofEpochSecond(completeUntil),
                 startsSnapshot));
         saved.getLast()
-                .write(new ChangeSegment.Content("position", List.of(new ChangeSegment.State(new byte[9], null, 0))));
+                .write(new ChangeSegment.Content("position", List.of(new ChangeSegment.State(new byte[9], null, 0)), List.of()));
         return Path.of(saved.getLast().location());
     }
 

@@ -1,5 +1,6 @@
 package io.murmur.node.net;
 
+import io.murmur.model.ReservedKey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.Key;
@@ -57,6 +58,17 @@ class AuthorizationTest {
     }
 
     @Test
+void pageTransferRequiresAdminPermission() {
+assertThat(transfer("own")).isEqualTo(Authorization.ALLOWED);
+assertThat(transfer("writable")).isEqualTo(new Authorization.Denied(new ClientReply.One(1, 0, forbidden("admin", "writable"))));
+}
+
+private static Authorization transfer(String cache) {
+Key key = ReservedKey.of(cache, 0, "transfer ");
+return Authorization.of(new ClientRequest.Change(1, 1, 0, key, new AtomicOperation.GetAndPut(new byte[0], 0)), USER);
+}
+
+@Test
     void pollingForInvalidationsRequiresReadPermission() {
         assertThat(Authorization.of(new ClientRequest.GetInvalidations(1, 1, 0, "readable", 0, 0, 0), USER))
                 .isEqualTo(Authorization.ALLOWED);

@@ -155,7 +155,11 @@ public final class CallLimits {
         if (TypedValue.isReserved(value) && !TypedValue.isCollection(value)) {
             return new Failure.BadRequest("value starts with a prefix reserved for non-string types; prepend a byte");
         }
-        Failure rejection = rejection(value);
+        if (TypedValue.isPaged(value)) {
+return new Failure.BadRequest("the raw value of a stream or a large collection lacks its elements;"
++ " copy the key with COPY, or with DUMP and RESTORE");
+}
+Failure rejection = rejection(value);
         return rejection == null ? rejection(timeToLiveMillis) : rejection;
     }
 

@@ -69,6 +69,11 @@ public record ExpiringValue(byte[] bytes, long expiresAtMillis) {
                 .array();
     }
 
+    /** Returns the root header for the union of two hashes, sets, sorted sets or lists, whose keys have no TTL. */
+    public static byte[] mergeRootHeaders(byte[] first, byte[] second) {
+        return first.length == 0 || second.length == 0 ? NO_TIMES : rootHeader(Math.max(ByteBuffer.wrap(first).getLong(), ByteBuffer.wrap(second).getLong()));
+    }
+
     /** Returns the header for the root of a paged hash or set. {@link #of} fills in the key's expiry time. */
     static byte[] rootHeader(long lastElementExpiresAtMillis) {
         return lastElementExpiresAtMillis == Cell.NEVER ? NO_TIMES : times(lastElementExpiresAtMillis, Cell.NEVER);

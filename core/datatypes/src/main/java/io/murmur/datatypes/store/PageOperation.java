@@ -1,5 +1,7 @@
 package io.murmur.datatypes.store;
 
+import java.util.ArrayList;
+import java.util.concurrent.CancellationException;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.TransactionFunction;
@@ -208,6 +210,23 @@ public final class PageOperation {
             Key key, List<PageName> names, long deadlineNanos, Consumer<CasOutcome<List<Page>>> callback) {
         PageRequests requests = requests(deadlineNanos);
         reportResult(requests, requests.readFirst(key, names, Limits.VALUE_CEILING_BYTES), callback);
+    }
+
+    /**
+     * Like {@link #readPages}, but omits missing pages, keeps no order, and never exceeds {@code maxBytes}.
+     */
+    public void readSomePages(Key key, List<PageName> names, int maxBytes, long deadlineNanos, Consumer<CasOutcome<List<Page>>> callback) {
+        PageRequests requests = requests(deadlineNanos);
+        List<Page> pages = new ArrayList<>();
+        long[] bytes = {0};
+        CompletableFuture<Void> read = requests.read(key.cache(), names, page -> {
+            bytes[0] += page.content().length;
+            if (bytes[0] <= maxBytes) {
+pages.add(page);
+}
+}, () -> bytes[0] > maxBytes);
+reportResult(requests, read.thenApply(done -> pages),
+                callback);
     }
 
     /**

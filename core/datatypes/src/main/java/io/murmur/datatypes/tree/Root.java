@@ -64,7 +64,11 @@ public final class Root {
         this.header = header;
     }
 
-    public PagedTree tree(int index) {
+    public int treeCount() {
+return trees.size();
+}
+
+public PagedTree tree(int index) {
         return trees.get(index);
     }
 

@@ -123,7 +123,11 @@ final class AdminHttpClient {
         return get(address, "/ring", REQUEST_TIMEOUT);
     }
 
-    /** Raises the cluster version, and returns the node's response. */
+    int clusterVersion() throws IOException, InterruptedException {
+return ring().path("clusterVersion").asInt();
+}
+
+/** Raises the cluster version, and returns the node's response. */
     JsonNode finalizeUpgrade() throws IOException, InterruptedException {
         return post(address, "/upgrade/finalize", JSON.createObjectNode());
     }

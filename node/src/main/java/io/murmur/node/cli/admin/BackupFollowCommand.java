@@ -83,7 +83,7 @@ final class BackupFollowCommand implements Callable<Integer> {
     private void follow(MurmurClient client, BackupRepository backups, List<String> caches) throws IOException {
         for (String cache : caches) {
             if (!archivers.containsKey(cache)) {
-                archivers.put(cache, new ChangeArchiver(client, backups.changes(cache)));
+                archivers.put(cache, new ChangeArchiver(client, backups.changes(cache), this::warn));
                 spec.commandLine().getOut().println("following cache '" + cache + "'");
             }
         }

@@ -1,5 +1,6 @@
 package io.murmur.node.cli.admin;
 
+import io.murmur.node.backup.PageSource;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.client.MurmurClient;
@@ -80,8 +81,8 @@ final class BackupRestoreCommand implements Callable<Integer> {
     @Option(
             names = "--temp-folder",
             paramLabel = "FOLDER",
-            description = "directory for SSTables downloaded from S3; needs space for the whole backup (default:"
-                    + " ${DEFAULT-VALUE})")
+            description = "directory for SSTables downloaded from S3, and for large collections with --to;"
++ " needs space for the whole backup (default: ${DEFAULT-VALUE})")
     private Path tempDirectory = Path.of(System.getProperty("java.io.tmpdir"));
 
     @Override
@@ -110,7 +111,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
         backups.read(backup, tempDirectory, tables -> {
             createMissingCaches(backup);
             try (MurmurClient client = node.client()) {
-                BulkEntryWriter writer = new BulkEntryWriter(client);
+                BulkEntryWriter writer = new BulkEntryWriter(client, node.clusterVersion());
                 tables.forEach(entry -> {
                     if (!isRestored(entry.key(), startedOver)) {
                         return;
@@ -122,12 +123,12 @@ final class BackupRestoreCommand implements Callable<Integer> {
                                 entry.key().cache(),
                                 entry.key().bytes(),
                                 TagEnvelope.unwrap(value).value(),
-                                value.expiresAtMillis(),
+                                value.expiresAtMillis(), PageSource.of(tables, entry.key().cache()),
                                 tags.stream().map(TagGeneration::tag).toArray(String[]::new));
                     }
                 });
                 for (ChangeArchive.Replay replay : replays) {
-                    replay.writeTo(writer);
+                    replay.writeTo(writer, PageSource.of(tables, replay.cache()), tempDirectory);
                 }
                 written[0] = writer.finish();
                 rejections[0] = writer.rejectionSummary();

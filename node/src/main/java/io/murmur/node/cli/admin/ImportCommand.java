@@ -1,5 +1,7 @@
 package io.murmur.node.cli.admin;
 
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.node.backup.RdbImporter;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
@@ -30,6 +32,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** Implements {@code murmur import}: loads a Redis or Valkey RDB file into a cache. */
@@ -47,6 +50,8 @@ public final class ImportCommand implements Callable<Integer> {
 
     /** Redis' maximum string size. */
     private static final int MAX_VALUE_BYTES = 512 << 20;
+
+private static final int PART_BYTES = 8 << 20;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -68,27 +73,35 @@ public final class ImportCommand implements Callable<Integer> {
                     + " databases 0 to 15, each into the same database of --cache)")
     private @Nullable Long database;
 
-    @Mixin
+    @Option(names = "--temp-folder", paramLabel = "FOLDER", description = "directory for sorting; needs twice the size of the largest collection (default:"
++ " ${DEFAULT-VALUE})")
+private Path tempDirectory = Path.of(System.getProperty("java.io.tmpdir"));
+
+@Mixin
     private AdminHttpClient node = new AdminHttpClient();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        PrintWriter out = spec.commandLine().getOut();
+        if (!Files.isDirectory(tempDirectory) || !Files.isWritable(tempDirectory)) {
+throw new ParameterException(spec.commandLine(), "--temp-folder must be a writable directory, not " + tempDirectory);
+}
+PrintWriter out = spec.commandLine().getOut();
         Map<Long, Long> skippedByDatabase = new TreeMap<>();
         Set<String> databases = new TreeSet<>();
         long written;
         Map<String, Long> skipped;
         @Nullable String rejections;
         node.cache(cache);
-        check();
+        int clusterVersion = node.clusterVersion();
+long partBytes = clusterVersion >= ClusterVersion.V3 ? PART_BYTES : Long.MAX_VALUE;
+check(partBytes);
         try (InputStream in = open();
                 MurmurClient client = node.client()) {
-            BulkEntryWriter writer = new BulkEntryWriter(client);
-            PageContext flat = new MemoryPages(TreeShape.DEFAULT.withoutPaging(), () -> {
-                throw new IllegalStateException("a flat collection has no id");
-            });
-            RdbFile dump = new RdbFile(in, MAX_VALUE_BYTES);
-            dump.forEach(
+            BulkEntryWriter writer = new BulkEntryWriter(client, clusterVersion);
+            
+            RdbFile dump = new RdbFile(in, MAX_VALUE_BYTES, partBytes);
+try (RdbImporter importer = new RdbImporter(writer, tempDirectory)) {
+dump.forEach(
                     (from, key, value, expiresAtMillis) -> {
                         String target = target(from);
                         if (target == null) {
@@ -98,22 +111,21 @@ public final class ImportCommand implements Callable<Integer> {
                         if (!target.equals(cache) && databases.add(target)) {
                             create(client, target);
                         }
-                        try {
-                            ExpiringValue stored =
-                                    ExpiringValue.of(RdbValueConverter.fromRedis(value, flat), expiresAtMillis);
-                            writer.write(target, key, stored.bytes(), stored.expiresAtMillis());
-                        } catch (CommandException e) {
-                            writer.recordRejected(key, String.valueOf(e.getMessage()));
-                        }
-                    },
-                    (from, key, reason) -> {
+                        importer.write(target, key, value, expiresAtMillis);
+}, (from, part) -> {
+if (target(from) != null) {
+importer.addPart(part);
+}
+}, (from, key, reason) -> {
+importer.discardParts();
                         if (target(from) != null) {
                             writer.recordRejected(key, reason);
                         } else {
                             skippedByDatabase.merge(from, 1L, Long::sum);
                         }
                     });
-            written = writer.finish();
+            }
+written = writer.finish();
             skipped = dump.skippedCounts();
             rejections = writer.rejectionSummary();
         }
@@ -155,14 +167,13 @@ public final class ImportCommand implements Callable<Integer> {
      * Validates the whole file before importing, because its checksum is at the end. A pipe can be read only once, so
      * it is not validated.
      */
-    private void check() throws IOException, InterruptedException {
+    private void check(long partBytes) throws IOException, InterruptedException {
         if (!Files.isReadable(file) || Files.isDirectory(file)) {
             throw new IOException("cannot read " + file + ": not a file, or permission denied");
         }
         if (Files.isRegularFile(file)) {
             try (InputStream in = open()) {
-                new RdbFile(in, MAX_VALUE_BYTES)
-                        .forEach((from, key, value, expiresAtMillis) -> {}, (from, key, reason) -> {});
+                new RdbFile(in, MAX_VALUE_BYTES, partBytes).forEach((from, key, value, expiresAtMillis) -> {}, (from, part) -> {}, (from, key, reason) -> {});
             } catch (DumpException e) {
                 throw new IOException(
                         "nothing was written: " + file + " is damaged or unsupported: " + e.getMessage(), e);

@@ -24,7 +24,7 @@ public final class ChangeEventJson {
             return removed(key);
         }
         if (TypedValue.isCollection(stored)) {
-            return unreadable(key, "this key holds a hash, a set or a list");
+            return unreadable(key, "this key holds a hash, a set, a list or a stream");
         }
         ObjectNode line =
                 putBytes(putBytes(line("put"), "key", key), "value", stored).put("writtenAt", writtenAt.toString());

@@ -46,19 +46,20 @@ public final class RdbFile {
 
     private final ChecksumStream checksumStream;
     private final RdbReader in;
-    private final ValueReader values;
+    private final long partBytes;
     private final RdbSkipper skipper;
     private final Map<String, Long> skippedCounts = new TreeMap<>();
 
     /**
      * Creates a reader.
      *
-     * @param maxBytes the maximum size of one value, in bytes
+     * @param maxBytes the maximum size of one value or part, in bytes
+     * @param partBytes the approximate heap usage at which a collection is split into parts
      */
-    public RdbFile(InputStream file, int maxBytes) {
+    public RdbFile(InputStream file, int maxBytes, long partBytes) {
         this.checksumStream = new ChecksumStream(file);
         this.in = new RdbReader(checksumStream, maxBytes);
-        this.values = new ValueReader(in);
+        this.partBytes = partBytes;
         this.skipper = new RdbSkipper(in);
     }
 
@@ -66,7 +67,7 @@ public final class RdbFile {
     public interface EntryHandler {
 
         /**
-         * Accepts one entry.
+         * Accepts one entry. If parts have preceded it, the value is the last part.
          *
          * @param expiresAtMillis milliseconds since the Unix epoch, or {@link RedisValue.Field#NEVER}
          */
@@ -74,9 +75,14 @@ public final class RdbFile {
                 throws IOException, InterruptedException;
     }
 
-    /** Receives the keys that were rejected because their values have too many elements. */
+    /** Receives the leading parts of a large collection, each as a value of the collection's type. */
+public interface PartHandler {
+void accept(long database, RedisValue part) throws IOException;
+}
+
+/** Receives the keys that were rejected because their values have too many elements. */
     public interface RejectionHandler {
-        void accept(long database, byte[] key, String reason);
+        void accept(long database, byte[] key, String reason) throws IOException;
     }
 
     /** Returns the number of skipped items of each unsupported kind. */
@@ -89,7 +95,7 @@ public final class RdbFile {
      *
      * @throws DumpException if the file is corrupt or uses an unsupported format
      */
-    public void forEach(EntryHandler forEach, RejectionHandler onRejected) throws IOException, InterruptedException {
+    public void forEach(EntryHandler forEach, PartHandler onPart, RejectionHandler onRejected) throws IOException, InterruptedException {
         String magic = new String(in.readBytes(MAGIC_BYTES), US_ASCII);
         if (!magic.matches("REDIS(?!0000)\\d{4}|VALKEY\\d{3}")) {
             throw new DumpException("not a Redis or Valkey RDB file: it starts with '" + magic + "'");
@@ -147,7 +153,7 @@ public final class RdbFile {
                     byte[] key = in.readString();
                     RedisValue value = null;
                     try {
-                        value = value(type);
+                        value = value(type, database, onPart);
                     } catch (DumpException.TooManyElements e) {
                         onRejected.accept(database, key, String.valueOf(e.getMessage()));
                     } catch (DumpException e) {
@@ -163,7 +169,7 @@ public final class RdbFile {
         }
     }
 
-    private @Nullable RedisValue value(int type) throws IOException {
+    private @Nullable RedisValue value(int type, long database, PartHandler onPart) throws IOException {
         return switch (type) {
             case RdbType.STREAM, RdbType.STREAM_2, RdbType.STREAM_3, RdbType.STREAM_4, RdbType.STREAM_5 -> {
                 skipper.stream(type);
@@ -180,7 +186,7 @@ public final class RdbFile {
                 countSkipped("module values");
                 yield null;
             }
-            default -> values.read(type);
+            default -> new ValueReader(in, new ValueSplitter(in, partBytes, part -> onPart.accept(database, part))).read(type);
         };
     }
 

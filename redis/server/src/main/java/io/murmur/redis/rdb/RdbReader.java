@@ -37,7 +37,12 @@ final class RdbReader {
         bytesLeft = maxBytes;
     }
 
-    /** Reads an unsigned byte. */
+    /** Returns the size of the strings read since {@link #startValue}. */
+long valueBytes() {
+return maxBytes - bytesLeft;
+}
+
+/** Reads an unsigned byte. */
     int readByte() throws IOException {
         int next = in.read();
         if (next < 0) {

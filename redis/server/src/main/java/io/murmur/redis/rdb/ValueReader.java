@@ -1,5 +1,6 @@
 package io.murmur.redis.rdb;
 
+import java.util.function.Function;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.murmur.redis.rdb.RedisValue.Field;
@@ -27,8 +28,14 @@ final class ValueReader {
     private static final int PACKED = 2;
 
     private final RdbReader in;
+private final ValueSplitter splitter;
 
     ValueReader(RdbReader in) {
+this(in, ValueSplitter.none(in));
+}
+
+ValueReader(RdbReader in, ValueSplitter splitter) {
+this.splitter = splitter;
         this.in = in;
     }
 
@@ -38,7 +45,7 @@ final class ValueReader {
     }
 
     /**
-     * Reads the next value.
+     * Reads the next value, and returns its last or only part.
      *
      * @param type the value's RDB type byte
      * @throws DumpException if the value is corrupt or its type is unsupported
@@ -47,11 +54,11 @@ final class ValueReader {
         in.startValue();
         return switch (type) {
             case RdbType.STRING -> new RedisValue.Text(in.readString());
-            case RdbType.LIST -> new RedisValue.Elements(strings(1));
+            case RdbType.LIST -> counted(RedisValue.Elements::new, in::readString);
             case RdbType.LIST_IN_ZIPLIST -> new RedisValue.Elements(packed(Ziplist::read));
-            case RdbType.LIST_IN_ZIPLISTS -> new RedisValue.Elements(nodes(false));
-            case RdbType.LIST_IN_LISTPACKS -> new RedisValue.Elements(nodes(true));
-            case RdbType.SET -> members(strings(1));
+            case RdbType.LIST_IN_ZIPLISTS -> inGroups(RedisValue.Elements::new, () -> packed(Ziplist::read));
+            case RdbType.LIST_IN_LISTPACKS -> inGroups(RedisValue.Elements::new, this::listNode);
+            case RdbType.SET -> counted(ValueReader::members, in::readString);
             case RdbType.SET_IN_INTSET -> members(packed(Intset::read));
             case RdbType.SET_IN_LISTPACK -> members(packed(Listpack::read));
             case RdbType.EXPIRING_SET -> expiringSet();
@@ -60,7 +67,7 @@ final class ValueReader {
             case RdbType.SORTED_SET -> scored(true);
             case RdbType.SORTED_SET_IN_ZIPLIST -> scored(packed(Ziplist::read));
             case RdbType.SORTED_SET_IN_LISTPACK -> scored(packed(Listpack::read));
-            case RdbType.HASH -> hash(strings(PAIR));
+            case RdbType.HASH -> fields(() -> new Field(in.readString(), in.readString(), Field.NEVER));
             case RdbType.HASH_IN_ZIPMAP -> hash(packed(Zipmap::read));
             case RdbType.HASH_IN_ZIPLIST -> hash(packed(Ziplist::read));
             case RdbType.HASH_IN_LISTPACK -> hash(packed(Listpack::read));
@@ -81,36 +88,33 @@ final class ValueReader {
         };
     }
 
-    /** Reads a count, followed by {@code perEntry} strings per counted entry. */
-    private List<byte[]> strings(int perEntry) throws IOException {
-        return counted(perEntry, in::readString);
-    }
+    
 
     /** Reads one element from the input. */
     private interface ElementReader<T> {
         T read() throws IOException;
     }
 
-    /**
-     * Reads a count, followed by {@code perEntry} elements per entry. Consumes an oversized collection before rejecting
-     * it.
-     */
-    private <T> List<T> counted(int perEntry, ElementReader<T> next) throws IOException {
-        long count = in.readLength();
-        List<T> elements = new ArrayList<>();
-        for (long left = count; left > 0; left--) {
-            for (int i = 0; i < perEntry; i++) {
-                T element = next.read();
-                if (count <= ElementCollector.MAX_ELEMENTS) {
-                    elements.add(element);
-                }
-            }
-        }
-        if (count > ElementCollector.MAX_ELEMENTS) {
-            throw new DumpException.TooManyElements();
-        }
-        return elements;
-    }
+    /** Reads a count, followed by that many elements. */
+private <T> RedisValue counted(Function<List<T>, RedisValue> toValue, ElementReader<T> next) throws IOException {
+ return inGroups(toValue, () -> List.of(next.read()));
+}
+
+/** Reads a count, followed by that many groups of elements. Consumes an oversized part before rejecting it. */
+private <T> RedisValue inGroups(Function<List<T>, RedisValue> toValue, ElementReader<List<T>> next) throws IOException {
+ List<T> elements = new ArrayList<>();
+ for (long left = in.readLength(); left > 0; left--) {
+  splitter.splitIfFull(elements, toValue);
+  List<T> group = next.read();
+  if (elements.size() <= ElementCollector.MAX_ELEMENTS) {
+   elements.addAll(group);
+  }
+ }
+ if (elements.size() > ElementCollector.MAX_ELEMENTS) {
+  throw new DumpException.TooManyElements();
+ }
+ return toValue.apply(elements);
+}
 
     private List<byte[]> packed(PackedDecoder decoder) throws IOException {
         ElementCollector parts = new ElementCollector();
@@ -118,24 +122,13 @@ final class ValueReader {
         return parts.elements();
     }
 
-    private List<byte[]> nodes(boolean areListpacks) throws IOException {
-        List<ListNode> nodes = counted(1, () -> new ListNode(areListpacks ? in.readLength() : PACKED, in.readString()));
-        ElementCollector parts = new ElementCollector();
-        for (ListNode node : nodes) {
-            if (node.container == PLAIN) {
-                parts.add(node.bytes);
-            } else if (node.container != PACKED) {
-                throw DumpException.corrupt();
-            } else if (areListpacks) {
-                Listpack.read(node.bytes, parts);
-            } else {
-                Ziplist.read(node.bytes, parts);
-            }
-        }
-        return parts.elements();
-    }
-
-    private record ListNode(long container, byte[] bytes) {}
+    private List<byte[]> listNode() throws IOException {
+ long container = in.readLength();
+ if (container != PLAIN && container != PACKED) {
+  throw DumpException.corrupt();
+ }
+ return container == PLAIN ? List.of(in.readString()) : packed(Listpack::read);
+}
 
     // ---- sets
 
@@ -147,10 +140,10 @@ final class ValueReader {
     /** Reads a set with member expiry. Times are encoded as for a hash with field expiry. */
     private RedisValue expiringSet() throws IOException {
         long earliest = in.readNumber(Long.BYTES);
-        return new RedisValue.Members(counted(1, () -> {
+        return counted(RedisValue.Members::new, () -> {
             long expiresAtMillis = readRelativeTime(earliest);
             return new Member(in.readString(), expiresAtMillis);
-        }));
+});
     }
 
     /** Reads a listpack of (member, expiry time) pairs. A time of 0 means no expiry. */
@@ -168,10 +161,10 @@ final class ValueReader {
     // ---- sorted sets
 
     private RedisValue scored(boolean areBinary) throws IOException {
-        return new RedisValue.SortedMembers(counted(1, () -> {
+        return counted(RedisValue.SortedMembers::new, () -> {
             byte[] member = in.readString();
             return member(member, areBinary ? Double.longBitsToDouble(in.readNumber(Long.BYTES)) : readTextScore());
-        }));
+});
     }
 
     private double readTextScore() throws IOException {
@@ -258,7 +251,7 @@ final class ValueReader {
     }
 
     private RedisValue fields(ElementReader<Field> next) throws IOException {
-        return new RedisValue.Fields(counted(1, next));
+        return counted(RedisValue.Fields::new, next);
     }
 
     /** Reads a listpack of (field, value, expiry time) triples. A time of 0 means no expiry. */

@@ -31,13 +31,14 @@ final class RdbFileTest {
     private static Map<String, Long> read(byte[] file, Map<String, Long> skipped)
             throws IOException, InterruptedException {
         Map<String, Long> keys = new TreeMap<>();
-        RdbFile dump = new RdbFile(new ByteArrayInputStream(file), 1 << 20);
+        RdbFile dump = new RdbFile(new ByteArrayInputStream(file), 1 << 20, Long.MAX_VALUE);
         dump.forEach(
                 (database, key, value, expiresAtMillis) -> keys.put(
                         database + " " + new String(key, UTF_8) + " "
                                 + value.getClass().getSimpleName(),
                         expiresAtMillis),
-                (database, key, why) -> skipped.put(new String(key, UTF_8) + ": " + why, database));
+                (database, part) -> {},
+(database, key, why) -> skipped.put(new String(key, UTF_8) + ": " + why, database));
         skipped.putAll(dump.skippedCounts());
         return keys;
     }

@@ -1,0 +1,87 @@
+package io.murmur.node.backup;
+
+import io.murmur.datatypes.tree.CollectionId;
+import java.time.Duration;
+import java.io.IOException;
+import io.murmur.model.Key;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import io.murmur.client.MurmurClient;
+import io.murmur.datatypes.tree.Page;
+import io.murmur.datatypes.tree.PageName;
+import io.murmur.datatypes.tree.StoredRoot;
+import io.murmur.node.transfer.TransferClient;
+/**
+ * Downloads the pages that collections have gained since their previous download. Page numbers only grow, and a page's
+ * number exceeds those of its children, so one number per collection separates old subtrees from new ones. Not
+ * thread-safe. All methods block.
+ */
+final class PageDownloader {
+
+    /** A collection that is forgotten is downloaded in full after its next change. */
+    private static final int MAX_COLLECTIONS = 1 << 18;
+
+    /**
+     * How often a long download asks the cluster to keep the pages. A short one relies on the grace period of deleted
+     * pages, or else the garbage of a busy collection would never be deleted.
+     */
+    private static final Duration RETAIN_INTERVAL = Duration.ofSeconds(5);
+
+    private final MurmurClient client;
+    private final Sink sink;
+    private final LinkedHashMap<CollectionId, Long> firstNewNumbers = new LinkedHashMap<>();
+    private long retainedNanos;
+
+    /** Receives pages, children before their parents. */
+    interface Sink {
+        void add(Page page) throws IOException;
+    }
+
+    PageDownloader(MurmurClient client, Sink sink) {
+        this.client = client;
+        this.sink = sink;
+    }
+
+    /** Forgets all earlier downloads. */
+    void reset() {
+        firstNewNumbers.clear();
+    }
+
+    /** Downloads the new pages of a root that are not inline, and returns false if one is missing. */
+    boolean download(Key key, StoredRoot root) throws IOException {
+        retainedNanos = System.nanoTime();
+        long firstNew = firstNewNumbers.getOrDefault(root.id(), 0L);
+        if (!download(new TransferClient(client, key), root.walk().next(Integer.MAX_VALUE), firstNew)) {
+            return false;
+        }
+        firstNewNumbers.putLast(root.id(), root.inlinePages().stream().mapToLong(page -> page.name().number()).min().orElse(root.nextPageNumber()));
+        if (firstNewNumbers.size() > MAX_COLLECTIONS) {
+            firstNewNumbers.pollFirstEntry();
+        }
+        return true;
+    }
+
+    private boolean download(TransferClient source, List<PageName> subtrees, long firstNew) throws IOException {
+        LinkedHashSet<PageName> remaining = new LinkedHashSet<>(subtrees);
+        remaining.removeIf(name -> name.number() < firstNew);
+        int batchSize = TransferClient.MAX_READ_PAGES;
+        while (!remaining.isEmpty()) {
+            if (System.nanoTime() - retainedNanos > RETAIN_INTERVAL.toNanos()) {
+                source.retain(remaining.getFirst().collection());
+                retainedNanos = System.nanoTime();
+            }
+            List<Page> pages = source.read(remaining.stream().limit(batchSize).toList());
+            List<PageName> children = pages.stream().flatMap(page -> page.references().stream()).toList();
+            if (pages.isEmpty() || !download(source, children, firstNew)) {
+                return false;
+            }
+            for (Page page : pages) {
+                sink.add(page);
+                remaining.remove(page.name());
+            }
+            batchSize = Math.min(TransferClient.MAX_READ_PAGES, 2 * pages.size());
+        }
+        return true;
+    }
+}

@@ -1,0 +1,22 @@
+package io.murmur.node.backup;
+
+import io.murmur.storage.BackupSsTables;
+import io.murmur.model.Cell;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import io.murmur.datatypes.store.PageKeys;
+import io.murmur.datatypes.tree.PageName;
+/** Finds the saved pages of one cache. */
+public interface PageSource {
+
+    /** A source for roots whose pages are all inline. */
+    PageSource NONE = name -> null;
+
+    /** Returns a page's content, or null if it was not saved. Performs blocking I/O. */
+    byte @Nullable [] read(PageName name) throws IOException;
+
+    /** Returns the pages of a cache in a backup. */
+    static PageSource of(BackupSsTables tables, String cache) {
+        return name -> tables.get(PageKeys.of(cache, name)) instanceof Cell.Live live ? live.value() : null;
+    }
+}

@@ -1,0 +1,149 @@
+package io.murmur.node.transfer;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import io.murmur.protocol.AtomicOperation;
+import java.nio.ByteBuffer;
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.datatypes.tree.CollectionId;
+import java.util.function.Consumer;
+import io.murmur.datatypes.tree.DamagedCollectionException;
+import java.time.Duration;
+import io.murmur.engine.Engine;
+import java.util.concurrent.Executor;
+import io.murmur.protocol.Failure;
+import java.util.function.Function;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import io.murmur.model.Limits;
+import java.util.List;
+import io.murmur.protocol.wire.MalformedException;
+import org.jspecify.annotations.Nullable;
+import io.murmur.datatypes.tree.Page;
+import io.murmur.datatypes.tree.PageName;
+import io.murmur.datatypes.store.PageOperation;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.Slots;
+import io.murmur.datatypes.tree.StoredRoot;
+import io.murmur.node.transfer.TransferClient;
+import io.murmur.model.TypedValue;
+import com.google.common.base.Preconditions;
+import java.nio.BufferUnderflowException;
+
+/** Serves one {@link TransferRequest} on a node. Use it only on the event loop of the client's connection. */
+public final class TransferHandler {
+
+    /** How long {@link TransferRequest.Step#RETAIN} keeps pages. */
+    private static final Duration RETENTION = Duration.ofMinutes(1);
+
+    private static final int MAX_READ_BYTES = 4 << 20;
+    private static final byte[] EMPTY = {};
+
+    private final Engine engine;
+    private final PageOperation operation;
+    private final ClientRequest.Change carrier;
+    private final Consumer<ClientReply> callback;
+
+    /**
+     * Creates a handler.
+     *
+     * @param carrier an operation on a key for which {@link TransferRequest#isKey} is true
+     */
+    public TransferHandler(Engine engine, ClientRequest.Change carrier, Executor loop, Consumer<ClientReply> callback) {
+        this.engine = engine;
+        this.operation = engine.pages().newOperation(loop);
+        this.carrier = carrier;
+        this.callback = callback;
+    }
+
+    /**
+     * Starts the request.
+     *
+     * @param sinceNanos its arrival time, on the monotonic clock
+     */
+    public void start(long sinceNanos) {
+        Ring ring = engine.ring();
+        if (ring == null || ring.version() < ClusterVersion.V3) {
+            complete(new Failure.BadRequest(TransferClient.NOT_FINALIZED));
+        } else if (carrier.operation() instanceof AtomicOperation.GetAndPut put) {
+            try {
+                serve(TransferRequest.decode(new TransferRequest.Encoded(carrier.key(), put.value())), sinceNanos);
+            } catch (MalformedException | IllegalArgumentException | BufferUnderflowException | DamagedCollectionException e) {
+                complete(new Failure.BadRequest("malformed page transfer: " + e));
+            }
+        } else {
+            complete(new Failure.BadRequest("this key is reserved for page transfers; use another"));
+        }
+    }
+
+    private void serve(TransferRequest request, long sinceNanos) {
+        Key key = request.key();
+        Level level = carrier.level();
+        long deadline = carrier.deadlineNanos();
+        ByteBuffer body = ByteBuffer.wrap(request.body());
+        switch (request.step()) {
+            case BEGIN -> operation.beginUpload(key, level, deadline, replyWith(CollectionId::bytes));
+            case WRITE -> {
+                List<Page> pages = TransferRequest.decodePages(request.body());
+                checkOneCollection(pages.stream().map(Page::name).toList());
+                Preconditions.checkArgument(pages.stream().allMatch(page -> page.name().matches(page.content())), "wrong checksum");
+                operation.writePages(key, level, pages, deadline, this::complete);
+            }
+            case COMMIT -> operation.change(key, level, sinceNanos, deadline, null, commit(body), replyWith(reply -> reply));
+            case RETAIN -> operation.retain(key, level, checked(CollectionId.read(body)), RETENTION, deadline, this::complete);
+            case READ -> operation.readSomePages(key, names(body), MAX_READ_BYTES, deadline, replyWith(TransferRequest::encodePages));
+            case READ_ONE -> operation.readSomePages(key, names(body), Limits.VALUE_CEILING_BYTES, deadline,
+                    replyWith(pages -> pages.isEmpty() ? EMPTY : pages.getFirst().content()));
+        }
+    }
+
+    /** Stores a root, unless an earlier attempt has: that collection may have changed and lost pages since. */
+    private static ChangeFunction<byte[]> commit(ByteBuffer body) {
+        long expiresAtMillis = body.getLong();
+        Preconditions.checkArgument(expiresAtMillis > 0, "invalid expiry time");
+        byte[] root = Arrays.copyOfRange(body.array(), body.position(), body.limit());
+        CollectionId id = checked(StoredRoot.of(root).id());
+        return (current, wallMillis) ->
+                current != null && TypedValue.isPaged(current.value()) && StoredRoot.of(current.value()).id().equals(id)
+                        ? new ChangeFunction.Step.Keep<>(EMPTY)
+                        : new ChangeFunction.Step.Put<>(root, expiresAtMillis, EMPTY);
+    }
+
+    private static List<PageName> names(ByteBuffer body) {
+        List<PageName> names = new ArrayList<>();
+        while (body.hasRemaining()) {
+            names.add(PageName.read(body));
+        }
+        Preconditions.checkArgument(names.size() <= TransferClient.MAX_READ_PAGES, "too many pages");
+        checkOneCollection(names);
+        return names;
+    }
+
+    private static void checkOneCollection(List<PageName> names) {
+        Preconditions.checkArgument(names.stream().map(name -> checked(name.collection())).distinct().count() == 1, "expected pages of one collection");
+    }
+
+    private static CollectionId checked(CollectionId id) {
+        Preconditions.checkArgument(id.slot() >= 0 && id.slot() < Slots.COUNT, "invalid slot");
+        return id;
+    }
+
+    private <R> Consumer<CasOutcome<R>> replyWith(Function<R, byte[]> encoder) {
+        return outcome -> reply(switch (outcome) {
+            case CasOutcome.Done<R> done -> new ClientReply.Changed(true, encoder.apply(done.result()), null);
+            case CasOutcome.Failed<R> failed -> new ClientReply.Failed(failed.failure());
+        });
+    }
+
+    private void complete(@Nullable Failure failure) {
+        reply(failure == null ? new ClientReply.Changed(true, EMPTY, null) : new ClientReply.Failed(failure));
+    }
+
+    private void reply(ClientReply.Result result) {
+        callback.accept(new ClientReply.One(carrier.id(), 0, result));
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * Moves the pages of large collections between a cluster and the {@code backup} and {@code import} commands.
+ * {@link io.murmur.node.transfer.TransferRequest} defines the protocol.
+ */
+@NullMarked
+package io.murmur.node.transfer;
+
+import org.jspecify.annotations.NullMarked;
