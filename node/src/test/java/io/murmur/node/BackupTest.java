@@ -391,9 +391,8 @@ class BackupTest {
                     .isZero();
             assertThat(out.toString().lines())
                     .containsExactly(
-                            "8 keys were written to cache 'default' and its databases default.db3",
-                            "1 function libraries were skipped",
-                            "1 streams were skipped");
+                            "9 keys were written to cache 'default' and its databases default.db3",
+                            "1 function libraries were skipped");
             assertThat(redis.run("GET text")).isEqualTo("\"hello\"");
             assertThat(redis.run("LRANGE list 0 -1")).isEqualTo("[\"a\", \"b\"]");
             assertThat(redis.run("ZSCORE zset a")).isEqualTo("\"1.5\"");

@@ -50,7 +50,7 @@ import io.murmur.node.cli.Main;
 class LargeCollectionBackupTest {
 
     private static final List<String> READS = List.of(
-            "LRANGE list 0 -1", "HGETALL hash", "SMEMBERS set", "ZRANGE zset 0 -1 WITHSCORES", "PEXPIRETIME hash");
+            "LRANGE list 0 -1", "HGETALL hash", "SMEMBERS set", "ZRANGE zset 0 -1 WITHSCORES", "PEXPIRETIME hash", "XINFO STREAM stream FULL COUNT 0");
 
     @TempDir
     private static Path data = Path.of(".");
@@ -91,7 +91,7 @@ class LargeCollectionBackupTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("soak")
     @ExtendWith(TestBucket.Extension.class)
     void restoresAllTypesFromBucket(TestBucket bucket) throws Exception {
         assertRestoresAllTypes(bucket.url("large"));
@@ -188,6 +188,7 @@ class LargeCollectionBackupTest {
                   redis.call('HSET', 'hash', i, text)
                   redis.call('SADD', 'set', text)
                   redis.call('ZADD', 'zset', i % 77, text)
+                  redis.call('XADD', 'stream', i, 'field', text)
                 end
                 """;
         String member = "x".repeat(900) + 17;
@@ -195,11 +196,13 @@ class LargeCollectionBackupTest {
                 RespClient source = original.client()) {
             assertThat(source.execute("EVAL", fill, "0")).isEqualTo("nil");
             source.run("EXPIRE hash 1000");
+source.run("XGROUP CREATE stream group 0");
+source.run("XREADGROUP GROUP group worker COUNT 3 STREAMS stream >");
             assertThat(source.run("SAVE")).isEqualTo("OK");
 
             murmur("import", folder.resolve("dump.rdb").toString());
 
-            for (String command : List.of("LRANGE list 0 -1", "HLEN hash", "HMGET hash 1 5000 10000", "PEXPIRETIME hash",
+            for (String command : List.of("LRANGE list 0 -1", "XRANGE stream - +", "XPENDING stream group", "XINFO GROUPS stream", "XADD stream 10000-* field value", "HLEN hash", "HMGET hash 1 5000 10000", "PEXPIRETIME hash",
                     "SADD set new " + member, "SCARD set", "ZRANK zset " + member, "ZRANGE zset 0 -1 WITHSCORES")) {
                 assertThat(redis.run(command).equals(source.run(command))).as(command).isTrue();
             }
@@ -256,8 +259,11 @@ class LargeCollectionBackupTest {
             redis.run("HSET hash " + i + " " + element(i));
             redis.run("SADD set " + element(i));
             redis.run("ZADD zset " + i % 7 + " " + element(i));
-        }
-        assertThat(redis.run("EXEC")).doesNotContain("(error)");
+redis.run("XADD stream * field " + element(i));
+}
+redis.run("XGROUP CREATE stream group" + first + " 0");
+redis.run("XREADGROUP GROUP group" + first + " worker COUNT 3 STREAMS stream >");
+assertThat(redis.run("EXEC")).doesNotContain("(error)");
     }
 
     /** Returns an element. Every third one is large enough for a page of its own. */

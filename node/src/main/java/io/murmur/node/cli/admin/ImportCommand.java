@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Import the keys and TTLs of a Redis or Valkey RDB file into a cache.",
             "",
-            "Imports strings, hashes, sets, sorted sets and lists. Skips and counts streams, arrays,"
+            "Imports strings, hashes, sets, sorted sets, lists and streams. Skips and counts arrays,"
                     + " module values and function libraries."
         },
         footer = {"", "Example: ./murmur import /var/lib/redis/dump.rdb --cache sessions"})

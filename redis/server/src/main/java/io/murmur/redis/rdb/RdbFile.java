@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads an RDB file ({@code dump.rdb}) written by Redis or Valkey. Skips and counts streams, arrays, module values and
- * function libraries. Performs blocking I/O. Not thread-safe.
+ * Reads an RDB file ({@code dump.rdb}) written by Redis or Valkey. Skips and counts arrays, module values and function
+ * libraries. Performs blocking I/O. Not thread-safe.
  */
 public final class RdbFile {
 
@@ -171,11 +171,7 @@ void accept(long database, RedisValue part) throws IOException;
 
     private @Nullable RedisValue value(int type, long database, PartHandler onPart) throws IOException {
         return switch (type) {
-            case RdbType.STREAM, RdbType.STREAM_2, RdbType.STREAM_3, RdbType.STREAM_4, RdbType.STREAM_5 -> {
-                skipper.stream(type);
-                countSkipped("streams");
-                yield null;
-            }
+            
             case RdbType.ARRAY -> {
                 skipper.array();
                 countSkipped("arrays");

@@ -5,8 +5,7 @@ import java.io.IOException;
 /** Skips RDB data of types that Murmur does not support, so that the rest of the file can be read. */
 final class RdbSkipper {
 
-    /** The size of a stream entry ID: a timestamp and a sequence number. */
-    private static final int ID_BYTES = 16;
+    
 
     private final RdbReader in;
 
@@ -14,42 +13,7 @@ final class RdbSkipper {
         this.in = in;
     }
 
-    /** Skips a stream: its entries, consumer groups and pending entries. */
-    void stream(int type) throws IOException {
-        for (long blocks = in.readLength(); blocks > 0; blocks--) {
-            in.startValue();
-            in.readString();
-            in.readString();
-        }
-        // Length and last ID. Newer versions add the first ID, the highest deleted ID and the total entries added.
-        lengths(type == RdbType.STREAM ? 3 : 8);
-        for (long groups = in.readLength(); groups > 0; groups--) {
-            in.startValue();
-            in.readString();
-            lengths(type == RdbType.STREAM ? 2 : 3);
-            for (long pending = in.readLength(); pending > 0; pending--) {
-                in.readBytes(ID_BYTES + Long.BYTES);
-                in.readLength();
-            }
-            for (long consumers = in.readLength(); consumers > 0; consumers--) {
-                in.readString();
-                in.readBytes(type >= RdbType.STREAM_3 ? 2 * Long.BYTES : Long.BYTES);
-                entryIds();
-            }
-            if (type >= RdbType.STREAM_5) {
-                entryIds();
-            }
-        }
-        if (type >= RdbType.STREAM_4) {
-            idempotentProducers();
-        }
-    }
-
-    private void entryIds() throws IOException {
-        for (long ids = in.readLength(); ids > 0; ids--) {
-            in.readBytes(ID_BYTES);
-        }
-    }
+    
 
     /**
      * Skips a stream's idempotent-producer state: two settings, the producers with their message and entry ids, and two

@@ -30,22 +30,23 @@ final class StreamReader {
 
     private final RdbReader in;
     private final int type;
-    private long nodesLeft;
+    
     private long length;
     private StreamId oldestId = StreamId.MIN;
     private StreamId newestId = StreamId.MIN;
 
-    /** Starts to read a stream, whose type byte has been consumed. */
-    StreamReader(RdbReader in, int type) throws IOException {
+    /** Creates a reader for a stream whose type byte has been consumed. */
+    StreamReader(RdbReader in, int type) {
         this.in = in;
         this.type = type;
-        this.nodesLeft = in.readLength();
+        
     }
 
-    /** Reads all remaining nodes and the rest of the stream. */
-    RedisValue.Stream read() throws IOException {
+    /** Reads the stream, and returns its last or only part. Earlier parts have only entries. */
+    RedisValue.Stream read(ValueSplitter splitter) throws IOException {
         List<StreamEntry> entries = new ArrayList<>();
-        while (hasNode()) {
+        for (long left = in.readLength(); left > 0; left--) {
+splitter.splitIfFull(entries, part -> new RedisValue.Stream(part, new StreamHistory(newestId, StreamId.MIN, length), List.of()));
             entries.addAll(readNode());
         }
         StreamHistory history = readHistory();
@@ -59,13 +60,11 @@ final class StreamReader {
         return new RedisValue.Stream(entries, history, groups);
     }
 
-    boolean hasNode() {
-        return nodesLeft > 0;
-    }
+    
 
     /** Reads the entries of the next node. Their IDs are stored as offsets from the node's ID. */
-    List<StreamEntry> readNode() throws IOException {
-        nodesLeft--;
+    private List<StreamEntry> readNode() throws IOException {
+        
         byte[] key = in.readString();
         check(key.length == StreamId.BYTES);
         StreamId base = StreamId.of(key);

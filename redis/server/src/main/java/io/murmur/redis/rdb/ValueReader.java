@@ -75,7 +75,7 @@ this.splitter = splitter;
             case RdbType.EXPIRING_HASH_OF_VALKEY -> expiringHashOfValkey();
             case RdbType.EXPIRING_HASH_IN_LISTPACK -> expiringHashInListpack();
             case RdbType.STREAM, RdbType.STREAM_2, RdbType.STREAM_3, RdbType.STREAM_4, RdbType.STREAM_5 ->
-                new StreamReader(in, type).read();
+                new StreamReader(in, type).read(splitter);
             case RdbType.ARRAY -> throw new DumpException("an array, which Murmur does not support");
             case RdbType.MODULE -> throw new DumpException("a module value, which Murmur does not support");
             default -> {

@@ -38,7 +38,7 @@ final class RdbStreamConverter {
     }
 
     /** Appends a dumped entry, or throws {@link CommandException} if it is too long. */
-    static void add(StreamEntry entry, EntryStream stream) {
+    private static void add(StreamEntry entry, EntryStream stream) {
         checkLength("stream entry", StreamEntry.bytesOf(entry.fields()), Limits.VALUE_CEILING_BYTES);
         stream.add(entry.id(), entry.fields());
     }

@@ -54,10 +54,11 @@ final class RdbFileTest {
                         "0 list Elements", never,
                         "0 long Text", never,
                         "0 set Members", never,
-                        "0 text Text", 4_102_444_800_000L,
+                        "0 stream Stream", never,
+"0 text Text", 4_102_444_800_000L,
                         "0 zset SortedMembers", never,
                         "3 other Text", never));
-        assertThat(skipped).isEqualTo(Map.of("streams", 1L, "function libraries", 1L));
+        assertThat(skipped).isEqualTo(Map.of("function libraries", 1L));
     }
 
     @ParameterizedTest
@@ -79,17 +80,17 @@ final class RdbFileTest {
 
     /** One stream is empty; the other has a consumer group, an entry released by XNACK and an idempotent producer. */
     @Test
-    void skipsStreamsArraysAndVectorSetsOfRedis88() throws Exception {
+    void readsStreamsAndSkipsArraysAndVectorSetsOfRedis88() throws Exception {
         Map<String, Long> skipped = new TreeMap<>();
-        assertThat(read(file("redis-8.8.0"), skipped)).containsOnlyKeys("0 hash Fields", "1 text Text");
-        assertThat(skipped).isEqualTo(Map.of("streams", 2L, "arrays", 2L, "module values", 1L));
+        assertThat(read(file("redis-8.8.0"), skipped)).containsOnlyKeys("0 hash Fields", "0 e Stream", "0 s Stream", "1 text Text");
+        assertThat(skipped).isEqualTo(Map.of( "arrays", 2L, "module values", 1L));
     }
 
     @Test
-    void skipsStreamsOfValkey91() throws Exception {
+    void readsStreamsOfValkey91() throws Exception {
         Map<String, Long> skipped = new TreeMap<>();
-        assertThat(read(file("valkey-9.1.0"), skipped)).containsOnlyKeys("0 hash Fields", "1 text Text");
-        assertThat(skipped).isEqualTo(Map.of("streams", 1L));
+        assertThat(read(file("valkey-9.1.0"), skipped)).containsOnlyKeys("0 hash Fields", "0 s Stream", "1 text Text");
+        assertThat(skipped).isEmpty();
     }
 
     @Test
