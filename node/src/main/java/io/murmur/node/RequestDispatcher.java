@@ -1,12 +1,12 @@
 package io.murmur.node;
 
 import io.murmur.engine.Engine;
-import io.murmur.node.transfer.TransferHandler;
-import io.murmur.node.transfer.TransferRequest;
 import io.murmur.engine.Receiver;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.node.control.CacheAdmin;
+import io.murmur.node.transfer.TransferHandler;
+import io.murmur.node.transfer.TransferRequest;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -53,10 +53,10 @@ final class RequestDispatcher implements Receiver {
     @Override
     public void call(ClientRequest request, long sinceNanos, Executor callerLoop, Consumer<ClientReply> reply) {
         if (request instanceof ClientRequest.Change change && TransferRequest.isKey(change.key())) {
-new TransferHandler(engine, change, callerLoop, reply).start(sinceNanos);
-return;
-}
-if (!(request instanceof ClientRequest.ManageCache manage)) {
+            new TransferHandler(engine, change, callerLoop, reply).start(sinceNanos);
+            return;
+        }
+        if (!(request instanceof ClientRequest.ManageCache manage)) {
             engine.call(request, sinceNanos, callerLoop, response -> {
                 onReply.accept(request, response);
                 reply.accept(response);

@@ -1,56 +1,62 @@
 package io.murmur.node;
 
-import io.murmur.node.backup.PageSource;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayList;
-import io.murmur.node.backup.BackupRepository;
-import org.junit.jupiter.api.BeforeAll;
-import io.murmur.node.backup.BulkEntryWriter;
-import io.murmur.client.Cache;
-import io.murmur.model.Cell;
-import io.murmur.node.backup.ChangeArchive;
-import io.murmur.node.backup.ChangeArchiver;
-import io.murmur.client.ChangeEvent;
-import io.murmur.client.ChangeFeed;
-import io.murmur.model.ring.ClusterVersion;
-import io.murmur.client.Codec;
-import java.time.Duration;
-import org.junit.jupiter.api.extension.ExtendWith;
-import java.util.concurrent.FutureTask;
-import java.io.IOException;
-import java.time.Instant;
-import java.util.stream.IntStream;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import io.murmur.client.MurmurClient;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import io.murmur.fixtures.OriginalRedis;
-import java.nio.file.Path;
-import java.io.PrintWriter;
-import io.murmur.model.ReservedKey;
-import io.murmur.fixtures.RespClient;
-import io.murmur.datatypes.tree.StoredRoot;
-import java.util.stream.Stream;
-import java.io.StringWriter;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import io.murmur.node.backup.TestBucket;
-import org.junit.jupiter.api.Timeout;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.murmur.client.Cache;
+import io.murmur.client.ChangeEvent;
+import io.murmur.client.ChangeFeed;
+import io.murmur.client.Codec;
+import io.murmur.client.MurmurClient;
+import io.murmur.datatypes.tree.StoredRoot;
+import io.murmur.fixtures.OriginalRedis;
+import io.murmur.fixtures.RespClient;
+import io.murmur.model.Cell;
+import io.murmur.model.ReservedKey;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.node.backup.BackupRepository;
+import io.murmur.node.backup.BulkEntryWriter;
+import io.murmur.node.backup.ChangeArchive;
+import io.murmur.node.backup.ChangeArchiver;
+import io.murmur.node.backup.PageSource;
+import io.murmur.node.backup.TestBucket;
 import io.murmur.node.cli.Main;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests backups, the change archive, imports and the change feed with paged collections. */
 @Timeout(180)
 class LargeCollectionBackupTest {
 
     private static final List<String> READS = List.of(
-            "LRANGE list 0 -1", "HGETALL hash", "SMEMBERS set", "ZRANGE zset 0 -1 WITHSCORES", "PEXPIRETIME hash", "XINFO STREAM stream FULL COUNT 0");
+            "LRANGE list 0 -1",
+            "HGETALL hash",
+            "SMEMBERS set",
+            "ZRANGE zset 0 -1 WITHSCORES",
+            "PEXPIRETIME hash",
+            "XINFO STREAM stream FULL COUNT 0");
 
     @TempDir
     private static Path data = Path.of(".");
@@ -119,7 +125,8 @@ class LargeCollectionBackupTest {
         while (length < 20) {
             redis.execute("RPUSH", "list", element(length++));
         }
-        FutureTask<String> backup = new FutureTask<>(() -> murmur("backup", "create", folder.toString(), "--grace=20000"));
+        FutureTask<String> backup =
+                new FutureTask<>(() -> murmur("backup", "create", folder.toString(), "--grace=20000"));
         Thread.ofPlatform().start(backup);
         while (!backup.isDone()) {
             assertThat(redis.execute("RPUSH", "list", element(length++))).isEqualTo(String.valueOf(length));
@@ -132,7 +139,10 @@ class LargeCollectionBackupTest {
         int restored = Integer.parseInt(redis.run("LLEN list"));
         assertThat(restored).isBetween(20, length);
         assertThat(redis.run("LRANGE list 0 -1"))
-                .isEqualTo(IntStream.range(0, restored).mapToObj(i -> '"' + element(i) + '"').toList().toString());
+                .isEqualTo(IntStream.range(0, restored)
+                        .mapToObj(i -> '"' + element(i) + '"')
+                        .toList()
+                        .toString());
     }
 
     @Test
@@ -171,7 +181,9 @@ class LargeCollectionBackupTest {
     /** Archives all writes so far, which replicas report within a second, and returns a time after that. */
     private Instant catchUp(ChangeArchiver archiver, ChangeArchive archive) throws IOException {
         Instant reported = Instant.now().plusSeconds(1);
-        while (archive.last().filter(last -> last.completeUntil().isAfter(reported)).isEmpty()) {
+        while (archive.last()
+                .filter(last -> last.completeUntil().isAfter(reported))
+                .isEmpty()) {
             redis.run("INCR busy");
             archiver.step();
         }
@@ -196,15 +208,28 @@ class LargeCollectionBackupTest {
                 RespClient source = original.client()) {
             assertThat(source.execute("EVAL", fill, "0")).isEqualTo("nil");
             source.run("EXPIRE hash 1000");
-source.run("XGROUP CREATE stream group 0");
-source.run("XREADGROUP GROUP group worker COUNT 3 STREAMS stream >");
+            source.run("XGROUP CREATE stream group 0");
+            source.run("XREADGROUP GROUP group worker COUNT 3 STREAMS stream >");
             assertThat(source.run("SAVE")).isEqualTo("OK");
 
             murmur("import", folder.resolve("dump.rdb").toString());
 
-            for (String command : List.of("LRANGE list 0 -1", "XRANGE stream - +", "XPENDING stream group", "XINFO GROUPS stream", "XADD stream 10000-* field value", "HLEN hash", "HMGET hash 1 5000 10000", "PEXPIRETIME hash",
-                    "SADD set new " + member, "SCARD set", "ZRANK zset " + member, "ZRANGE zset 0 -1 WITHSCORES")) {
-                assertThat(redis.run(command).equals(source.run(command))).as(command).isTrue();
+            for (String command : List.of(
+                    "LRANGE list 0 -1",
+                    "XRANGE stream - +",
+                    "XPENDING stream group",
+                    "XINFO GROUPS stream",
+                    "XADD stream 10000-* field value",
+                    "HLEN hash",
+                    "HMGET hash 1 5000 10000",
+                    "PEXPIRETIME hash",
+                    "SADD set new " + member,
+                    "SCARD set",
+                    "ZRANK zset " + member,
+                    "ZRANGE zset 0 -1 WITHSCORES")) {
+                assertThat(redis.run(command).equals(source.run(command)))
+                        .as(command)
+                        .isTrue();
             }
         }
     }
@@ -234,7 +259,8 @@ source.run("XREADGROUP GROUP group worker COUNT 3 STREAMS stream >");
         assertThatThrownBy(() -> raw.putIfAbsent("copy", root)).hasMessageContaining("lacks its elements");
         assertThat(redis.run("DBSIZE")).isEqualTo("1");
         assertThat(redis.run("KEYS *")).isEqualTo("[\"list\"]");
-        try (ChangeFeed<byte[], byte[]> feed = client.cache("default", Codec.bytes(), Codec.bytes()).changesAfter(ChangeFeed.START)) {
+        try (ChangeFeed<byte[], byte[]> feed =
+                client.cache("default", Codec.bytes(), Codec.bytes()).changesAfter(ChangeFeed.START)) {
             List<ChangeEvent<byte[], byte[]>> events = new ArrayList<>();
             while (events.stream().noneMatch(ChangeEvent.Unreadable.class::isInstance)) {
                 events.addAll(feed.poll(Duration.ofSeconds(1)));
@@ -247,7 +273,8 @@ source.run("XREADGROUP GROUP group worker COUNT 3 STREAMS stream >");
     void rejectsMalformedTransfer() {
         byte[] key = ReservedKey.of("default", 0, "transfer ").bytes();
         for (String request : List.of("", "\1X\0\0", "\5WRITE\0\0", "\6COMMIT\0\1x", "\4READ\0\1x")) {
-            assertThatThrownBy(() -> client.cache("default", Codec.bytes(), Codec.string()).getAndPut(key, request))
+            assertThatThrownBy(() -> client.cache("default", Codec.bytes(), Codec.string())
+                            .getAndPut(key, request))
                     .hasMessageContaining("malformed page transfer");
         }
     }
@@ -259,11 +286,11 @@ source.run("XREADGROUP GROUP group worker COUNT 3 STREAMS stream >");
             redis.run("HSET hash " + i + " " + element(i));
             redis.run("SADD set " + element(i));
             redis.run("ZADD zset " + i % 7 + " " + element(i));
-redis.run("XADD stream * field " + element(i));
-}
-redis.run("XGROUP CREATE stream group" + first + " 0");
-redis.run("XREADGROUP GROUP group" + first + " worker COUNT 3 STREAMS stream >");
-assertThat(redis.run("EXEC")).doesNotContain("(error)");
+            redis.run("XADD stream * field " + element(i));
+        }
+        redis.run("XGROUP CREATE stream group" + first + " 0");
+        redis.run("XREADGROUP GROUP group" + first + " worker COUNT 3 STREAMS stream >");
+        assertThat(redis.run("EXEC")).doesNotContain("(error)");
     }
 
     /** Returns an element. Every third one is large enough for a page of its own. */
@@ -281,13 +308,17 @@ assertThat(redis.run("EXEC")).doesNotContain("(error)");
     }
 
     private StoredRoot root(String key) {
-        return StoredRoot.of(client.cache("default", Codec.string(), Codec.raw()).get(key).orElseThrow());
+        return StoredRoot.of(
+                client.cache("default", Codec.string(), Codec.raw()).get(key).orElseThrow());
     }
 
     private String murmur(String... words) {
         StringWriter output = new StringWriter();
-        int exitCode = Main.commandLine().setOut(new PrintWriter(output)).setErr(new PrintWriter(output))
-                .execute(Stream.concat(Stream.of(words), Stream.of("--http=127.0.0.1:" + node.httpPort())).toArray(String[]::new));
+        int exitCode = Main.commandLine()
+                .setOut(new PrintWriter(output))
+                .setErr(new PrintWriter(output))
+                .execute(Stream.concat(Stream.of(words), Stream.of("--http=127.0.0.1:" + node.httpPort()))
+                        .toArray(String[]::new));
         assertThat(exitCode).as("%s", output).isZero();
         return output.toString();
     }

@@ -1,18 +1,19 @@
 package io.murmur.node.backup;
 
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.io.IOException;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;
-import java.nio.file.Path;
-import java.util.Set;
 import io.murmur.datatypes.tree.StoredRoot;
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Extracts the pages of some roots from a {@link ChangeArchive} into a temporary file. Pages that have not changed since
  * the backup come from the backup. Not thread-safe. All methods block.
@@ -55,7 +56,9 @@ final class ArchivedPages implements PageSource, AutoCloseable {
     @Override
     public byte @Nullable [] read(PageName name) throws IOException {
         Extent extent = extents.get(name);
-        return extent == null ? backup.read(name) : Channels.newInputStream(file.position(extent.offset)).readNBytes(extent.length);
+        return extent == null
+                ? backup.read(name)
+                : Channels.newInputStream(file.position(extent.offset)).readNBytes(extent.length);
     }
 
     @Override

@@ -1,23 +1,22 @@
 package io.murmur.node.backup;
 
-import io.murmur.model.ring.ClusterVersion;
-import io.murmur.node.transfer.CollectionUpload;
-import io.murmur.datatypes.tree.DamagedCollectionException;
-import io.murmur.datatypes.collection.ExpiringValue;
-import io.murmur.model.Key;
-import io.murmur.datatypes.tree.Page;
-import io.murmur.datatypes.tree.PageName;
-import io.murmur.datatypes.tree.PageWalk;
-import io.murmur.datatypes.tree.StoredRoot;
-import io.murmur.node.transfer.TransferClient;
-import io.murmur.model.TypedValue;
 import io.murmur.client.AsyncCache;
 import io.murmur.client.Codec;
 import io.murmur.client.InvalidRequestException;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.RequestOptions;
-import io.murmur.client.WriteResult;
+import io.murmur.datatypes.collection.ExpiringValue;
+import io.murmur.datatypes.tree.DamagedCollectionException;
+import io.murmur.datatypes.tree.Page;
+import io.murmur.datatypes.tree.PageName;
+import io.murmur.datatypes.tree.PageWalk;
+import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.node.transfer.CollectionUpload;
+import io.murmur.node.transfer.TransferClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -48,18 +47,17 @@ public final class BulkEntryWriter {
     private static final RequestOptions LONG_TIMEOUT = RequestOptions.defaults().timeout(Duration.ofSeconds(30));
 
     private final MurmurClient client;
-private final int clusterVersion;
+    private final int clusterVersion;
     private final Map<String, AsyncCache<byte[], byte[]>> caches = new HashMap<>();
     private final Semaphore availablePermits = new Semaphore(MAX_IN_FLIGHT);
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private final AtomicLong rejected = new AtomicLong();
     private final AtomicReference<@Nullable String> firstRejected = new AtomicReference<>();
     private final AtomicLong written = new AtomicLong();
-    
 
     /** Creates a writer for a cluster with the given {@link ClusterVersion}. */
-public BulkEntryWriter(MurmurClient client, int clusterVersion) {
-this.clusterVersion = clusterVersion;
+    public BulkEntryWriter(MurmurClient client, int clusterVersion) {
+        this.clusterVersion = clusterVersion;
         this.client = client;
     }
 
@@ -72,84 +70,85 @@ this.clusterVersion = clusterVersion;
      * @return false if the entry has expired
      * @throws IOException if an earlier write has failed
      */
-public boolean write(String cache, byte[] key, byte[] value, long expiresAtMillis, PageSource pages, String... tags) throws IOException, InterruptedException {
- long ttlMillis = expiresAtMillis - System.currentTimeMillis();
- if (ttlMillis <= 0) {
-  return false;
- }
- if (TypedValue.isPaged(value)) {
-  upload(cache, key, upload -> {
-   copyPages(StoredRoot.of(value), pages, upload);
-   return new ExpiringValue(value, expiresAtMillis);
-  });
- } else {
-  RequestOptions options = expiresAtMillis == Cell.NEVER ? LONG_TIMEOUT.noExpiry() : LONG_TIMEOUT.ttl(Duration.ofMillis(ttlMillis));
-  send(cache, key, value.length, to -> to.put(key, value, options.tags(tags)));
- }
- return true;
-}
+    public boolean write(String cache, byte[] key, byte[] value, long expiresAtMillis, PageSource pages, String... tags)
+            throws IOException, InterruptedException {
+        long ttlMillis = expiresAtMillis - System.currentTimeMillis();
+        if (ttlMillis <= 0) {
+            return false;
+        }
+        if (TypedValue.isPaged(value)) {
+            upload(cache, key, upload -> {
+                copyPages(StoredRoot.of(value), pages, upload);
+                return new ExpiringValue(value, expiresAtMillis);
+            });
+        } else {
+            RequestOptions options = expiresAtMillis == Cell.NEVER
+                    ? LONG_TIMEOUT.noExpiry()
+                    : LONG_TIMEOUT.ttl(Duration.ofMillis(ttlMillis));
+            send(cache, key, value.length, to -> to.put(key, value, options.tags(tags)));
+        }
+        return true;
+    }
 
-/** Like {@link #write}, but deletes the key if the value is null or has expired. */
-void replace(String cache, ChangeSegment.State state, PageSource pages) throws IOException, InterruptedException {
- if (state.value() == null || !write(cache, state.key(), state.value(), state.expiresAtMillis(), pages)) {
-  send(cache, state.key(), 0, from -> from.delete(state.key(), LONG_TIMEOUT));
- }
-}
+    /** Like {@link #write}, but deletes the key if the value is null or has expired. */
+    void replace(String cache, ChangeSegment.State state, PageSource pages) throws IOException, InterruptedException {
+        if (state.value() == null || !write(cache, state.key(), state.value(), state.expiresAtMillis(), pages)) {
+            send(cache, state.key(), 0, from -> from.delete(state.key(), LONG_TIMEOUT));
+        }
+    }
 
-/** Produces a paged collection. */
-interface CollectionSource {
+    /** Produces a paged collection. */
+    interface CollectionSource {
 
- /**
-  * Adds the pages that are not inline to an upload, and returns the root.
-  *
-  * @throws IllegalArgumentException if the collection is invalid
-  */
- ExpiringValue writeTo(CollectionUpload upload) throws IOException, InterruptedException;
-}
+        /**
+         * Adds the pages that are not inline to an upload, and returns the root.
+         *
+         * @throws IllegalArgumentException if the collection is invalid
+         */
+        ExpiringValue writeTo(CollectionUpload upload) throws IOException, InterruptedException;
+    }
 
-/** Returns whether the cluster accepts paged collections. */
-public boolean supportsPages() {
- return clusterVersion >= ClusterVersion.V3;
-}
+    /** Returns whether the cluster accepts paged collections. */
+    public boolean supportsPages() {
+        return clusterVersion >= ClusterVersion.V3;
+    }
 
-/** Uploads a paged collection. Its last requests complete asynchronously. */
-void upload(String cache, byte[] key, CollectionSource source) throws IOException, InterruptedException {
- throwIfFailed();
- if (!supportsPages()) {
-  recordRejected(key, TransferClient.NOT_FINALIZED);
-  return;
- }
- try {
-  CollectionUpload upload = new CollectionUpload(new TransferClient(client, new Key(cache, key)));
-  ExpiringValue value = source.writeTo(upload);
-  StoredRoot root = StoredRoot.of(value.bytes());
-  for (Page page : root.inlinePages()) {
-   upload.add(page);
-  }
-  send(cache, key, root.totalBytes(), to -> upload.commit(root, value.expiresAtMillis()));
- } catch (IllegalArgumentException | DamagedCollectionException e) {
-  recordRejected(key, String.valueOf(e.getMessage()));
- }
-}
+    /** Uploads a paged collection. Its last requests complete asynchronously. */
+    void upload(String cache, byte[] key, CollectionSource source) throws IOException, InterruptedException {
+        throwIfFailed();
+        if (!supportsPages()) {
+            recordRejected(key, TransferClient.NOT_FINALIZED);
+            return;
+        }
+        try {
+            CollectionUpload upload = new CollectionUpload(new TransferClient(client, new Key(cache, key)));
+            ExpiringValue value = source.writeTo(upload);
+            StoredRoot root = StoredRoot.of(value.bytes());
+            for (Page page : root.inlinePages()) {
+                upload.add(page);
+            }
+            send(cache, key, root.totalBytes(), to -> upload.commit(root, value.expiresAtMillis()));
+        } catch (IllegalArgumentException | DamagedCollectionException e) {
+            recordRejected(key, String.valueOf(e.getMessage()));
+        }
+    }
 
-private static void copyPages(StoredRoot root, PageSource pages, CollectionUpload upload) throws IOException, InterruptedException {
- PageWalk walk = root.walk();
- while (!walk.isDone()) {
-  PageName name = walk.next(1).getFirst();
-  byte[] content = pages.read(name);
-  if (content == null) {
-   throw new IllegalArgumentException(name + " is missing; restore another backup or point in time");
-  }
-  walk.visit(name, content);
-  upload.add(new Page(name, content));
- }
-}
+    private static void copyPages(StoredRoot root, PageSource pages, CollectionUpload upload)
+            throws IOException, InterruptedException {
+        PageWalk walk = root.walk();
+        while (!walk.isDone()) {
+            PageName name = walk.next(1).getFirst();
+            byte[] content = pages.read(name);
+            if (content == null) {
+                throw new IllegalArgumentException(name + " is missing; restore another backup or point in time");
+            }
+            walk.visit(name, content);
+            upload.add(new Page(name, content));
+        }
+    }
 
-private void send(
-            String cache,
-            byte[] key,
-            long bytes,
-            Function<AsyncCache<byte[], byte[]>, CompletableFuture<?>> call)
+    private void send(
+            String cache, byte[] key, long bytes, Function<AsyncCache<byte[], byte[]>, CompletableFuture<?>> call)
             throws IOException, InterruptedException {
         int permits = (int) Math.min(MAX_IN_FLIGHT, 1 + bytes / BYTES_PER_PERMIT);
         throwIfFailed();
@@ -167,7 +166,6 @@ private void send(
                     }
                     availablePermits.release(permits);
                 });
-        
     }
 
     /**

@@ -1,16 +1,16 @@
 package io.murmur.node.backup;
 
-import java.nio.ByteBuffer;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.Objects;
-import java.nio.file.Path;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Predicate;
@@ -117,27 +117,28 @@ public final class ChangeArchive {
          *
          * @param tempFolder a directory with space for the archived pages of those collections
          */
-public void writeTo(BulkEntryWriter writer, PageSource backup, Path tempFolder) throws IOException, InterruptedException {
- Map<ByteBuffer, ChangeSegment.State> paged = new LinkedHashMap<>();
- for (ChangeSegment segment : segments) {
-  writer.finish();
-  for (ChangeSegment.State state : segment.read().states()) {
-   if (state.root() == null) {
-    paged.remove(ByteBuffer.wrap(state.key()));
-    writer.replace(cache, state, PageSource.NONE);
-   } else {
-    paged.put(ByteBuffer.wrap(state.key()), state);
-   }
-  }
- }
- try (ArchivedPages pages = new ArchivedPages(tempFolder, backup)) {
-  paged.values().forEach(state -> pages.want(Objects.requireNonNull(state.root())));
-  pages.extract(segments);
-  for (ChangeSegment.State state : paged.values()) {
-   writer.replace(cache, state, pages);
-  }
- }
-}
+        public void writeTo(BulkEntryWriter writer, PageSource backup, Path tempFolder)
+                throws IOException, InterruptedException {
+            Map<ByteBuffer, ChangeSegment.State> paged = new LinkedHashMap<>();
+            for (ChangeSegment segment : segments) {
+                writer.finish();
+                for (ChangeSegment.State state : segment.read().states()) {
+                    if (state.root() == null) {
+                        paged.remove(ByteBuffer.wrap(state.key()));
+                        writer.replace(cache, state, PageSource.NONE);
+                    } else {
+                        paged.put(ByteBuffer.wrap(state.key()), state);
+                    }
+                }
+            }
+            try (ArchivedPages pages = new ArchivedPages(tempFolder, backup)) {
+                paged.values().forEach(state -> pages.want(Objects.requireNonNull(state.root())));
+                pages.extract(segments);
+                for (ChangeSegment.State state : paged.values()) {
+                    writer.replace(cache, state, pages);
+                }
+            }
+        }
     }
 
     /**

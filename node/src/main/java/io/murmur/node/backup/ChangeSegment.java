@@ -1,6 +1,5 @@
 package io.murmur.node.backup;
 
-import java.nio.ByteBuffer;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.StoredRoot;
@@ -12,6 +11,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -44,7 +44,6 @@ public record ChangeSegment(
     /** Adds the pages of large collections. Only segments with roots or pages use it, which need cluster version 3. */
     private static final int PAGED_FORMAT = 2;
 
-
     private static final Pattern NAME = Pattern.compile("(\\d{12})-(\\d{1,15})-(\\d{1,15})(-all)?\\.gz");
 
     /**
@@ -54,11 +53,12 @@ public record ChangeSegment(
      */
     record State(byte[] key, byte @Nullable [] value, long expiresAtMillis) {
 
- /** Returns the value if it is the root of a paged collection, and otherwise null. */
- @Nullable StoredRoot root() {
-   return value != null && TypedValue.isPaged(value) ? StoredRoot.of(value) : null;
- }
-}
+        /** Returns the value if it is the root of a paged collection, and otherwise null. */
+        @Nullable
+        StoredRoot root() {
+            return value != null && TypedValue.isPaged(value) ? StoredRoot.of(value) : null;
+        }
+    }
 
     /**
      * The content of a segment.
@@ -107,16 +107,17 @@ public record ChangeSegment(
     void write(Content content) throws IOException {
         ByteArrayOutputStream compressed = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(new GZIPOutputStream(compressed)))) {
-            boolean isPaged = !content.pages.isEmpty() || content.states.stream().anyMatch(state -> state.root() != null);
-out.writeByte(isPaged ? PAGED_FORMAT : FORMAT);
-write(out, content.position.getBytes(StandardCharsets.UTF_8));
-if (isPaged) {
- out.writeInt(content.pages.size());
- for (Page page : content.pages) {
-  out.write(page.name().bytes());
-  write(out, page.content());
- }
-}
+            boolean isPaged =
+                    !content.pages.isEmpty() || content.states.stream().anyMatch(state -> state.root() != null);
+            out.writeByte(isPaged ? PAGED_FORMAT : FORMAT);
+            write(out, content.position.getBytes(StandardCharsets.UTF_8));
+            if (isPaged) {
+                out.writeInt(content.pages.size());
+                for (Page page : content.pages) {
+                    out.write(page.name().bytes());
+                    write(out, page.content());
+                }
+            }
             for (State state : content.states) {
                 write(out, state.key);
                 out.writeBoolean(state.value != null);
@@ -148,10 +149,12 @@ if (isPaged) {
             if (format == FORMAT || format == PAGED_FORMAT) {
                 String position = new String(in.readNBytes(in.readInt()), StandardCharsets.UTF_8);
                 List<Page> pages = new ArrayList<>();
-for (int left = format == PAGED_FORMAT ? in.readInt() : 0; left > 0; left--) {
- pages.add(new Page(PageName.read(ByteBuffer.wrap(in.readNBytes(PageName.BYTES))), in.readNBytes(in.readInt())));
-}
-List<State> states = new ArrayList<>();
+                for (int left = format == PAGED_FORMAT ? in.readInt() : 0; left > 0; left--) {
+                    pages.add(new Page(
+                            PageName.read(ByteBuffer.wrap(in.readNBytes(PageName.BYTES))),
+                            in.readNBytes(in.readInt())));
+                }
+                List<State> states = new ArrayList<>();
                 while (in.available() > 0) {
                     states.add(new State(
                             in.readNBytes(in.readInt()),
@@ -165,7 +168,7 @@ List<State> states = new ArrayList<>();
         } catch (IOException e) {
             throw new IOException(location() + " is damaged", e);
         }
-        throw new IOException(location() + " has format " + format + ", but this build reads only formats up to " + PAGED_FORMAT
-                + "; use the build that wrote it, which is " + (format > FORMAT ? "newer" : "older"));
+        throw new IOException(location() + " has format " + format + ", but this build reads only formats up to "
+                + PAGED_FORMAT + "; use the build that wrote it, which is " + (format > FORMAT ? "newer" : "older"));
     }
 }

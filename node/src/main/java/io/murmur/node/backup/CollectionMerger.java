@@ -1,28 +1,29 @@
 package io.murmur.node.backup;
 
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
-import java.nio.channels.Channels;
-import io.murmur.node.transfer.CollectionUpload;
-import java.util.Comparator;
-import io.murmur.datatypes.tree.Cursor;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import io.murmur.datatypes.collection.ExpiringValue;
-import java.nio.channels.FileChannel;
-import java.io.IOException;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
+import io.murmur.datatypes.tree.Cursor;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.PagedTree;
-import java.nio.file.Path;
-import java.util.PriorityQueue;
 import io.murmur.datatypes.tree.Root;
 import io.murmur.model.TypedValue;
+import io.murmur.node.transfer.CollectionUpload;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.PriorityQueue;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Combines the parts of a collection of any type with bounded memory, by an external merge sort of their trees. Each part
  * is a paged collection, and is kept in a temporary file. Not thread-safe. All methods block.
@@ -57,9 +58,13 @@ final class CollectionMerger implements AutoCloseable {
             merged.setHeader(part.header());
         }
         // The last part of a stream has the history of the whole stream.
-        merged.setHeader(part.kind() == TypedValue.Kind.STREAM ? part.header() : ExpiringValue.mergeRootHeaders(merged.header(), part.header()));
+        merged.setHeader(
+                part.kind() == TypedValue.Kind.STREAM
+                        ? part.header()
+                        : ExpiringValue.mergeRootHeaders(merged.header(), part.header()));
         files.add(TempFiles.open(tempFolder));
-        DataOutputStream out = new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(files.getLast())));
+        DataOutputStream out =
+                new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(files.getLast())));
         for (int tree = 0; tree < part.treeCount(); tree++) {
             Cursor cursor = part.tree(tree).ascending(0);
             while (cursor.next()) {

@@ -1,17 +1,18 @@
 package io.murmur.node.backup;
 
-import io.murmur.datatypes.tree.CollectionId;
-import java.time.Duration;
-import java.io.IOException;
-import io.murmur.model.Key;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
-import java.util.List;
 import io.murmur.client.MurmurClient;
+import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.StoredRoot;
+import io.murmur.model.Key;
 import io.murmur.node.transfer.TransferClient;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+
 /**
  * Downloads the pages that collections have gained since their previous download. Page numbers only grow, and a page's
  * number exceeds those of its children, so one number per collection separates old subtrees from new ones. Not
@@ -55,7 +56,12 @@ final class PageDownloader {
         if (!download(new TransferClient(client, key), root.walk().next(Integer.MAX_VALUE), firstNew)) {
             return false;
         }
-        firstNewNumbers.putLast(root.id(), root.inlinePages().stream().mapToLong(page -> page.name().number()).min().orElse(root.nextPageNumber()));
+        firstNewNumbers.putLast(
+                root.id(),
+                root.inlinePages().stream()
+                        .mapToLong(page -> page.name().number())
+                        .min()
+                        .orElse(root.nextPageNumber()));
         if (firstNewNumbers.size() > MAX_COLLECTIONS) {
             firstNewNumbers.pollFirstEntry();
         }
@@ -72,7 +78,8 @@ final class PageDownloader {
                 retainedNanos = System.nanoTime();
             }
             List<Page> pages = source.read(remaining.stream().limit(batchSize).toList());
-            List<PageName> children = pages.stream().flatMap(page -> page.references().stream()).toList();
+            List<PageName> children =
+                    pages.stream().flatMap(page -> page.references().stream()).toList();
             if (pages.isEmpty() || !download(source, children, firstNew)) {
                 return false;
             }

@@ -1,11 +1,12 @@
 package io.murmur.node.backup;
 
-import io.murmur.storage.BackupSsTables;
-import io.murmur.model.Cell;
-import java.io.IOException;
-import org.jspecify.annotations.Nullable;
 import io.murmur.datatypes.store.PageKeys;
 import io.murmur.datatypes.tree.PageName;
+import io.murmur.model.Cell;
+import io.murmur.storage.BackupSsTables;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
 /** Finds the saved pages of one cache. */
 public interface PageSource {
 

@@ -1,16 +1,17 @@
 package io.murmur.node.backup;
 
-import io.murmur.datatypes.tree.CollectionId;
-import io.murmur.redis.resp.CommandException;
 import io.murmur.datatypes.collection.ExpiringValue;
-import java.io.IOException;
+import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.MemoryPages;
-import org.jspecify.annotations.Nullable;
 import io.murmur.datatypes.tree.PageContext;
-import java.nio.file.Path;
-import io.murmur.redis.value.RdbValueConverter;
-import io.murmur.redis.rdb.RedisValue;
 import io.murmur.datatypes.tree.TreeShape;
+import io.murmur.redis.rdb.RedisValue;
+import io.murmur.redis.resp.CommandException;
+import io.murmur.redis.value.RdbValueConverter;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
 /** Converts the values of an RDB file and writes them to a cluster. Not thread-safe. All methods block. */
 public final class RdbImporter implements AutoCloseable {
 
@@ -58,14 +59,17 @@ public final class RdbImporter implements AutoCloseable {
      *
      * @param expiresAtMillis the key's expiry time since the Unix epoch, or {@link RedisValue.Field#NEVER}
      */
-    public void write(String cache, byte[] key, RedisValue value, long expiresAtMillis) throws IOException, InterruptedException {
+    public void write(String cache, byte[] key, RedisValue value, long expiresAtMillis)
+            throws IOException, InterruptedException {
         CollectionMerger merger = parts;
         try {
             if (partFailure != null) {
                 throw partFailure;
             }
             if (merger == null) {
-                ExpiringValue stored = ExpiringValue.of(RdbValueConverter.fromRedis(value, writer.supportsPages() ? PAGED_IF_LARGE : FLAT), expiresAtMillis);
+                ExpiringValue stored = ExpiringValue.of(
+                        RdbValueConverter.fromRedis(value, writer.supportsPages() ? PAGED_IF_LARGE : FLAT),
+                        expiresAtMillis);
                 writer.write(cache, key, stored.bytes(), stored.expiresAtMillis(), PageSource.NONE);
             } else if (expiresAtMillis > System.currentTimeMillis()) {
                 merger.add(RdbValueConverter.fromRedis(value, PAGED));

@@ -1,7 +1,7 @@
 package io.murmur.node.net;
 
-import io.murmur.node.transfer.TransferRequest;
 import io.murmur.model.Key;
+import io.murmur.node.transfer.TransferRequest;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -70,8 +70,9 @@ sealed interface Authorization {
             case ClientRequest.ManageCache list when list.action() == ClientRequest.ManageCache.Action.LIST -> ALLOWED;
             case ClientRequest.ManageCache manage ->
                 single(manage, Key.of(manage.cache(), ""), List.of(Permission.ADMIN), user);
-            case ClientRequest.Change change when TransferRequest.isKey(change.key()) -> single(change, change.key(), List.of(Permission.ADMIN), user);
-case ClientRequest.Change change ->
+            case ClientRequest.Change change
+            when TransferRequest.isKey(change.key()) -> single(change, change.key(), List.of(Permission.ADMIN), user);
+            case ClientRequest.Change change ->
                 single(change, change.key(), requiredPermissions(change.operation()), user);
             case ClientRequest.GetAll all -> batch(all, all.keys(), Permission.READ, user, all::subset);
             case ClientRequest.DeleteAll all -> batch(all, all.keys(), Permission.WRITE, user, all::subset);

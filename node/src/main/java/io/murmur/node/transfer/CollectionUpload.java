@@ -1,18 +1,18 @@
 package io.murmur.node.transfer;
 
-import io.murmur.model.Limits;
-import java.util.ArrayList;
-import java.nio.ByteBuffer;
 import com.google.common.primitives.Bytes;
+import com.google.common.primitives.Longs;
 import io.murmur.datatypes.tree.CollectionId;
-import java.util.concurrent.CompletableFuture;
-import java.util.List;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;
-import java.util.concurrent.Semaphore;
 import io.murmur.datatypes.tree.StoredRoot;
+import io.murmur.model.Limits;
 import io.murmur.node.transfer.TransferRequest.Step;
-import com.google.common.primitives.Longs;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 
 /**
  * Uploads a paged collection under a new id, because two collections with one id would delete each other's pages. The
@@ -43,9 +43,10 @@ public final class CollectionUpload {
      */
     public void add(Page page) throws InterruptedException {
         if (page.content().length > Limits.VALUE_CEILING_BYTES) {
-throw new IllegalArgumentException("an element must be smaller than " + Limits.VALUE_CEILING_BYTES + " bytes");
-}
-if (batchBytes + page.content().length > BATCH_BYTES) {
+            throw new IllegalArgumentException(
+                    "an element must be smaller than " + Limits.VALUE_CEILING_BYTES + " bytes");
+        }
+        if (batchBytes + page.content().length > BATCH_BYTES) {
             writeInFlight.acquire();
             progress = writeBatch().whenComplete((id, failure) -> writeInFlight.release());
         }
@@ -61,7 +62,9 @@ if (batchBytes + page.content().length > BATCH_BYTES) {
      */
     public CompletableFuture<?> commit(StoredRoot root, long expiresAtMillis) {
         StoredRoot bare = StoredRoot.of(root.without(name -> true));
-        return writeBatch().thenCompose(id -> client.send(Step.COMMIT, Bytes.concat(Longs.toByteArray(expiresAtMillis), bare.withId(id))));
+        return writeBatch()
+                .thenCompose(id ->
+                        client.send(Step.COMMIT, Bytes.concat(Longs.toByteArray(expiresAtMillis), bare.withId(id))));
     }
 
     private CompletableFuture<CollectionId> writeBatch() {
@@ -72,7 +75,9 @@ if (batchBytes + page.content().length > BATCH_BYTES) {
         batch = new ArrayList<>();
         batchBytes = 0;
         return progress.thenCompose(id -> {
-            List<Page> copies = pages.stream().map(page -> new Page(page.name().withCollection(id), page.content())).toList();
+            List<Page> copies = pages.stream()
+                    .map(page -> new Page(page.name().withCollection(id), page.content()))
+                    .toList();
             return client.send(Step.WRITE, TransferRequest.encodePages(copies)).thenApply(reply -> id);
         });
     }

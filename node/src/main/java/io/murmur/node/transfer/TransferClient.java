@@ -2,19 +2,19 @@ package io.murmur.node.transfer;
 
 import com.google.common.primitives.Bytes;
 import io.murmur.client.Cache;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.client.Codec;
-import io.murmur.datatypes.tree.CollectionId;
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
-import io.murmur.model.Key;
-import java.util.List;
 import io.murmur.client.MurmurClient;
-import java.util.Optional;
+import io.murmur.client.RequestOptions;
+import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;
-import io.murmur.client.RequestOptions;
+import io.murmur.model.Key;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.node.transfer.TransferRequest.Step;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Sends the {@link TransferRequest}s for the collection at one key. Public methods block, and throw
@@ -23,7 +23,8 @@ import io.murmur.node.transfer.TransferRequest.Step;
 public final class TransferClient {
 
     /** The reason why a cluster with an older version cannot receive a paged collection. */
-    public static final String NOT_FINALIZED = ClusterVersion.notFinalized("a stream or a large collection", ClusterVersion.V3);
+    public static final String NOT_FINALIZED =
+            ClusterVersion.notFinalized("a stream or a large collection", ClusterVersion.V3);
 
     /** Maximum number of names in one {@link #read}. */
     public static final int MAX_READ_PAGES = 256;
@@ -61,6 +62,8 @@ public final class TransferClient {
 
     CompletableFuture<byte[]> send(Step step, byte[] body) {
         TransferRequest.Encoded request = new TransferRequest(step, key, body).encode();
-        return cache.async().getAndPut(request.key(), request.value(), LONG_TIMEOUT).thenApply(Optional::orElseThrow);
+        return cache.async()
+                .getAndPut(request.key(), request.value(), LONG_TIMEOUT)
+                .thenApply(Optional::orElseThrow);
     }
 }

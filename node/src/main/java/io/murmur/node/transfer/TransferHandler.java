@@ -1,38 +1,36 @@
 package io.murmur.node.transfer;
 
-import java.util.ArrayList;
-import java.util.Arrays;
-import io.murmur.protocol.AtomicOperation;
-import java.nio.ByteBuffer;
+import com.google.common.base.Preconditions;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.ChangeFunction;
-import io.murmur.protocol.ClientReply;
-import io.murmur.protocol.ClientRequest;
-import io.murmur.model.ring.ClusterVersion;
+import io.murmur.datatypes.store.PageOperation;
 import io.murmur.datatypes.tree.CollectionId;
-import java.util.function.Consumer;
 import io.murmur.datatypes.tree.DamagedCollectionException;
-import java.time.Duration;
+import io.murmur.datatypes.tree.Page;
+import io.murmur.datatypes.tree.PageName;
+import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.engine.Engine;
-import java.util.concurrent.Executor;
-import io.murmur.protocol.Failure;
-import java.util.function.Function;
 import io.murmur.model.Key;
 import io.murmur.model.Level;
 import io.murmur.model.Limits;
-import java.util.List;
-import io.murmur.protocol.wire.MalformedException;
-import org.jspecify.annotations.Nullable;
-import io.murmur.datatypes.tree.Page;
-import io.murmur.datatypes.tree.PageName;
-import io.murmur.datatypes.store.PageOperation;
-import io.murmur.model.ring.Ring;
 import io.murmur.model.Slots;
-import io.murmur.datatypes.tree.StoredRoot;
-import io.murmur.node.transfer.TransferClient;
 import io.murmur.model.TypedValue;
-import com.google.common.base.Preconditions;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.AtomicOperation;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.wire.MalformedException;
 import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Serves one {@link TransferRequest} on a node. Use it only on the event loop of the client's connection. */
 public final class TransferHandler {
@@ -72,7 +70,10 @@ public final class TransferHandler {
         } else if (carrier.operation() instanceof AtomicOperation.GetAndPut put) {
             try {
                 serve(TransferRequest.decode(new TransferRequest.Encoded(carrier.key(), put.value())), sinceNanos);
-            } catch (MalformedException | IllegalArgumentException | BufferUnderflowException | DamagedCollectionException e) {
+            } catch (MalformedException
+                    | IllegalArgumentException
+                    | BufferUnderflowException
+                    | DamagedCollectionException e) {
                 complete(new Failure.BadRequest("malformed page transfer: " + e));
             }
         } else {
@@ -90,14 +91,25 @@ public final class TransferHandler {
             case WRITE -> {
                 List<Page> pages = TransferRequest.decodePages(request.body());
                 checkOneCollection(pages.stream().map(Page::name).toList());
-                Preconditions.checkArgument(pages.stream().allMatch(page -> page.name().matches(page.content())), "wrong checksum");
+                Preconditions.checkArgument(
+                        pages.stream().allMatch(page -> page.name().matches(page.content())), "wrong checksum");
                 operation.writePages(key, level, pages, deadline, this::complete);
             }
-            case COMMIT -> operation.change(key, level, sinceNanos, deadline, null, commit(body), replyWith(reply -> reply));
-            case RETAIN -> operation.retain(key, level, checked(CollectionId.read(body)), RETENTION, deadline, this::complete);
-            case READ -> operation.readSomePages(key, names(body), MAX_READ_BYTES, deadline, replyWith(TransferRequest::encodePages));
-            case READ_ONE -> operation.readSomePages(key, names(body), Limits.VALUE_CEILING_BYTES, deadline,
-                    replyWith(pages -> pages.isEmpty() ? EMPTY : pages.getFirst().content()));
+            case COMMIT ->
+                operation.change(key, level, sinceNanos, deadline, null, commit(body), replyWith(reply -> reply));
+            case RETAIN ->
+                operation.retain(key, level, checked(CollectionId.read(body)), RETENTION, deadline, this::complete);
+            case READ ->
+                operation.readSomePages(
+                        key, names(body), MAX_READ_BYTES, deadline, replyWith(TransferRequest::encodePages));
+            case READ_ONE ->
+                operation.readSomePages(
+                        key,
+                        names(body),
+                        Limits.VALUE_CEILING_BYTES,
+                        deadline,
+                        replyWith(pages ->
+                                pages.isEmpty() ? EMPTY : pages.getFirst().content()));
         }
     }
 
@@ -105,12 +117,14 @@ public final class TransferHandler {
     private static ChangeFunction<byte[]> commit(ByteBuffer body) {
         long expiresAtMillis = body.getLong();
         Preconditions.checkArgument(expiresAtMillis > 0, "invalid expiry time");
-        byte[] root = Arrays.copyOfRange(body.array(), body.position(), body.limit());
+        byte[] root = new byte[body.remaining()];
+        body.get(root);
         CollectionId id = checked(StoredRoot.of(root).id());
-        return (current, wallMillis) ->
-                current != null && TypedValue.isPaged(current.value()) && StoredRoot.of(current.value()).id().equals(id)
-                        ? new ChangeFunction.Step.Keep<>(EMPTY)
-                        : new ChangeFunction.Step.Put<>(root, expiresAtMillis, EMPTY);
+        return (current, wallMillis) -> current != null
+                        && TypedValue.isPaged(current.value())
+                        && StoredRoot.of(current.value()).id().equals(id)
+                ? new ChangeFunction.Step.Keep<>(EMPTY)
+                : new ChangeFunction.Step.Put<>(root, expiresAtMillis, EMPTY);
     }
 
     private static List<PageName> names(ByteBuffer body) {
@@ -124,7 +138,13 @@ public final class TransferHandler {
     }
 
     private static void checkOneCollection(List<PageName> names) {
-        Preconditions.checkArgument(names.stream().map(name -> checked(name.collection())).distinct().count() == 1, "expected pages of one collection");
+        Preconditions.checkArgument(
+                names.stream()
+                                .map(name -> checked(name.collection()))
+                                .distinct()
+                                .count()
+                        == 1,
+                "expected pages of one collection");
     }
 
     private static CollectionId checked(CollectionId id) {
@@ -133,10 +153,11 @@ public final class TransferHandler {
     }
 
     private <R> Consumer<CasOutcome<R>> replyWith(Function<R, byte[]> encoder) {
-        return outcome -> reply(switch (outcome) {
-            case CasOutcome.Done<R> done -> new ClientReply.Changed(true, encoder.apply(done.result()), null);
-            case CasOutcome.Failed<R> failed -> new ClientReply.Failed(failed.failure());
-        });
+        return outcome -> reply(
+                switch (outcome) {
+                    case CasOutcome.Done<R> done -> new ClientReply.Changed(true, encoder.apply(done.result()), null);
+                    case CasOutcome.Failed<R> failed -> new ClientReply.Failed(failed.failure());
+                });
     }
 
     private void complete(@Nullable Failure failure) {

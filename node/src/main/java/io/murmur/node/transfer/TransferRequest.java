@@ -1,18 +1,19 @@
 package io.murmur.node.transfer;
 
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.nio.ByteBuffer;
 import com.google.common.primitives.Bytes;
-import java.util.HexFormat;
-import io.murmur.model.Key;
-import io.murmur.model.Limits;
-import java.util.List;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;
+import io.murmur.model.Key;
+import io.murmur.model.Limits;
 import io.murmur.model.ReservedKey;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+
 /**
  * One step of copying a paged collection. Any node serves any step, and each may be retried. Exists from cluster version
  * 3, and needs the admin permission on the cache.
@@ -59,7 +60,8 @@ public record TransferRequest(Step step, Key key, byte[] body) {
         byte[] all = out.toByteArray();
         int excess = Math.max(0, all.length - Limits.VALUE_CEILING_BYTES);
         return new Encoded(
-                ReservedKey.of(key.cache(), key.slot(), KEY_PREFIX + HexFormat.of().formatHex(all, 0, excess)),
+                ReservedKey.of(
+                        key.cache(), key.slot(), KEY_PREFIX + HexFormat.of().formatHex(all, 0, excess)),
                 Arrays.copyOfRange(all, excess, all.length));
     }
 
@@ -85,7 +87,9 @@ public record TransferRequest(Step step, Key key, byte[] body) {
         WireReader in = new WireReader(encoded);
         List<Page> pages = new ArrayList<>();
         while (in.remaining() > 0) {
-            pages.add(new Page(PageName.read(ByteBuffer.wrap(in.readBytes(PageName.BYTES))), in.readBytes(Limits.VALUE_CEILING_BYTES)));
+            pages.add(new Page(
+                    PageName.read(ByteBuffer.wrap(in.readBytes(PageName.BYTES))),
+                    in.readBytes(Limits.VALUE_CEILING_BYTES)));
         }
         return pages;
     }

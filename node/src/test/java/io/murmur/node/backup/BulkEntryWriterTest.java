@@ -1,10 +1,10 @@
 package io.murmur.node.backup;
 
-import io.murmur.model.ring.ClusterVersion;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.client.MurmurClient;
 import io.murmur.model.Cell;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.node.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;

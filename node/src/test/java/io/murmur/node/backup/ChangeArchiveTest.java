@@ -27,7 +27,8 @@ class ChangeArchiveTest {
                 Instant.ofEpochSecond(completeUntil),
                 startsSnapshot));
         saved.getLast()
-                .write(new ChangeSegment.Content("position", List.of(new ChangeSegment.State(new byte[9], null, 0)), List.of()));
+                .write(new ChangeSegment.Content(
+                        "position", List.of(new ChangeSegment.State(new byte[9], null, 0)), List.of()));
         return Path.of(saved.getLast().location());
     }
 

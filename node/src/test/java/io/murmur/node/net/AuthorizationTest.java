@@ -1,10 +1,10 @@
 package io.murmur.node.net;
 
-import io.murmur.model.ReservedKey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.ReservedKey;
 import io.murmur.model.Version;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
@@ -58,17 +58,19 @@ class AuthorizationTest {
     }
 
     @Test
-void pageTransferRequiresAdminPermission() {
-assertThat(transfer("own")).isEqualTo(Authorization.ALLOWED);
-assertThat(transfer("writable")).isEqualTo(new Authorization.Denied(new ClientReply.One(1, 0, forbidden("admin", "writable"))));
-}
+    void pageTransferRequiresAdminPermission() {
+        assertThat(transfer("own")).isEqualTo(Authorization.ALLOWED);
+        assertThat(transfer("writable"))
+                .isEqualTo(new Authorization.Denied(new ClientReply.One(1, 0, forbidden("admin", "writable"))));
+    }
 
-private static Authorization transfer(String cache) {
-Key key = ReservedKey.of(cache, 0, "transfer ");
-return Authorization.of(new ClientRequest.Change(1, 1, 0, key, new AtomicOperation.GetAndPut(new byte[0], 0)), USER);
-}
+    private static Authorization transfer(String cache) {
+        Key key = ReservedKey.of(cache, 0, "transfer ");
+        return Authorization.of(
+                new ClientRequest.Change(1, 1, 0, key, new AtomicOperation.GetAndPut(new byte[0], 0)), USER);
+    }
 
-@Test
+    @Test
     void pollingForInvalidationsRequiresReadPermission() {
         assertThat(Authorization.of(new ClientRequest.GetInvalidations(1, 1, 0, "readable", 0, 0, 0), USER))
                 .isEqualTo(Authorization.ALLOWED);

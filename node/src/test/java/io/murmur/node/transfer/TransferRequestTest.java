@@ -1,14 +1,16 @@
 package io.murmur.node.transfer;
 
-import java.util.Arrays;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.murmur.datatypes.tree.CollectionId;
-import io.murmur.model.Key;
-import io.murmur.model.Limits;
-import java.util.List;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;
+import io.murmur.model.Key;
+import io.murmur.model.Limits;
+import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+
 class TransferRequestTest {
 
     @Test

@@ -156,10 +156,10 @@ public final class CallLimits {
             return new Failure.BadRequest("value starts with a prefix reserved for non-string types; prepend a byte");
         }
         if (TypedValue.isPaged(value)) {
-return new Failure.BadRequest("the raw value of a stream or a large collection lacks its elements;"
-+ " copy the key with COPY, or with DUMP and RESTORE");
-}
-Failure rejection = rejection(value);
+            return new Failure.BadRequest("the raw value of a stream or a large collection lacks its elements;"
+                    + " copy the key with COPY, or with DUMP and RESTORE");
+        }
+        Failure rejection = rejection(value);
         return rejection == null ? rejection(timeToLiveMillis) : rejection;
     }
 

@@ -71,7 +71,11 @@ public record ExpiringValue(byte[] bytes, long expiresAtMillis) {
 
     /** Returns the root header for the union of two hashes, sets, sorted sets or lists, whose keys have no TTL. */
     public static byte[] mergeRootHeaders(byte[] first, byte[] second) {
-        return first.length == 0 || second.length == 0 ? NO_TIMES : rootHeader(Math.max(ByteBuffer.wrap(first).getLong(), ByteBuffer.wrap(second).getLong()));
+        return first.length == 0 || second.length == 0
+                ? NO_TIMES
+                : rootHeader(Math.max(
+                        ByteBuffer.wrap(first).getLong(),
+                        ByteBuffer.wrap(second).getLong()));
     }
 
     /** Returns the header for the root of a paged hash or set. {@link #of} fills in the key's expiry time. */

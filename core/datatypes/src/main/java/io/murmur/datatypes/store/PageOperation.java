@@ -1,7 +1,5 @@
 package io.murmur.datatypes.store;
 
-import java.util.ArrayList;
-import java.util.concurrent.CancellationException;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.TransactionFunction;
@@ -20,6 +18,7 @@ import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Origin;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -215,18 +214,26 @@ public final class PageOperation {
     /**
      * Like {@link #readPages}, but omits missing pages, keeps no order, and never exceeds {@code maxBytes}.
      */
-    public void readSomePages(Key key, List<PageName> names, int maxBytes, long deadlineNanos, Consumer<CasOutcome<List<Page>>> callback) {
+    public void readSomePages(
+            Key key,
+            List<PageName> names,
+            int maxBytes,
+            long deadlineNanos,
+            Consumer<CasOutcome<List<Page>>> callback) {
         PageRequests requests = requests(deadlineNanos);
         List<Page> pages = new ArrayList<>();
         long[] bytes = {0};
-        CompletableFuture<Void> read = requests.read(key.cache(), names, page -> {
-            bytes[0] += page.content().length;
-            if (bytes[0] <= maxBytes) {
-pages.add(page);
-}
-}, () -> bytes[0] > maxBytes);
-reportResult(requests, read.thenApply(done -> pages),
-                callback);
+        CompletableFuture<Void> read = requests.read(
+                key.cache(),
+                names,
+                page -> {
+                    bytes[0] += page.content().length;
+                    if (bytes[0] <= maxBytes) {
+                        pages.add(page);
+                    }
+                },
+                () -> bytes[0] > maxBytes);
+        reportResult(requests, read.thenApply(done -> pages), callback);
     }
 
     /**
@@ -247,7 +254,7 @@ reportResult(requests, read.thenApply(done -> pages),
 
     private static void report(
             PageRequests requests, CompletableFuture<?> future, Consumer<@Nullable Failure> callback) {
-        requests.whenDone(future, done -> callback.accept(null), callback::accept);
+        requests.whenDone(future, done -> callback.accept(null), failure -> callback.accept(failure));
     }
 
     private static <R> void reportResult(

@@ -65,10 +65,10 @@ public final class Root {
     }
 
     public int treeCount() {
-return trees.size();
-}
+        return trees.size();
+    }
 
-public PagedTree tree(int index) {
+    public PagedTree tree(int index) {
         return trees.get(index);
     }
 

@@ -21,11 +21,11 @@ public record TreeShape(
     /** Returns a shape under which collections stay flat, as they must before cluster version 3. */
     public TreeShape withoutPaging() {
         return withFlatBytes(Integer.MAX_VALUE);
-}
+    }
 
-/** Returns a shape that converts collections above another size. */
-public TreeShape withFlatBytes(int bytes) {
-return new TreeShape(bytes, pageBytes, rootBufferBytes, edgeBytes, largeValueBytes, maxChildren);
+    /** Returns a shape that converts collections above another size. */
+    public TreeShape withFlatBytes(int bytes) {
+        return new TreeShape(bytes, pageBytes, rootBufferBytes, edgeBytes, largeValueBytes, maxChildren);
     }
 
     /** Returns how many adjacent subtrees of equal height move from the root to a new branch page. */

@@ -124,10 +124,10 @@ final class AdminHttpClient {
     }
 
     int clusterVersion() throws IOException, InterruptedException {
-return ring().path("clusterVersion").asInt();
-}
+        return ring().path("clusterVersion").asInt();
+    }
 
-/** Raises the cluster version, and returns the node's response. */
+    /** Raises the cluster version, and returns the node's response. */
     JsonNode finalizeUpgrade() throws IOException, InterruptedException {
         return post(address, "/upgrade/finalize", JSON.createObjectNode());
     }

@@ -1,6 +1,5 @@
 package io.murmur.node.cli.admin;
 
-import io.murmur.node.backup.PageSource;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.client.MurmurClient;
@@ -16,6 +15,7 @@ import io.murmur.node.backup.Backup;
 import io.murmur.node.backup.BackupRepository;
 import io.murmur.node.backup.BulkEntryWriter;
 import io.murmur.node.backup.ChangeArchive;
+import io.murmur.node.backup.PageSource;
 import io.murmur.protocol.feed.ConsumerStateEntry;
 import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.quorum.transaction.BackupValueResolver;
@@ -82,7 +82,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
             names = "--temp-folder",
             paramLabel = "FOLDER",
             description = "directory for SSTables downloaded from S3, and for large collections with --to;"
-+ " needs space for the whole backup (default: ${DEFAULT-VALUE})")
+                    + " needs space for the whole backup (default: ${DEFAULT-VALUE})")
     private Path tempDirectory = Path.of(System.getProperty("java.io.tmpdir"));
 
     @Override
@@ -123,7 +123,8 @@ final class BackupRestoreCommand implements Callable<Integer> {
                                 entry.key().cache(),
                                 entry.key().bytes(),
                                 TagEnvelope.unwrap(value).value(),
-                                value.expiresAtMillis(), PageSource.of(tables, entry.key().cache()),
+                                value.expiresAtMillis(),
+                                PageSource.of(tables, entry.key().cache()),
                                 tags.stream().map(TagGeneration::tag).toArray(String[]::new));
                     }
                 });

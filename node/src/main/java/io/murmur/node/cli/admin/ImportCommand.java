@@ -1,20 +1,14 @@
 package io.murmur.node.cli.admin;
 
-import io.murmur.model.ring.ClusterVersion;
-import io.murmur.node.backup.RdbImporter;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
-import io.murmur.datatypes.collection.ExpiringValue;
-import io.murmur.datatypes.tree.MemoryPages;
-import io.murmur.datatypes.tree.PageContext;
-import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.model.Database;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.node.backup.BulkEntryWriter;
+import io.murmur.node.backup.RdbImporter;
 import io.murmur.redis.rdb.DumpException;
 import io.murmur.redis.rdb.RdbFile;
-import io.murmur.redis.resp.CommandException;
-import io.murmur.redis.value.RdbValueConverter;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,8 +25,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Implements {@code murmur import}: loads a Redis or Valkey RDB file into a cache. */
@@ -51,7 +45,7 @@ public final class ImportCommand implements Callable<Integer> {
     /** Redis' maximum string size. */
     private static final int MAX_VALUE_BYTES = 512 << 20;
 
-private static final int PART_BYTES = 8 << 20;
+    private static final int PART_BYTES = 8 << 20;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -73,19 +67,23 @@ private static final int PART_BYTES = 8 << 20;
                     + " databases 0 to 15, each into the same database of --cache)")
     private @Nullable Long database;
 
-    @Option(names = "--temp-folder", paramLabel = "FOLDER", description = "directory for sorting; needs twice the size of the largest collection (default:"
-+ " ${DEFAULT-VALUE})")
-private Path tempDirectory = Path.of(System.getProperty("java.io.tmpdir"));
+    @Option(
+            names = "--temp-folder",
+            paramLabel = "FOLDER",
+            description = "directory for sorting; needs twice the size of the largest collection (default:"
+                    + " ${DEFAULT-VALUE})")
+    private Path tempDirectory = Path.of(System.getProperty("java.io.tmpdir"));
 
-@Mixin
+    @Mixin
     private AdminHttpClient node = new AdminHttpClient();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (!Files.isDirectory(tempDirectory) || !Files.isWritable(tempDirectory)) {
-throw new ParameterException(spec.commandLine(), "--temp-folder must be a writable directory, not " + tempDirectory);
-}
-PrintWriter out = spec.commandLine().getOut();
+            throw new ParameterException(
+                    spec.commandLine(), "--temp-folder must be a writable directory, not " + tempDirectory);
+        }
+        PrintWriter out = spec.commandLine().getOut();
         Map<Long, Long> skippedByDatabase = new TreeMap<>();
         Set<String> databases = new TreeSet<>();
         long written;
@@ -93,39 +91,41 @@ PrintWriter out = spec.commandLine().getOut();
         @Nullable String rejections;
         node.cache(cache);
         int clusterVersion = node.clusterVersion();
-long partBytes = clusterVersion >= ClusterVersion.V3 ? PART_BYTES : Long.MAX_VALUE;
-check(partBytes);
+        long partBytes = clusterVersion >= ClusterVersion.V3 ? PART_BYTES : Long.MAX_VALUE;
+        check(partBytes);
         try (InputStream in = open();
                 MurmurClient client = node.client()) {
             BulkEntryWriter writer = new BulkEntryWriter(client, clusterVersion);
-            
+
             RdbFile dump = new RdbFile(in, MAX_VALUE_BYTES, partBytes);
-try (RdbImporter importer = new RdbImporter(writer, tempDirectory)) {
-dump.forEach(
-                    (from, key, value, expiresAtMillis) -> {
-                        String target = target(from);
-                        if (target == null) {
-                            skippedByDatabase.merge(from, 1L, Long::sum);
-                            return;
-                        }
-                        if (!target.equals(cache) && databases.add(target)) {
-                            create(client, target);
-                        }
-                        importer.write(target, key, value, expiresAtMillis);
-}, (from, part) -> {
-if (target(from) != null) {
-importer.addPart(part);
-}
-}, (from, key, reason) -> {
-importer.discardParts();
-                        if (target(from) != null) {
-                            writer.recordRejected(key, reason);
-                        } else {
-                            skippedByDatabase.merge(from, 1L, Long::sum);
-                        }
-                    });
+            try (RdbImporter importer = new RdbImporter(writer, tempDirectory)) {
+                dump.forEach(
+                        (from, key, value, expiresAtMillis) -> {
+                            String target = target(from);
+                            if (target == null) {
+                                skippedByDatabase.merge(from, 1L, Long::sum);
+                                return;
+                            }
+                            if (!target.equals(cache) && databases.add(target)) {
+                                create(client, target);
+                            }
+                            importer.write(target, key, value, expiresAtMillis);
+                        },
+                        (from, part) -> {
+                            if (target(from) != null) {
+                                importer.addPart(part);
+                            }
+                        },
+                        (from, key, reason) -> {
+                            importer.discardParts();
+                            if (target(from) != null) {
+                                writer.recordRejected(key, reason);
+                            } else {
+                                skippedByDatabase.merge(from, 1L, Long::sum);
+                            }
+                        });
             }
-written = writer.finish();
+            written = writer.finish();
             skipped = dump.skippedCounts();
             rejections = writer.rejectionSummary();
         }
@@ -173,7 +173,11 @@ written = writer.finish();
         }
         if (Files.isRegularFile(file)) {
             try (InputStream in = open()) {
-                new RdbFile(in, MAX_VALUE_BYTES, partBytes).forEach((from, key, value, expiresAtMillis) -> {}, (from, part) -> {}, (from, key, reason) -> {});
+                new RdbFile(in, MAX_VALUE_BYTES, partBytes)
+                        .forEach(
+                                (from, key, value, expiresAtMillis) -> {},
+                                (from, part) -> {},
+                                (from, key, reason) -> {});
             } catch (DumpException e) {
                 throw new IOException(
                         "nothing was written: " + file + " is damaged or unsupported: " + e.getMessage(), e);

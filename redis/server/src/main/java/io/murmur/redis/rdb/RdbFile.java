@@ -76,11 +76,11 @@ public final class RdbFile {
     }
 
     /** Receives the leading parts of a large collection, each as a value of the collection's type. */
-public interface PartHandler {
-void accept(long database, RedisValue part) throws IOException;
-}
+    public interface PartHandler {
+        void accept(long database, RedisValue part) throws IOException;
+    }
 
-/** Receives the keys that were rejected because their values have too many elements. */
+    /** Receives the keys that were rejected because their values have too many elements. */
     public interface RejectionHandler {
         void accept(long database, byte[] key, String reason) throws IOException;
     }
@@ -95,7 +95,8 @@ void accept(long database, RedisValue part) throws IOException;
      *
      * @throws DumpException if the file is corrupt or uses an unsupported format
      */
-    public void forEach(EntryHandler forEach, PartHandler onPart, RejectionHandler onRejected) throws IOException, InterruptedException {
+    public void forEach(EntryHandler forEach, PartHandler onPart, RejectionHandler onRejected)
+            throws IOException, InterruptedException {
         String magic = new String(in.readBytes(MAGIC_BYTES), US_ASCII);
         if (!magic.matches("REDIS(?!0000)\\d{4}|VALKEY\\d{3}")) {
             throw new DumpException("not a Redis or Valkey RDB file: it starts with '" + magic + "'");
@@ -171,7 +172,6 @@ void accept(long database, RedisValue part) throws IOException;
 
     private @Nullable RedisValue value(int type, long database, PartHandler onPart) throws IOException {
         return switch (type) {
-            
             case RdbType.ARRAY -> {
                 skipper.array();
                 countSkipped("arrays");
@@ -182,7 +182,8 @@ void accept(long database, RedisValue part) throws IOException;
                 countSkipped("module values");
                 yield null;
             }
-            default -> new ValueReader(in, new ValueSplitter(in, partBytes, part -> onPart.accept(database, part))).read(type);
+            default ->
+                new ValueReader(in, new ValueSplitter(in, partBytes, part -> onPart.accept(database, part))).read(type);
         };
     }
 

@@ -38,11 +38,11 @@ final class RdbReader {
     }
 
     /** Returns the size of the strings read since {@link #startValue}. */
-long valueBytes() {
-return maxBytes - bytesLeft;
-}
+    long valueBytes() {
+        return maxBytes - bytesLeft;
+    }
 
-/** Reads an unsigned byte. */
+    /** Reads an unsigned byte. */
     int readByte() throws IOException {
         int next = in.read();
         if (next < 0) {

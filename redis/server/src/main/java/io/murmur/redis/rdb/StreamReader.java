@@ -30,7 +30,7 @@ final class StreamReader {
 
     private final RdbReader in;
     private final int type;
-    
+
     private long length;
     private StreamId oldestId = StreamId.MIN;
     private StreamId newestId = StreamId.MIN;
@@ -39,14 +39,15 @@ final class StreamReader {
     StreamReader(RdbReader in, int type) {
         this.in = in;
         this.type = type;
-        
     }
 
     /** Reads the stream, and returns its last or only part. Earlier parts have only entries. */
     RedisValue.Stream read(ValueSplitter splitter) throws IOException {
         List<StreamEntry> entries = new ArrayList<>();
         for (long left = in.readLength(); left > 0; left--) {
-splitter.splitIfFull(entries, part -> new RedisValue.Stream(part, new StreamHistory(newestId, StreamId.MIN, length), List.of()));
+            splitter.splitIfFull(
+                    entries,
+                    part -> new RedisValue.Stream(part, new StreamHistory(newestId, StreamId.MIN, length), List.of()));
             entries.addAll(readNode());
         }
         StreamHistory history = readHistory();
@@ -60,11 +61,9 @@ splitter.splitIfFull(entries, part -> new RedisValue.Stream(part, new StreamHist
         return new RedisValue.Stream(entries, history, groups);
     }
 
-    
-
     /** Reads the entries of the next node. Their IDs are stored as offsets from the node's ID. */
     private List<StreamEntry> readNode() throws IOException {
-        
+
         byte[] key = in.readString();
         check(key.length == StreamId.BYTES);
         StreamId base = StreamId.of(key);

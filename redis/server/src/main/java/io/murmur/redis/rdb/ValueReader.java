@@ -1,6 +1,5 @@
 package io.murmur.redis.rdb;
 
-import java.util.function.Function;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.murmur.redis.rdb.RedisValue.Field;
@@ -9,6 +8,7 @@ import io.murmur.redis.rdb.RedisValue.ScoredMember;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /** Decodes RDB values in all encodings up to Redis 8 and Valkey 9, except arrays and module values. */
 final class ValueReader {
@@ -28,14 +28,14 @@ final class ValueReader {
     private static final int PACKED = 2;
 
     private final RdbReader in;
-private final ValueSplitter splitter;
+    private final ValueSplitter splitter;
 
     ValueReader(RdbReader in) {
-this(in, ValueSplitter.none(in));
-}
+        this(in, ValueSplitter.none(in));
+    }
 
-ValueReader(RdbReader in, ValueSplitter splitter) {
-this.splitter = splitter;
+    ValueReader(RdbReader in, ValueSplitter splitter) {
+        this.splitter = splitter;
         this.in = in;
     }
 
@@ -88,33 +88,32 @@ this.splitter = splitter;
         };
     }
 
-    
-
     /** Reads one element from the input. */
     private interface ElementReader<T> {
         T read() throws IOException;
     }
 
     /** Reads a count, followed by that many elements. */
-private <T> RedisValue counted(Function<List<T>, RedisValue> toValue, ElementReader<T> next) throws IOException {
- return inGroups(toValue, () -> List.of(next.read()));
-}
+    private <T> RedisValue counted(Function<List<T>, RedisValue> toValue, ElementReader<T> next) throws IOException {
+        return inGroups(toValue, () -> List.of(next.read()));
+    }
 
-/** Reads a count, followed by that many groups of elements. Consumes an oversized part before rejecting it. */
-private <T> RedisValue inGroups(Function<List<T>, RedisValue> toValue, ElementReader<List<T>> next) throws IOException {
- List<T> elements = new ArrayList<>();
- for (long left = in.readLength(); left > 0; left--) {
-  splitter.splitIfFull(elements, toValue);
-  List<T> group = next.read();
-  if (elements.size() <= ElementCollector.MAX_ELEMENTS) {
-   elements.addAll(group);
-  }
- }
- if (elements.size() > ElementCollector.MAX_ELEMENTS) {
-  throw new DumpException.TooManyElements();
- }
- return toValue.apply(elements);
-}
+    /** Reads a count, followed by that many groups of elements. Consumes an oversized part before rejecting it. */
+    private <T> RedisValue inGroups(Function<List<T>, RedisValue> toValue, ElementReader<List<T>> next)
+            throws IOException {
+        List<T> elements = new ArrayList<>();
+        for (long left = in.readLength(); left > 0; left--) {
+            splitter.splitIfFull(elements, toValue);
+            List<T> group = next.read();
+            if (elements.size() <= ElementCollector.MAX_ELEMENTS) {
+                elements.addAll(group);
+            }
+        }
+        if (elements.size() > ElementCollector.MAX_ELEMENTS) {
+            throw new DumpException.TooManyElements();
+        }
+        return toValue.apply(elements);
+    }
 
     private List<byte[]> packed(PackedDecoder decoder) throws IOException {
         ElementCollector parts = new ElementCollector();
@@ -123,12 +122,12 @@ private <T> RedisValue inGroups(Function<List<T>, RedisValue> toValue, ElementRe
     }
 
     private List<byte[]> listNode() throws IOException {
- long container = in.readLength();
- if (container != PLAIN && container != PACKED) {
-  throw DumpException.corrupt();
- }
- return container == PLAIN ? List.of(in.readString()) : packed(Listpack::read);
-}
+        long container = in.readLength();
+        if (container != PLAIN && container != PACKED) {
+            throw DumpException.corrupt();
+        }
+        return container == PLAIN ? List.of(in.readString()) : packed(Listpack::read);
+    }
 
     // ---- sets
 
@@ -143,7 +142,7 @@ private <T> RedisValue inGroups(Function<List<T>, RedisValue> toValue, ElementRe
         return counted(RedisValue.Members::new, () -> {
             long expiresAtMillis = readRelativeTime(earliest);
             return new Member(in.readString(), expiresAtMillis);
-});
+        });
     }
 
     /** Reads a listpack of (member, expiry time) pairs. A time of 0 means no expiry. */
@@ -164,7 +163,7 @@ private <T> RedisValue inGroups(Function<List<T>, RedisValue> toValue, ElementRe
         return counted(RedisValue.SortedMembers::new, () -> {
             byte[] member = in.readString();
             return member(member, areBinary ? Double.longBitsToDouble(in.readNumber(Long.BYTES)) : readTextScore());
-});
+        });
     }
 
     private double readTextScore() throws IOException {

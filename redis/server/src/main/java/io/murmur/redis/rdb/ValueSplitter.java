@@ -1,8 +1,9 @@
 package io.murmur.redis.rdb;
 
-import java.util.function.Function;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Function;
+
 /** Hands over the leading elements of a large collection while it is read, which bounds the memory. Not thread-safe. */
 final class ValueSplitter {
 

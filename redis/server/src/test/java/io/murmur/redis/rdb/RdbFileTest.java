@@ -38,7 +38,7 @@ final class RdbFileTest {
                                 + value.getClass().getSimpleName(),
                         expiresAtMillis),
                 (database, part) -> {},
-(database, key, why) -> skipped.put(new String(key, UTF_8) + ": " + why, database));
+                (database, key, why) -> skipped.put(new String(key, UTF_8) + ": " + why, database));
         skipped.putAll(dump.skippedCounts());
         return keys;
     }
@@ -49,15 +49,24 @@ final class RdbFileTest {
         Map<String, Long> skipped = new TreeMap<>();
         assertThat(read(file("redis-7.0.15"), skipped))
                 .isEqualTo(Map.of(
-                        "0 behind Text", never,
-                        "0 hash Fields", never,
-                        "0 list Elements", never,
-                        "0 long Text", never,
-                        "0 set Members", never,
-                        "0 stream Stream", never,
-"0 text Text", 4_102_444_800_000L,
-                        "0 zset SortedMembers", never,
-                        "3 other Text", never));
+                        "0 behind Text",
+                        never,
+                        "0 hash Fields",
+                        never,
+                        "0 list Elements",
+                        never,
+                        "0 long Text",
+                        never,
+                        "0 set Members",
+                        never,
+                        "0 stream Stream",
+                        never,
+                        "0 text Text",
+                        4_102_444_800_000L,
+                        "0 zset SortedMembers",
+                        never,
+                        "3 other Text",
+                        never));
         assertThat(skipped).isEqualTo(Map.of("function libraries", 1L));
     }
 
@@ -82,8 +91,9 @@ final class RdbFileTest {
     @Test
     void readsStreamsAndSkipsArraysAndVectorSetsOfRedis88() throws Exception {
         Map<String, Long> skipped = new TreeMap<>();
-        assertThat(read(file("redis-8.8.0"), skipped)).containsOnlyKeys("0 hash Fields", "0 e Stream", "0 s Stream", "1 text Text");
-        assertThat(skipped).isEqualTo(Map.of( "arrays", 2L, "module values", 1L));
+        assertThat(read(file("redis-8.8.0"), skipped))
+                .containsOnlyKeys("0 hash Fields", "0 e Stream", "0 s Stream", "1 text Text");
+        assertThat(skipped).isEqualTo(Map.of("arrays", 2L, "module values", 1L));
     }
 
     @Test

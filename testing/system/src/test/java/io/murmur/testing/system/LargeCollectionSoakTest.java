@@ -1,22 +1,24 @@
 package io.murmur.testing.system;
 
-import java.util.ArrayList;
-import org.awaitility.Awaitility;
-import java.util.Base64;
-import java.util.concurrent.Callable;
-import java.util.Collections;
-import java.time.Duration;
-import java.io.IOException;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.List;
-import java.util.Random;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.api.sync.RedisCommands;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Timeout;
-import static org.assertj.core.api.Assertions.assertThat;
+
 /**
  * Stores a list of ten million elements and 1 GiB on nodes with 256 MiB of heap. {@code -Delements=N} changes the size;
  * use a multiple of 1,000.
@@ -34,10 +36,12 @@ class LargeCollectionSoakTest {
     @Timeout(value = 60, unit = TimeUnit.MINUTES)
     void listSurvivesRestartAndRebalancingAndDeletionFreesTheDisk() throws Exception {
         try (Nodes nodes = Nodes.start("large-collection", 26_790);
-                RedisClient client = RedisClient.create("redis://" + nodes.redisAddresses().getFirst())) {
+                RedisClient client =
+                        RedisClient.create("redis://" + nodes.redisAddresses().getFirst())) {
             try (var connection = client.connect()) {
                 for (int first = 0; first < ELEMENTS; first += BATCH) {
-                    assertThat(connection.sync().rpush(KEY, batch(first).toArray(String[]::new))).isEqualTo(first + BATCH);
+                    assertThat(connection.sync().rpush(KEY, batch(first).toArray(String[]::new)))
+                            .isEqualTo(first + BATCH);
                 }
             }
             for (int node = 0; node < Nodes.FOUNDERS; node++) {
@@ -54,7 +58,9 @@ class LargeCollectionSoakTest {
             nodes.whileKilled(1, () -> assertComplete(redis));
 
             List<Integer> replicas = List.of(0, 1, Nodes.NEWCOMER);
-            await("the list is in SSTables", () -> replicas.stream().allMatch(node -> nodes.tableBytes(node) > BYTES / 2));
+            await(
+                    "the list is in SSTables",
+                    () -> replicas.stream().allMatch(node -> nodes.tableBytes(node) > BYTES / 2));
             assertThat(redis.dbsize()).isOne();
             assertThat(redis.del(KEY)).isOne();
             await("the disk is free", () -> replicas.stream().allMatch(node -> nodes.tableBytes(node) < BYTES / 4));
@@ -63,7 +69,8 @@ class LargeCollectionSoakTest {
 
     private static boolean hasStableMembers(Nodes nodes, int count) throws IOException, InterruptedException {
         JsonNode status = nodes.clusterStatus(0);
-        return !status.hasNonNull("change") && Collections.frequency(status.path("nodes").findValuesAsText("role"), "member") == count;
+        return !status.hasNonNull("change")
+                && Collections.frequency(status.path("nodes").findValuesAsText("role"), "member") == count;
     }
 
     private static void assertComplete(RedisCommands<String, String> redis) {
@@ -85,6 +92,9 @@ class LargeCollectionSoakTest {
     }
 
     private static void await(String description, Callable<Boolean> condition) {
-        Awaitility.await(description).pollInSameThread().atMost(Duration.ofMinutes(15)).until(condition);
+        Awaitility.await(description)
+                .pollInSameThread()
+                .atMost(Duration.ofMinutes(15))
+                .until(condition);
     }
 }

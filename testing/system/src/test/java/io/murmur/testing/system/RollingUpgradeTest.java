@@ -1,17 +1,17 @@
 package io.murmur.testing.system;
 
-import java.util.stream.IntStream;
-import io.murmur.model.TypedValue;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
+import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.api.sync.RedisCommands;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
+import io.murmur.model.TypedValue;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.node.cli.Main;
 import io.murmur.node.demo.LocalCluster;
@@ -36,6 +36,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -65,7 +66,7 @@ class RollingUpgradeTest {
     private final String[] classPaths = new String[NODES + 1];
     private final Map<String, Process> workers = new LinkedHashMap<>();
     private int listedKeys;
-private int collectionSize;
+    private int collectionSize;
     private final LocalCluster cluster =
             new LocalCluster(FOLDER, 26_190, NODES, NODES + 1, FLAGS, JVM_FLAGS, new LocalCluster.Hosts() {
                 @Override
@@ -101,13 +102,13 @@ private int collectionSize;
         startWorker("old-client", previous);
         startWorker("new-client", CURRENT);
         awaitProgress();
-assertCollectionsGrow(0, false);
+        assertCollectionsGrow(0, false);
 
-restart(0, CURRENT);
+        restart(0, CURRENT);
         if (isVersionRaised) {
             assertThat(murmur(0, "upgrade", "status")).contains(release.version(), "next: upgrade b, c");
             assertThat(murmur(1, "upgrade", "finalize")).contains("not supported by 'b', 'c'");
-assertRejectsNewCommands();
+            assertRejectsNewCommands();
         }
         // The previous release must read a ring that this build has proposed and stored.
         murmur(0, "cache", "create", "added", "--ttl", "1h");
@@ -125,9 +126,9 @@ assertRejectsNewCommands();
         assertThat(murmur(0, "upgrade", "status")).contains("no upgrade to finalize");
         for (int node = 0; node < NODES; node++) {
             assertCountsAndMatchesKeys(node);
-assertCollectionsGrow(node, true);
-}
-assertAcceptsNewCommands();
+            assertCollectionsGrow(node, true);
+        }
+        assertAcceptsNewCommands();
         assertContendedTransactionsAreExact("finalized");
         startWorker("late-old-client", previous);
         if (isVersionRaised) {
@@ -226,8 +227,8 @@ assertAcceptsNewCommands();
         stopNode(node);
         startAndAwaitHealthy(node, classPath);
         assertCountsAndMatchesKeys(node);
-assertCollectionsGrow(node, false);
-awaitProgress();
+        assertCollectionsGrow(node, false);
+        awaitProgress();
     }
 
     /** Replicas count keys and match patterns only since cluster version 3. The workers do not use this database. */
@@ -245,9 +246,14 @@ awaitProgress();
     private void assertCollectionsGrow(int node, boolean isPaged) {
         int previousSize = collectionSize;
         collectionSize += 3;
-        List<String> all = IntStream.range(0, collectionSize).mapToObj("%02000d"::formatted).toList();
+        List<String> all = IntStream.range(0, collectionSize)
+                .mapToObj("%02000d"::formatted)
+                .toList();
         try (RedisClient client = RedisClient.create("redis://127.0.0.1:" + cluster.respPort(node) + "/8");
-                MurmurClient java = MurmurClient.builder().seed(cluster.address(node)).requestTimeout(Duration.ofSeconds(10)).build()) {
+                MurmurClient java = MurmurClient.builder()
+                        .seed(cluster.address(node))
+                        .requestTimeout(Duration.ofSeconds(10))
+                        .build()) {
             RedisCommands<String, String> redis = client.connect().sync();
             for (String element : all.subList(previousSize, collectionSize)) {
                 redis.rpush("list", element);
@@ -260,7 +266,9 @@ awaitProgress();
             assertThat(redis.smembers("set")).containsExactlyInAnyOrderElementsOf(all);
             assertThat(redis.zrange("zset", 0, -1)).isEqualTo(all);
             for (String key : List.of("list", "hash", "set", "zset")) {
-                byte[] stored = java.cache("default.db8", Codec.string(), Codec.raw()).get(key).orElseThrow();
+                byte[] stored = java.cache("default.db8", Codec.string(), Codec.raw())
+                        .get(key)
+                        .orElseThrow();
                 assertThat(TypedValue.isPaged(stored)).as(key).isEqualTo(isPaged);
             }
         }
@@ -270,9 +278,13 @@ awaitProgress();
         try (RedisClient client = RedisClient.create("redis://127.0.0.1:" + cluster.respPort(0) + "/8")) {
             RedisCommands<String, String> redis = client.connect().sync();
             assertThatThrownBy(() -> redis.xadd("stream", "field", "value")).hasMessageContaining("finalize");
-            assertThatThrownBy(() -> redis.msetnx(Map.of("a", "1", "b", "1"))).hasMessageContaining("CROSSSLOT");
+            assertThatThrownBy(() -> setInTwoSlots(redis)).hasMessageContaining("CROSSSLOT");
             assertThat(redis.exists("stream", "a", "b")).isZero();
         }
+    }
+
+    private static String setInTwoSlots(RedisCommands<String, String> redis) {
+        return redis.eval("return redis.call('MSET', KEYS[1], 1, KEYS[2], 1)", ScriptOutputType.STATUS, "a", "b");
     }
 
     private void assertAcceptsNewCommands() {
@@ -280,7 +292,7 @@ awaitProgress();
             RedisCommands<String, String> redis = client.connect().sync();
             redis.xadd("stream", "field", "value");
             assertThat(redis.xlen("stream")).isOne();
-            assertThat(redis.msetnx(Map.of("a", "1", "b", "1"))).isTrue();
+            assertThat(setInTwoSlots(redis)).isEqualTo("OK");
             redis.rename("list", "renamed");
             assertThat(redis.lrange("renamed", 0, -1)).hasSize(collectionSize);
         }
