@@ -623,6 +623,29 @@ public interface Cache<K, V> {
      */
     NearCache<K, V> near(long maxBytes, Duration maxStaleness);
 
+    /**
+     * Returns a view of the Redis hash at a key, without contacting the cluster. Fields use the
+     * {@linkplain Codec#canonical canonical} form of their codec. No view uses this cache's value codec.
+     *
+     * @throws InvalidRequestException if the key cannot be encoded
+     */
+    <F, T> MapView<F, T> mapView(K key, Codec<F> fieldCodec, Codec<T> valueCodec);
+
+    /** Returns a view of the Redis set at a key, like {@link #mapView}. */
+    <E> SetView<E> setView(K key, Codec<E> memberCodec);
+
+    /** Returns a view of the Redis sorted set at a key, like {@link #mapView}. */
+    <E> SortedSetView<E> sortedSetView(K key, Codec<E> memberCodec);
+
+    /**
+     * Returns a view of the Redis stream at a key as a work queue, like {@link #mapView}.
+     *
+     * @param visibilityTimeout the time after which this view receives a message that another delivery has not
+     *     acknowledged, from 1 ms to 36,525 days. All consumers of a queue should agree on it
+     * @throws IllegalArgumentException if the timeout is out of range
+     */
+    <E> QueueView<E> queueView(K key, Codec<E> bodyCodec, Duration visibilityTimeout);
+
     /** Returns a feed of future changes to this cache. The feed starts at most one second after it is first polled. */
     ChangeFeed<K, V> changes();
 

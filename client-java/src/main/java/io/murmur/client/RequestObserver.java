@@ -20,7 +20,7 @@ public interface RequestObserver {
     /**
      * Called when an operation starts. Runs on the calling thread, so thread-local context is available.
      *
-     * @param operation the method's name, such as {@code putIfAbsent}
+     * @param operation the method's name, such as {@code putIfAbsent}, or a view's request, such as {@code map_put}
      */
     Observation onStart(String operation, String cache);
 

@@ -326,7 +326,8 @@ public final class FakeNode implements AutoCloseable {
                         one(poll, new ClientReply.Failed(new Failure.BadRequest("this node sends no invalidations")));
                     case ClientRequest.GetChanges changes ->
                         one(changes, new ClientReply.Failed(new Failure.BadRequest("nothing is followed here")));
-                    case ClientRequest.GetRing get -> ringReply(get);
+                    case ClientRequest.View view -> one(view, ClientReply.Elements.of(0));
+case ClientRequest.GetRing get -> ringReply(get);
                 });
     }
 
@@ -357,7 +358,8 @@ public final class FakeNode implements AutoCloseable {
             case ClientRequest.GetKeys ignored -> null;
             case ClientRequest.GetChanges ignored -> null;
             case ClientRequest.GetInvalidations ignored -> null;
-            case ClientRequest.GetRing ignored -> null;
+            case ClientRequest.View ignored -> null;
+case ClientRequest.GetRing ignored -> null;
         };
     }
 

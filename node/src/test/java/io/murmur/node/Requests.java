@@ -68,7 +68,8 @@ public final class Requests {
             case ClientReply.Changed changed -> changed.applied() ? "changed" : "unchanged";
             case ClientReply.Keys keys -> keys.live().size() + " keys";
             case ClientReply.ChangedKeys changed -> changed.keys().size() + " changed keys";
-            case ClientReply.Invalidations changed -> changed.versions().size() + " invalidations";
+            case ClientReply.Elements it -> it.elements().size() + " elements";
+case ClientReply.Invalidations changed -> changed.versions().size() + " invalidations";
             case ClientReply.Failed failed -> failed.failure().name();
         };
     }

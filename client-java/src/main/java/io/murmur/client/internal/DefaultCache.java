@@ -1,5 +1,17 @@
 package io.murmur.client.internal;
 
+import io.murmur.client.Codec;
+import io.murmur.client.internal.view.DefaultMapView;
+import io.murmur.client.internal.view.DefaultQueueView;
+import io.murmur.client.internal.view.DefaultSetView;
+import io.murmur.client.internal.view.DefaultSortedSetView;
+import io.murmur.client.internal.options.Durations;
+import io.murmur.client.internal.view.ElementCodec;
+import io.murmur.client.MapView;
+import io.murmur.client.QueueView;
+import io.murmur.client.SetView;
+import io.murmur.client.SortedSetView;
+import io.murmur.client.internal.view.ViewRequests;
 import io.murmur.client.AsyncCache;
 import io.murmur.client.BatchResult;
 import io.murmur.client.Cache;
@@ -189,6 +201,30 @@ final class DefaultCache<K, V> implements Cache<K, V> {
                 new PlainNearCacheSource<>(async.entries(async.keyCodec()), async.valueCodec()),
                 maxBytes,
                 maxStaleness);
+    }
+
+    @Override
+    public <F, T> MapView<F, T> mapView(K key, Codec<F> fieldCodec, Codec<T> valueCodec) {
+        return new DefaultMapView<>(viewRequests(key), ElementCodec.ofNames("field", fieldCodec), ElementCodec.ofValues("value", valueCodec));
+    }
+
+    @Override
+    public <E> SetView<E> setView(K key, Codec<E> memberCodec) {
+        return new DefaultSetView<>(viewRequests(key), ElementCodec.ofNames("member", memberCodec));
+    }
+
+    @Override
+    public <E> SortedSetView<E> sortedSetView(K key, Codec<E> memberCodec) {
+        return new DefaultSortedSetView<>(viewRequests(key), ElementCodec.ofNames("member", memberCodec));
+    }
+
+    @Override
+    public <E> QueueView<E> queueView(K key, Codec<E> bodyCodec, Duration visibilityTimeout) {
+        return new DefaultQueueView<>(viewRequests(key), ElementCodec.ofValues("body", bodyCodec), Durations.checkTtl("visibilityTimeout", visibilityTimeout).toMillis());
+    }
+
+    private ViewRequests viewRequests(K key) {
+        return new ViewRequests(async.requests(), async.codec().key(Objects.requireNonNull(key, "key")), RequestOptions.defaults());
     }
 
     @Override

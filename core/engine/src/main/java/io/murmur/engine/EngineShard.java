@@ -1,5 +1,6 @@
 package io.murmur.engine;
 
+import io.murmur.datatypes.view.ViewCoordinator;
 import io.murmur.antientropy.RepairStorage;
 import io.murmur.antientropy.SyncEnvironment;
 import io.murmur.antientropy.SyncShard;
@@ -68,6 +69,7 @@ public final class EngineShard {
     private final QuorumShard quorum;
     private final CacheShard cache;
     private final PageSweeper sweeper;
+    private final ViewCoordinator views;
     private final SyncShard sync;
     private final ShardHints hints;
     private final ReplicaInspector replicaInspector;
@@ -171,6 +173,7 @@ public final class EngineShard {
                         rings),
                 settings.inspectionTimeout());
         this.isAntiEntropyEnabled = testHooks.isAntiEntropyEnabled();
+        this.views = new ViewCoordinator(loop, clock, rings, quorumSettings, pages, this::coordinate);
         this.isSweepingEnabled = testHooks.isSweepingEnabled();
     }
 
@@ -308,6 +311,10 @@ public final class EngineShard {
             return uses;
         });
     }
+
+    ViewCoordinator views() {
+ return views;
+ }
 
     PageSweeper sweeper() {
         return sweeper;

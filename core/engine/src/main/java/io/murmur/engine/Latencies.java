@@ -159,7 +159,8 @@ public final class Latencies {
                 throw new IllegalStateException("request type has no latency histogram");
             case ClientRequest.GetInvalidations ignored ->
                 throw new IllegalStateException("request type has no latency histogram");
-            case ClientRequest.GetRing ignored -> Operation.GET_RING;
+            case ClientRequest.View ignored -> throw new IllegalStateException("request type has no latency histogram");
+case ClientRequest.GetRing ignored -> Operation.GET_RING;
         };
     }
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface ClientReply extends Message.Reply {
 
     /** The result of a request, or of one key in a batch. */
-    sealed interface Result permits Value, Written, Changed, Keys, ChangedKeys, Invalidations, Failed {}
+    sealed interface Result permits Value, Written, Changed, Elements, Keys, ChangedKeys, Invalidations, Failed {}
 
     /**
      * A reply with a single result.
@@ -29,6 +29,9 @@ public sealed interface ClientReply extends Message.Reply {
 
         @Override
         public int sinceVersion() {
+            if (result instanceof Elements) {
+                return ClusterVersion.V3;
+            }
             return trace != null && trace.level().equals(Level.LOCAL_SERIAL) ? ClusterVersion.V2 : ClusterVersion.V1;
         }
 
@@ -98,6 +101,31 @@ public sealed interface ClientReply extends Message.Reply {
             boolean applied,
             byte @Nullable [] value,
             @Nullable Version version) implements Result {}
+
+    /** The result of a {@link ViewOperation}, whose type defines the meaning of the number and the elements. */
+    record Elements(long number, List<ViewElement> elements, KeyEffect effect) implements Result {
+        /** The effect on the key. The position of a constant is its wire code. */
+        public enum KeyEffect { NONE, CREATED, UPDATED, DELETED }
+
+        /** Returns a result that has only a number. */
+        public static Elements of(long number) {
+            return of(number, List.of());
+        }
+
+        /** Returns a result that has elements and their number. */
+        public static Elements of(List<ViewElement> elements) {
+            return of(elements.size(), elements);
+        }
+
+        /** Returns a result without an effect on the key. */
+        public static Elements of(long number, List<ViewElement> elements) {
+            return new Elements(number, elements, KeyEffect.NONE);
+        }
+
+        public Elements withEffect(KeyEffect newEffect) {
+            return new Elements(number, elements, newEffect);
+        }
+    }
 
     /**
      * One page of a key listing.

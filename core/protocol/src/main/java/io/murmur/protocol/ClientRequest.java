@@ -330,6 +330,26 @@ public sealed interface ClientRequest extends Message.Request {
     }
 
     /**
+     * Reads a collection, or changes it atomically. The result is a {@link ClientReply.Elements} or a failure.
+     *
+     * @param timeToLiveMillis the TTL of a new collection, as in {@link Put}; an existing one keeps its expiry time
+     * @param level the level of a read; SERIAL or LOCAL_SERIAL for a change
+     * @param origin see {@link Change}
+     */
+    record View(long id, long epoch, long deadlineNanos, Key key, ViewOperation operation, long timeToLiveMillis,
+            @Nullable Level level, @Nullable Origin origin) implements ClientRequest {
+        @Override
+        public int sinceVersion() {
+            return ClusterVersion.V3;
+        }
+
+        @Override
+        public List<Key> orderingKeys() {
+            return List.of(key);
+        }
+    }
+
+    /**
      * Removes all earlier writes from a cache, using a majority of each partition's replicas. The result is a
      * {@link ClientReply.Written}, or a failure, after which the cache may be partly cleared.
      *

@@ -1,5 +1,6 @@
 package io.murmur.node.net;
 
+import io.murmur.protocol.ViewOperation;
 import io.murmur.model.Key;
 import io.murmur.node.transfer.TransferRequest;
 import io.murmur.protocol.AtomicOperation;
@@ -74,7 +75,8 @@ sealed interface Authorization {
             when TransferRequest.isKey(change.key()) -> single(change, change.key(), List.of(Permission.ADMIN), user);
             case ClientRequest.Change change ->
                 single(change, change.key(), requiredPermissions(change.operation()), user);
-            case ClientRequest.GetAll all -> batch(all, all.keys(), Permission.READ, user, all::subset);
+            case ClientRequest.View view -> single(view, view.key(), requiredPermissions(view.operation()), user);
+case ClientRequest.GetAll all -> batch(all, all.keys(), Permission.READ, user, all::subset);
             case ClientRequest.DeleteAll all -> batch(all, all.keys(), Permission.WRITE, user, all::subset);
             case ClientRequest.PutAll all -> batch(all, all.keys(), Permission.WRITE, user, all::subset);
         };
@@ -95,6 +97,14 @@ sealed interface Authorization {
             case AtomicOperation.GetAndPut ignored -> READ_AND_WRITE;
             case AtomicOperation.GetAndRemove ignored -> READ_AND_WRITE;
             case AtomicOperation.Increment ignored -> READ_AND_WRITE;
+        };
+    }
+
+    private static List<Permission> requiredPermissions(ViewOperation operation) {
+        return switch (operation.type().access()) {
+            case READ -> List.of(Permission.READ);
+            case WRITE -> List.of(Permission.WRITE);
+            case READ_WRITE -> READ_AND_WRITE;
         };
     }
 

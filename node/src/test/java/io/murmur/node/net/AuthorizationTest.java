@@ -1,5 +1,6 @@
 package io.murmur.node.net;
 
+import io.murmur.protocol.ViewOperation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.Key;
@@ -93,6 +94,20 @@ class AuthorizationTest {
         assertThat(delete("readable"))
                 .isEqualTo(new Authorization.Denied(new ClientReply.One(1, 0, forbidden("write", "readable"))));
         assertThat(get("another")).isInstanceOf(Authorization.Denied.class);
+    }
+
+    @Test
+    void viewOperationsThatReturnDataAndChangeItNeedBothPermissions() {
+        assertThat(cachesThatAllow(ViewOperation.Opcode.MAP_GET)).containsExactly("readable");
+        assertThat(cachesThatAllow(ViewOperation.Opcode.QUEUE_SEND)).containsExactly("writable");
+        assertThat(cachesThatAllow(ViewOperation.Opcode.QUEUE_RECEIVE)).isEmpty();
+        assertThat(cachesThatAllow(ViewOperation.Opcode.MAP_COMPARE_AND_SET)).isEmpty();
+    }
+
+    private static Stream<String> cachesThatAllow(ViewOperation.Opcode type) {
+        ViewOperation operation = ViewOperation.of(type, List.of(), new long[type.parameterCount()]);
+        return Stream.of("readable", "writable").filter(cache -> Authorization.ALLOWED.equals(
+            Authorization.of(new ClientRequest.View(1, 1, 0, Key.of(cache, "key"), operation, 0, null, null), USER)));
     }
 
     @Test

@@ -420,7 +420,8 @@ public final class TraceRecorder {
             case Changed ignored -> {}
             case ClientReply.Keys ignored -> {}
             case ClientReply.ChangedKeys ignored -> {}
-            case ClientReply.Invalidations ignored -> {}
+            case ClientReply.Elements ignored -> {}
+case ClientReply.Invalidations ignored -> {}
             case Failed failed -> failure = truncated(failed.failure());
         }
         context.requestEnded(this);

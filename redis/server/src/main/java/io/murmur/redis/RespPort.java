@@ -209,9 +209,10 @@ public final class RespPort implements RespServer.Host {
         return cache == null || ReservedKey.isReserved(key) ? Set.of() : cache.events();
     }
 
-    /** Publishes keyspace notifications for a completed request of a non-Redis client. Thread-safe. */
+    /** Wakes blocked commands and publishes keyspace notifications for a non-Redis client's request. Thread-safe. */
     public void onRequestCompleted(ClientRequest request, ClientReply reply) {
         NonRedisWrites.forEachWrite(request, reply, (key, command, change) -> {
+            keyspace.waiters().written(key);
             Set<KeyEvent> events = events(key);
             if (!events.isEmpty()) {
                 notifier.changed(subscriberCache(key), key, events, command, change);

@@ -174,7 +174,8 @@ final class AtomicCalls {
             case ClientReply.Keys unexpected -> throw new IllegalStateException("unexpected reply: " + unexpected);
             case ClientReply.ChangedKeys unexpected ->
                 throw new IllegalStateException("unexpected reply: " + unexpected);
-            case ClientReply.Invalidations unexpected ->
+            case ClientReply.Elements ignored -> throw new IllegalStateException("not used in this simulation");
+case ClientReply.Invalidations unexpected ->
                 throw new IllegalStateException("unexpected reply: " + unexpected);
             case ClientReply.Failed failed -> failed(failed.failure());
         };

@@ -548,12 +548,13 @@ final class MurmurProcess implements SimulatedProcess {
     private StoreSettings store(int partitions) {
         IntUnaryOperator shardOfSlot = slot -> slot / (Slots.COUNT / partitions) % shards;
         StoreSettings defaults = StoreSettings.of(shards, shardOfSlot);
+        int fileBytes = profile == SimulationProfile.QUEUES ? 25 * SMALL_FILE_BYTES : SMALL_FILE_BYTES;
         return new StoreSettings(
                 shards,
                 shardOfSlot,
-                SMALL_FILE_BYTES,
+                fileBytes,
                 defaults.rowCacheBytes(),
-                SMALL_FILE_BYTES,
+                fileBytes,
                 4,
                 defaults.syncInterval(),
                 defaults.maxPendingBytes(),

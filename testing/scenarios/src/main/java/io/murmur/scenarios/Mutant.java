@@ -1,5 +1,9 @@
 package io.murmur.scenarios;
 
+import io.murmur.simulation.QueueLoad;
+import io.murmur.protocol.wire.ViewCodec;
+import io.murmur.protocol.ViewElement;
+import io.murmur.protocol.ViewOperation;
 import io.murmur.cluster.AccessCounters;
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Hints;
@@ -1964,6 +1968,50 @@ enum Mutant {
         }
     },
 
+    /** Every attempt of an operation on a collection view is applied. */
+    REPEAT_RETRIED_VIEW_OPERATION(Scenario.QUEUES) {
+        @Override
+        ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+            return request instanceof ClientRequest.View it ? rewritten(it, it.operation(), null) : request;
+        }
+    },
+
+    /** A retry that stops for missing pages is recorded as applied, so that it can never complete. */
+    RECORD_POSTPONED_ATTEMPT(Scenario.QUEUES) {
+        @Override
+        <R> ChangeFunction<R> mutatePagedChange(ChangeFunction<R> function) {
+            return new ChangeFunction.OfCell<>() {
+                @Override
+                public Step<R> applyToCell(Cell current, long wallMillis) {
+                    return function.applyToCell(current, wallMillis);
+                }
+
+                @Override
+                public byte @Nullable [] encodeResult(R result) {
+                    return function.isFinal(result) ? function.encodeResult(result) : ViewCodec.encodeResult(ClientReply.Elements.of(0));
+                }
+
+                @Override
+                public R decodeResult(byte @Nullable [] encoded) {
+                    return function.decodeResult(encoded);
+                }
+            };
+        }
+    },
+
+    /** An acknowledgement also matches the next delivery of its message. */
+    ACCEPT_STALE_ACKNOWLEDGEMENT(Scenario.QUEUES) {
+        @Override
+        ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+            if (request instanceof ClientRequest.View it && it.operation().type() == ViewOperation.Opcode.QUEUE_ACKNOWLEDGE) {
+                ViewElement receipt = it.operation().elements().getFirst();
+                ViewElement next = new ViewElement(receipt.name(), null, receipt.number() + 1);
+                return rewritten(it, ViewOperation.of(it.operation().type(), List.of(receipt, next)), it.origin());
+            }
+            return request;
+        }
+    },
+
     /** A replaced value loses its expiry time. */
     REPLACE_DROPS_TTL(Scenario.ATOMIC) {
         @Override
@@ -2059,6 +2107,8 @@ enum Mutant {
         ATOMIC_CHANGES,
         /** {@link io.murmur.simulation.PermitScenario}. */
         LOCKS,
+        /** {@link io.murmur.simulation.QueueLoad}. */
+        QUEUES,
         /** {@link io.murmur.simulation.CutsScenario}. */
         CUTS,
         /** {@link io.murmur.simulation.TransactionScenario}. */
@@ -2087,6 +2137,7 @@ enum Mutant {
                 case HEALING -> SimulationProfile.HINTS_ALONE.healing(mutant);
                 case ATOMIC -> SimulationProfile.atomic(mutant);
                 case ATOMIC_CHANGES -> SimulationProfile.atomicChanges(mutant);
+                case QUEUES -> SimulationProfile.queues(mutant);
                 case LOCKS -> SimulationProfile.locks(mutant);
                 case REPLICAS -> SimulationProfile.replicas(mutant);
                 case TRANSACTIONS -> SimulationProfile.transactions(mutant);
@@ -2248,6 +2299,11 @@ enum Mutant {
         return verdict;
     }
 
+    /** Returns a client's atomic operation as the page store submits it. */
+    <R> ChangeFunction<R> mutatePagedChange(ChangeFunction<R> function) {
+        return function;
+    }
+
     /** Returns the hint store that the node uses. */
     Hints mutateHints(Hints hints) {
         return hints;
@@ -2305,6 +2361,10 @@ enum Mutant {
     private static ClientRequest rewritten(ClientRequest.Change change, Key key, PermitOperation operation) {
         return new ClientRequest.Change(
                 change.id(), change.epoch(), change.deadlineNanos(), key, operation, change.traced(), change.origin());
+    }
+
+    private static ClientRequest rewritten(ClientRequest.View view, ViewOperation operation, @Nullable Origin origin) {
+        return new ClientRequest.View(view.id(), view.epoch(), view.deadlineNanos(), view.key(), operation, view.timeToLiveMillis(), view.level(), origin);
     }
 
     private static boolean isEvictedByAge(Cell cell) {

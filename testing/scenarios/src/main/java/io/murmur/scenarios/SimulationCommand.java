@@ -28,6 +28,7 @@ import picocli.CommandLine.Parameters;
             "With --healing replicas must converge through hinted handoff only, or anti-entropy only.",
             "With --atomic histories must be linearizable. The ring changes in every fifth seed (--changes: in all).",
             "With --locks leases must not overlap, fencing tokens must increase, and limiters must keep their limit.",
+"With --queues each message must be stored once, and stay until its last delivery is acknowledged.",
             "With --cuts one node is isolated repeatedly. All nodes must serve one second after each cut ends.",
             "With --transactions transfers across slots must keep their sum and be strictly serializable.",
             "With --collections paged lists must be linearizable, and no page may be missing or orphaned.",
@@ -65,6 +66,9 @@ final class SimulationCommand implements Callable<Integer> {
             names = "--locks",
             description = "Use locks, semaphores and rate limiters; the ring changes in every third seed.")
     private boolean locks;
+
+@Option(names = "--queues", description = "Use a queue view; the ring changes in every third seed.")
+private boolean queues;
 
     @Option(names = "--cuts", description = "Isolate one node repeatedly and check the recovery time.")
     private boolean cuts;
@@ -121,7 +125,7 @@ final class SimulationCommand implements Callable<Integer> {
     private SeedRunner seeds() {
         String command = "./murmur simulate" + (changes ? " --changes" : "")
                 + (atomic ? " --atomic" : "")
-                + (locks ? " --locks" : "")
+                + (locks ? " --locks" : "") + (queues ? " --queues" : "")
                 + (cuts ? " --cuts" : "") + (replicas ? " --replicas" : "")
                 + (transactions ? " --transactions" : "") + (tags ? " --tags" : "")
                 + (collections ? " --collections" : "")
@@ -140,6 +144,9 @@ final class SimulationCommand implements Callable<Integer> {
         if (upgrade) {
             return new SeedRunner(command, SimulationProfile.upgrade(mutant), System.out);
         }
+if (queues) {
+return new SeedRunner(command, SimulationProfile.queues(mutant), System.out);
+}
         if (locks) {
             return new SeedRunner(command, SimulationProfile.locks(mutant), System.out);
         }

@@ -1,5 +1,6 @@
 package io.murmur.scenarios;
 
+import io.murmur.simulation.QueueLoad;
 import io.murmur.cluster.Hints;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit;
@@ -68,6 +69,8 @@ enum SimulationProfile {
 
     /** Like {@link #BRIEF}, and unreachable pages are deleted. */
     PAGED(BRIEF.hintWindow, BRIEF.purgeAfter, 0),
+    /** Like {@link #PAGED}, with larger memtables, so that not every change of a stream causes a flush. */
+    QUEUES(BRIEF.hintWindow, BRIEF.purgeAfter, 0),
 
     /** Like {@link #HINTS_ALONE}, and unreachable pages are deleted. */
     PAGED_WITHOUT_REPAIR(LONG.hintWindow, LONG.purgeAfter, 0),
@@ -167,7 +170,7 @@ enum SimulationProfile {
     }
 
     boolean hasCollections() {
-        return this == PAGED || this == PAGED_WITHOUT_REPAIR || this == PAGED_BYTES;
+        return this == PAGED || this == QUEUES || this == PAGED_WITHOUT_REPAIR || this == PAGED_BYTES;
     }
 
     /** Returns whether anti-entropy is enabled. */
@@ -259,6 +262,13 @@ enum SimulationProfile {
         return (seed, transcript) -> seed % 5 == 0
                 ? RegionScenario.run(seed, REGIONAL.scenario(), MurmurProcess.changing(mutant, REGIONAL), transcript)
                 : RegionScenario.run(seed, REGIONAL.scenario(), MurmurProcess.with(mutant, REGIONAL), transcript);
+    }
+
+    /** Returns the scenario with a queue view. The ring changes in every third seed. */
+    static SeedRunner.Scenario queues(Mutant mutant) {
+        return (seed, transcript) -> seed % 3 == 0
+                ? ChangeScenario.run(seed, QUEUES.scenario(), MurmurProcess.changing(mutant, QUEUES), QueueLoad::new, transcript)
+                : ClusterScenario.run(seed, QUEUES.scenario(), MurmurProcess.with(mutant, QUEUES), QueueLoad::new, transcript);
     }
 
     /** Returns the scenario with locks, semaphores and rate limiters. The ring changes in every third seed. */

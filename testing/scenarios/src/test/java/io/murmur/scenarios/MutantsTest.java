@@ -56,6 +56,9 @@ class MutantsTest {
                 Mutant.FORGET_VERSION_PLEDGE,
                 Mutant.FINALIZE_WITH_OUTDATED_NODE,
                 Mutant.FOUND_WITH_NEWEST_VERSION,
+                // Killed by ViewRulesTest.
+                Mutant.REPEAT_RETRIED_VIEW_OPERATION,
+                Mutant.RECORD_POSTPONED_ATTEMPT,
                 // Killed by LockRulesTest.
                 Mutant.SKIP_LOCK_QUEUE,
                 Mutant.FORGET_CANCELLED_CLAIM,

@@ -49,6 +49,7 @@ class SimulationTest {
                 new Run("--identity", Mutant.Scenario.IDENTITY.with(NONE), 40, 200),
                 new Run("--atomic", SimulationProfile.atomic(NONE), 10, 250),
                 new Run("--locks", SimulationProfile.locks(NONE), 3, 150),
+                new Run("--queues", SimulationProfile.queues(NONE), 3, 60),
                 new Run("--bounded", SimulationProfile.bounded(NONE), 6, 35),
                 new Run("--atomic --bounded", SimulationProfile.atomicBounded(NONE), 6, 35),
                 new Run("--upgrade", SimulationProfile.upgrade(NONE), 3, 40),

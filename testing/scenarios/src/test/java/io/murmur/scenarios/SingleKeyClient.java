@@ -1,5 +1,6 @@
 package io.murmur.scenarios;
 
+import io.murmur.protocol.ViewOperation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.Cell;
@@ -75,6 +76,19 @@ final class SingleKeyClient {
         return send(new ClientRequest.Change(++lastId, 0, deadline(), KEY, operation, false, origin));
     }
 
+    ClientReply.Result attempt(ViewOperation operation, @Nullable Origin origin) {
+        return send(view(operation, origin));
+    }
+
+    /** Sends an operation to the first node, without waiting for its {@linkplain #nextResult result}. */
+    void begin(ViewOperation operation) {
+        environment.network().send(coordinators.getFirst(), view(operation, null));
+    }
+
+    private ClientRequest view(ViewOperation operation, @Nullable Origin origin) {
+        return new ClientRequest.View(++lastId, 0, deadline(), KEY, operation, ClientRequest.TTL_NONE, Level.SERIAL, origin);
+    }
+
     void advance(Duration duration) {
         world.run(duration);
     }
@@ -119,6 +133,10 @@ final class SingleKeyClient {
 
     private ClientReply.Result send(ClientRequest request) {
         environment.network().send(coordinators.get(lastId % coordinators.size()), request);
+return nextResult();
+}
+
+ClientReply.Result nextResult() {
         assertThat(world.runUntil(() -> !replies.isEmpty(), TIMEOUT)).isTrue();
         return ((ClientReply.One) replies.remove()).result();
     }

@@ -64,7 +64,7 @@ final class PermitLoad implements Load {
     public void start() {
         endNanos = world.nowNanos() + durationNanos;
         for (int number = 1; number <= clientCount; number++) {
-            PermitClient client = new PermitClient(
+            RetryingClient client = new RetryingClient(
                     world, number, () -> choose(context.coordinators().get()));
             repeat(client, onDone -> contend(client, lock, onDone));
             repeat(client, onDone -> contend(client, semaphore, onDone));
@@ -76,7 +76,7 @@ final class PermitLoad implements Load {
         return nodes.get(random.nextDouble() < strayFraction ? random.nextInt(nodes.size()) : 0);
     }
 
-    private void repeat(PermitClient client, Consumer<Runnable> operation) {
+    private void repeat(RetryingClient client, Consumer<Runnable> operation) {
         if (world.nowNanos() < endNanos) {
             running++;
             client.schedule(
@@ -88,7 +88,7 @@ final class PermitLoad implements Load {
         }
     }
 
-    private void contend(PermitClient client, Resource resource, Runnable onDone) {
+    private void contend(RetryingClient client, Resource resource, Runnable onDone) {
         Acquisition acquisition = new Acquisition(client, resource, random.nextInt(resource.limit()) + 1, onDone);
         acquisition.claim.acquire(world.nowNanos() + (random.nextBoolean() ? 0 : random.nextLong(4 * SECOND)));
         switch (random.nextInt(25)) {
@@ -98,11 +98,11 @@ final class PermitLoad implements Load {
         }
     }
 
-    private void pause(PermitClient client) {
+    private void pause(RetryingClient client) {
         client.pause(Duration.ofMillis(random.nextInt(2 * LEASE_MILLIS)));
     }
 
-    private void take(PermitClient client, Runnable onDone) {
+    private void take(RetryingClient client, Runnable onDone) {
         long sentNanos = world.nowNanos();
         int permits = random.nextInt(1, 3);
         long maxWaitNanos = random.nextInt(4) == 0 ? SECOND / 2 : 0;
@@ -119,7 +119,7 @@ final class PermitLoad implements Load {
 
     @Override
     public void startFinalReads(List<NodeId> coordinators) {
-        PermitClient auditor = new PermitClient(world, 0, () -> choose(coordinators));
+        RetryingClient auditor = new RetryingClient(world, 0, () -> choose(coordinators));
         for (Resource resource : List.of(lock, semaphore)) {
             running++;
             resource.holders().clear();
@@ -165,13 +165,13 @@ final class PermitLoad implements Load {
 
     /** Acquires permits, checks the invariants, holds the permits for a while, and releases or abandons them. */
     private final class Acquisition implements LeaseClaim.Host {
-        private final PermitClient client;
+        private final RetryingClient client;
         private final Resource resource;
         private final int permits;
         private final Runnable onDone;
         private final LeaseClaim claim;
 
-        Acquisition(PermitClient client, Resource resource, int permits, Runnable onDone) {
+        Acquisition(RetryingClient client, Resource resource, int permits, Runnable onDone) {
             this.client = client;
             this.resource = resource;
             this.permits = permits;

@@ -203,7 +203,8 @@ final class SimulatedClient {
             case ClientReply.Changed ignored -> throw new IllegalStateException("not used in this simulation");
             case ClientReply.Keys ignored -> throw new IllegalStateException("not used in this simulation");
             case ClientReply.ChangedKeys ignored -> throw new IllegalStateException("not used in this simulation");
-            case ClientReply.Invalidations ignored -> throw new IllegalStateException("not used in this simulation");
+            case ClientReply.Elements ignored -> throw new IllegalStateException("not used in this simulation");
+case ClientReply.Invalidations ignored -> throw new IllegalStateException("not used in this simulation");
             case ClientReply.Failed failed ->
                 new Failed(
                         failed.failure().name(),

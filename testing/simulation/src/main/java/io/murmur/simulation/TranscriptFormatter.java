@@ -107,7 +107,8 @@ final class TranscriptFormatter {
             case ClientRequest.GetInvalidations poll ->
                 "GetInvalidations " + poll.cache() + " since " + poll.position();
             case ClientRequest.GetChanges changes -> "GetChanges " + changes.cache() + " since " + changes.number();
-            case ClientRequest.GetRing ignored -> "GetRing";
+            case ClientRequest.View view -> view.operation().type() + " " + text(view.key());
+case ClientRequest.GetRing ignored -> "GetRing";
         };
     }
 
@@ -152,7 +153,8 @@ final class TranscriptFormatter {
                         + (changed.value() == null ? "" : " " + text(changed.value()))
                         + (changed.version() == null ? "" : " " + of(changed.version()));
             case ClientReply.Keys keys -> "Keys " + keys.live().size();
-            case ClientReply.Invalidations changed -> changed.toString();
+            case ClientReply.Elements it -> "Elements " + it.number() + " " + it.effect();
+case ClientReply.Invalidations changed -> changed.toString();
             case ClientReply.ChangedKeys changed ->
                 "ChangedKeys " + changed.keys().size() + " until " + changed.number();
             case ClientReply.Failed failed -> "Failed " + of(failed.failure());

@@ -56,6 +56,11 @@ public final class CacheRequests {
         return clock;
     }
 
+    /** Returns the default level of atomic operations. */
+    public Level serialLevel() {
+ return serialLevel;
+ }
+
     /** Creates a request without submitting it. Its timeout starts now. */
     public PendingCall call(
             Key key,
@@ -90,7 +95,7 @@ public final class CacheRequests {
         return ring == null || ring.version() < ClusterVersion.V2 ? fixed : options.wireLevel();
     }
 
-    Duration timeout(DefaultRequestOptions options) {
+    public Duration timeout(DefaultRequestOptions options) {
         return options.timeout() == null ? defaultTimeout : options.timeout();
     }
 
@@ -101,7 +106,7 @@ public final class CacheRequests {
     }
 
     /** Submits one of the several requests of an operation, without notifying the observer. */
-    CompletableFuture<Result> send(PendingCall call) {
+    public CompletableFuture<Result> send(PendingCall call) {
         router.submit(call);
         return call.reply()
                 .thenApply(CacheCodec::one)

@@ -112,7 +112,8 @@ public final class Links {
         }
         Link best = null;
         int bestRank = Integer.MAX_VALUE;
-        boolean mayStick = isConcurrent && !call.prefersFirstReplica() && nowNanos - stickySinceNanos < STICKY_NANOS;
+        boolean isOrdered = call.prefersFirstReplica() || call.sharesCoordinator();
+boolean mayStick = isConcurrent && !isOrdered && nowNanos - stickySinceNanos < STICKY_NANOS;
         Link sticky = mayStick ? stickyLink : null;
         if (sticky == null) {
             roundRobin++;
@@ -120,7 +121,7 @@ public final class Links {
         Key key = call.key();
         if (ring != null && key != null) {
             List<NodeId> owners = ring.owners(ring.partitionOf(key.slot()));
-            int start = call.prefersFirstReplica() ? 0 : roundRobin;
+            int start = isOrdered ? 0 : roundRobin;
             for (int i = 0; i < owners.size(); i++) {
                 Member owner = ring.member(owners.get(Math.floorMod(start + i, owners.size())));
                 Link link = owner == null ? null : byAddress.get(owner.address());
@@ -134,7 +135,7 @@ public final class Links {
             }
         }
         if (best != null && bestRank < REMOTE_RANK) {
-            if (sticky == null && !call.prefersFirstReplica()) {
+            if (sticky == null && !isOrdered) {
                 stickyLink = best;
                 stickySinceNanos = nowNanos;
             }
@@ -176,7 +177,7 @@ public final class Links {
         if (node == null || !node.region().equals(region)) {
             return REMOTE_RANK;
         }
-        return zone == null || zone.equals(node.zone()) ? 0 : 1;
+        return zone == null || call.sharesCoordinator() || zone.equals(node.zone()) ? 0 : 1;
     }
 
     private static @Nullable Member memberOf(Link link, Ring ring) {

@@ -76,6 +76,7 @@ public final class PendingCall {
     private boolean isAtomic;
 
     private boolean isPermitRequest;
+    private boolean sharesCoordinator;
     private boolean isUrgent;
 
     /** The link for the first attempt. It is used whenever it is connected, even if the node is suspect. */
@@ -179,15 +180,28 @@ public final class PendingCall {
     }
 
     /**
-     * Marks a request of a lock, semaphore or rate limiter. It ignores the client's zone, so that all clients use the
-     * same coordinator. Its latency is not sampled, because the node may delay the reply on purpose.
+     * Marks a request of a lock, semaphore or rate limiter. It {@linkplain #shareCoordinator shares its coordinator}
+     * with the clients of all regions.
      */
     public void markPermitRequest() {
         isPermitRequest = true;
+        shareCoordinator();
     }
 
     boolean isPermitRequest() {
         return isPermitRequest;
+    }
+
+    /**
+     * Prefers the key's first replica in the client's region, regardless of the zone, so that all clients use the same
+     * coordinator. The latency is not sampled, because the node may delay the reply on purpose.
+     */
+    public void shareCoordinator() {
+        sharesCoordinator = true;
+    }
+
+    boolean sharesCoordinator() {
+        return sharesCoordinator;
     }
 
     /** Lets this request exceed the client's in-flight limit. */

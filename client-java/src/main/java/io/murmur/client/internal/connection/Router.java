@@ -353,7 +353,7 @@ public final class Router implements Link.Listener {
         if (call.isDone()) {
             return;
         }
-        if (call.id() % SAMPLE_ONE_IN == 0 && !call.isPermitRequest() && !isLongPoll(reply)) {
+        if (call.id() % SAMPLE_ONE_IN == 0 && !call.sharesCoordinator() && !isLongPoll(reply)) {
             latencies.record(call.nanosSinceSent(clock.monotonicNanos()));
         }
         if (reply instanceof ClientReply.One one && one.result() instanceof Failed failed) {

@@ -30,6 +30,7 @@ public enum CacheOperation {
     DELETE_BY_PREFIX("deleteByPrefix", Option.READ_CONSISTENCY),
     GET_ALL("getAll", Option.READ_CONSISTENCY),
     PUT_ALL("putAll", Option.CONSISTENCY, Option.TTL, Option.TAGS, Option.SLOPPY_QUORUM),
+    VIEW("a collection view", Option.READ_CONSISTENCY, Option.TTL),
     KEYS("keys", Option.READ_CONSISTENCY);
 
     private enum Option {

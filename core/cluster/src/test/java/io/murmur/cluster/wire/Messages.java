@@ -1,5 +1,7 @@
 package io.murmur.cluster.wire;
 
+import io.murmur.protocol.ViewElement;
+import io.murmur.protocol.ViewOperation;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.message.Ballot;
 import io.murmur.cluster.message.ClockMessage;
@@ -326,9 +328,10 @@ final class Messages {
                                 Arbitraries.of(Level.SERIAL, Level.LOCAL_SERIAL))
                         .as((id, deadline, key, operation, traced, origin, tags, level) -> new ClientRequest.Change(
                                 id, ~id, deadline, key, operation, traced, origin, tags, level)));
+kinds.put(ClientRequest.View.class, Combinators.combine(longs(), longs(), deadlines(), keys(), viewOperations(), timesToLive(), levels(), origins()).as(ClientRequest.View::new));
         kinds.put(
                 ClientReply.One.class,
-                Combinators.combine(longs(), longs(), results(), traces().injectNull(0.5))
+                Combinators.combine(longs(), longs(), Arbitraries.oneOf(results(), results(), viewResults()), traces().injectNull(0.5))
                         .as(ClientReply.One::new));
         kinds.put(
                 ClientReply.Many.class,
@@ -1013,6 +1016,19 @@ final class Messages {
                 .as(TagGeneration::new)
                 .list()
                 .ofMaxSize(3);
+    }
+
+    private static Arbitrary<List<ViewElement>> viewElements() {
+        return Combinators.combine(bytes(16), bytes(16).injectNull(0.3), longs()).as(ViewElement::new).list().ofMaxSize(3);
+    }
+
+    private static Arbitrary<ViewOperation> viewOperations() {
+        return Combinators.combine(Arbitraries.of(ViewOperation.Opcode.class), viewElements(), longs().list().ofSize(3))
+            .as((type, elements, numbers) -> new ViewOperation(type, elements, numbers.subList(0, type.parameterCount())));
+    }
+
+    private static Arbitrary<ClientReply.Result> viewResults() {
+        return Combinators.combine(longs(), viewElements(), Arbitraries.of(ClientReply.Elements.KeyEffect.class)).as(ClientReply.Elements::new);
     }
 
     private static Arbitrary<ClientReply.Result> results() {

@@ -40,6 +40,7 @@ final class ClientCodec {
     private static final int LOCAL_CHANGE = 26;
     private static final int CLEAR_AT_LEVEL = 29;
     private static final int ACQUIRE_TAG_AT_LEVEL = 9;
+    private static final int VIEW = 8;
 
     /** Maximum number of caches in one reply, well above the number that a cluster can have. */
     private static final int MAX_LISTED = 1 << 16;
@@ -63,7 +64,7 @@ final class ClientCodec {
                 || type == GET_INVALIDATIONS
                 || type == DELETE_ALL
                 || type == ACQUIRE_TAG
-                || type == LOCAL_CHANGE
+                || type == LOCAL_CHANGE || type == VIEW
                 || type == CLEAR_AT_LEVEL
                 || type == ACQUIRE_TAG_AT_LEVEL;
     }
@@ -173,6 +174,13 @@ final class ClientCodec {
             out.writeCount(m.limit(), ClientRequest.MAX_BATCH);
             out.writeInt(m.shares());
             FieldCodec.writeBoolean(out, m.failsIfEvictable());
+        } else if (request instanceof ClientRequest.View m) {
+            header.writeRequest(out, VIEW, m);
+            CellCodec.writeKey(out, m.key());
+            ViewCodec.write(out, m.operation());
+            out.writeVarint(m.timeToLiveMillis());
+            FieldCodec.writeLevel(out, m.level());
+            header.writeOrigin(out, m.origin(), null);
         } else if (request instanceof ClientRequest.Change m) {
             header.writeRequest(out, m.level().equals(Level.SERIAL) ? CHANGE : LOCAL_CHANGE, m);
             CellCodec.writeKey(out, m.key());
@@ -332,6 +340,7 @@ final class ClientCodec {
                         in.readCount(ClientRequest.MAX_BATCH),
                         in.readInt(),
                         in.readBoolean());
+case VIEW -> new ClientRequest.View(id, epoch, deadline, readRequestKey(in), ViewCodec.readOperation(in), in.readVarint(), FieldCodec.readLevel(in), header.readOrigin(in, null));
             case CHANGE, LOCAL_CHANGE ->
                 new ClientRequest.Change(
                         id,
@@ -386,8 +395,9 @@ final class ClientCodec {
     private static final int KEYS = 4;
     private static final int CHANGED_KEYS = 5;
     private static final int INVALIDATIONS = 8;
+    private static final int ELEMENTS = 9;
 
-    private static void writeResult(WireWriter out, ClientReply.Result result) {
+    static void writeResult(WireWriter out, ClientReply.Result result) {
         if (result instanceof ClientReply.Value value) {
             out.writeByte(VALUE);
             writeValue(out, value);
@@ -400,6 +410,9 @@ final class ClientCodec {
         } else if (result instanceof ClientReply.Changed changed) {
             out.writeByte(CHANGED);
             OperationCodec.write(out, changed);
+} else if (result instanceof ClientReply.Elements elements) {
+out.writeByte(ELEMENTS);
+ViewCodec.write(out, elements);
         } else if (result instanceof ClientReply.Keys keys) {
             out.writeByte(KEYS);
             out.writeCount(keys.live().size(), ClientRequest.MAX_LISTED_KEYS);
@@ -485,7 +498,7 @@ final class ClientCodec {
                 : new ClientReply.Value(null, FieldCodec.readOptionalVersion(in), in.readCount(FieldCodec.MAX_OWNERS));
     }
 
-    private static ClientReply.Result readResult(WireReader in) {
+    static ClientReply.Result readResult(WireReader in) {
         int kind = in.readByte();
         return switch (kind) {
             case VALUE -> readValue(in);
@@ -497,6 +510,7 @@ final class ClientCodec {
                         in.readCount(FieldCodec.MAX_OWNERS));
             case FAILED -> new ClientReply.Failed(FailureCodec.read(in));
             case CHANGED -> OperationCodec.readChanged(in);
+case ELEMENTS -> ViewCodec.readElements(in);
             case KEYS ->
                 new ClientReply.Keys(
                         FieldCodec.readList(in, ClientRequest.MAX_LISTED_KEYS, CellCodec::readKey),

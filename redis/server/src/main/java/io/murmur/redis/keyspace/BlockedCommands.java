@@ -66,7 +66,8 @@ public final class BlockedCommands {
         keys.forEach(key -> next(queue, key).forEach(Runnable::run));
     }
 
-    void written(Key key) {
+    /** Wakes the waiters that a write to the key could serve. */
+    public void written(Key key) {
         if (!waiting.isEmpty()) {
             List<Runnable> next = new ArrayList<>();
             withQueues(key, queues -> queues.values().forEach(all -> collectNext(all, next)));

@@ -28,7 +28,7 @@ public record KeyChange(
         boolean isPreviousKnown,
         List<StreamEvent> streamEvents) {
 
-    private KeyChange(
+    KeyChange(
             boolean existed,
             boolean exists,
             boolean hasNewExpiry,

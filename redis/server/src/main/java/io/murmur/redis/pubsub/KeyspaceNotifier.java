@@ -47,8 +47,10 @@ public final class KeyspaceNotifier {
             KeyEvent.SET,
             "sadd=sadd,saddex srem spop sexpire=sexpire,spexpire,sexpireat,spexpireat"
                     + " spersist sinterstore sunionstore sdiffstore",
+            KeyEvent.STREAM,
+            "xadd",
             KeyEvent.SORTED_SET,
-            "zincr=zincrby zrem zpopmin=zpopmin,bzpopmin zpopmax=zpopmax,bzpopmax zremrangebyscore zremrangebyrank"
+            "zadd zincr=zincrby zrem zpopmin=zpopmin,bzpopmin zpopmax=zpopmax,bzpopmax zremrangebyscore zremrangebyrank"
                     + " zremrangebylex zinterstore zunionstore zdiffstore zrangestore");
 
     private static final Map<String, Event> BY_COMMAND = byCommand();
@@ -118,10 +120,10 @@ public final class KeyspaceNotifier {
         Event event = event(call.request(), key, change);
         Notification notification =
                 new Notification(subscriberCache(call), call.cache().name(), key, enabledEvents);
-        if (event != null) {
-            notification.publishAll(event, change);
-        } else if (!change.streamEvents().isEmpty()) {
+        if (!change.streamEvents().isEmpty()) {
             notification.publishStreamEvents(change);
+        } else if (event != null) {
+            notification.publishAll(event, change);
         }
     }
 

@@ -6,6 +6,7 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Changed;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientReply.Written;
+import io.murmur.protocol.ClientReply.Elements.KeyEffect;
 import io.murmur.protocol.ClientRequest;
 import java.util.List;
 
@@ -30,6 +31,8 @@ public final class NonRedisWrites {
             case ClientRequest.Change change
             when singleResult(reply) instanceof Changed changed && changed.applied() ->
                 changed(change.key(), change.operation(), changed.value() != null, listener);
+case ClientRequest.View view when singleResult(reply) instanceof ClientReply.Elements result && result.effect() != KeyEffect.NONE ->
+ collectionChanged(view, result.effect(), listener);
             case ClientRequest.PutAll all ->
                 batch(all.keys(), reply, "set", KeyChange.overwritten(all.timeToLiveMillis()), listener);
             case ClientRequest.DeleteAll all -> batch(all.keys(), reply, "del", KeyChange.DELETED, listener);
@@ -44,6 +47,26 @@ public final class NonRedisWrites {
                     listener.written(keys.get(i), command, change);
                 }
             }
+        }
+    }
+
+    private static void collectionChanged(ClientRequest.View view, KeyEffect effect, Listener listener) {
+        String command = switch (view.operation().type()) {
+            case MAP_PUT, MAP_PUT_IF_ABSENT, MAP_COMPARE_AND_SET -> "hset";
+            case MAP_INCREMENT -> "hincrby";
+            case MAP_REMOVE -> "hdel";
+            case SET_ADD -> "sadd";
+            case SET_REMOVE -> "srem";
+            case SORTED_SET_ADD -> "zadd";
+            case SORTED_SET_INCREMENT -> "zincrby";
+            case SORTED_SET_REMOVE -> "zrem";
+            case SORTED_SET_POP_MIN -> "zpopmin";
+            case SORTED_SET_POP_MAX -> "zpopmax";
+            case QUEUE_SEND -> "xadd";
+            default -> null;
+        };
+        if (command != null) {
+            listener.written(view.key(), command, new KeyChange(effect != KeyEffect.CREATED, effect != KeyEffect.DELETED, false, false, List.of(), true));
         }
     }
 

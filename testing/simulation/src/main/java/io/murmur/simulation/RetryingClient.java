@@ -1,5 +1,6 @@
 package io.murmur.simulation;
 
+import org.jspecify.annotations.Nullable;
 import io.murmur.model.HybridClock;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -16,9 +17,19 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** The network and timers of a simulated process that uses locks. It retries slow requests, and can be paused. */
-final class PermitClient {
+/** The network and timers of a simulated client process. It retries slow requests, and can be paused. */
+final class RetryingClient {
     private static final Duration RETRY_DELAY = Duration.ofMillis(400);
+
+    /** Creates the request for each attempt. */
+    interface RequestFactory {
+        ClientRequest create(long id, long deadlineNanos, Origin origin);
+    }
+
+    /** Receives the result of the last attempt, or null if that got no reply. */
+    interface Callback {
+        void onDone(ClientReply.@Nullable Result result, boolean wasRetried);
+    }
 
     private final World world;
     private final ClientEnvironment environment;
@@ -28,7 +39,7 @@ final class PermitClient {
     private long lastId;
     private long pausedUntilNanos;
 
-    PermitClient(World world, int number, Supplier<NodeId> coordinators) {
+    RetryingClient(World world, int number, Supplier<NodeId> coordinators) {
         this.world = world;
         this.coordinators = coordinators;
         this.environment = world.addClient(
@@ -65,33 +76,34 @@ final class PermitClient {
     }
 
     void send(Key key, PermitOperation operation, Consumer<Reply> callback) {
-        attempt(key, operation, new Origin(versions.stamp(), world.nowNanos(), false), callback);
+        call((id, deadline, origin) -> new ClientRequest.Change(id, world.ringEpoch(), deadline, key, operation, false, origin),
+            (result, wasRetried) -> callback.accept(result instanceof ClientReply.Changed changed
+                ? new Reply.Decided(PermitResult.of(changed), wasRetried)
+                : failed(result instanceof ClientReply.Failed failed ? failed.failure().name() : "no reply")));
     }
 
-    private void attempt(Key key, PermitOperation operation, Origin origin, Consumer<Reply> callback) {
+    /** Sends a request, and retries it once if the reply is slow. */
+    void call(RequestFactory requests, Callback callback) {
+        attempt(requests, new Origin(versions.stamp(), world.nowNanos(), false), callback);
+    }
+
+    private void attempt(RequestFactory requests, Origin origin, Callback callback) {
         long id = ++lastId;
         long deadlineNanos = origin.sinceNanos() + ClusterScenario.CLIENT_TIMEOUT.toNanos();
         Runnable cancelTimeout =
                 schedule(origin.isRetry() ? deadlineNanos - world.nowNanos() : RETRY_DELAY.toNanos(), () -> {
                     pending.remove(id);
                     if (deadlineNanos <= world.nowNanos()) {
-                        callback.accept(failed("no reply"));
+                        callback.onDone(null, origin.isRetry());
                     } else {
-                        attempt(key, operation, new Origin(origin.version(), origin.sinceNanos(), true), callback);
+                        attempt(requests, new Origin(origin.version(), origin.sinceNanos(), true), callback);
                     }
                 });
         pending.put(id, result -> {
             cancelTimeout.run();
-            callback.accept(
-                    result instanceof ClientReply.Changed changed
-                            ? new Reply.Decided(PermitResult.of(changed), origin.isRetry())
-                            : failed(((ClientReply.Failed) result).failure().name()));
+            callback.onDone(result, origin.isRetry());
         });
-        environment
-                .network()
-                .send(
-                        coordinators.get(),
-                        new ClientRequest.Change(id, world.ringEpoch(), deadlineNanos, key, operation, false, origin));
+        environment.network().send(coordinators.get(), requests.create(id, deadlineNanos, origin));
     }
 
     private Reply failed(String reason) {

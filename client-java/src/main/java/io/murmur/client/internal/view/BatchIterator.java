@@ -1,0 +1,58 @@
+package io.murmur.client.internal.view;
+
+import java.util.Collections;
+import java.util.function.Function;
+import io.murmur.client.InvalidRequestException;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
+import org.jspecify.annotations.Nullable;
+import io.murmur.protocol.ViewElement;
+import io.murmur.protocol.ClientReply.Elements;
+
+/** Iterates over a collection, fetching one batch at a time. Not thread-safe. */
+final class BatchIterator<T> implements Iterator<T> {
+    private static final int MAX_BATCH_SIZE = 256;
+    private static final int BATCH_SIZE_DIVISOR = 4;
+
+    /** Fetches batches synchronously. */
+    interface Batches {
+        /** Returns about {@code count} elements after the previous batch, if any. The last batch has the number 0. */
+        Elements next(@Nullable Elements previous, int count);
+    }
+
+    private final Batches batches;
+    private final Function<ViewElement, T> decode;
+    private @Nullable Elements batch;
+    private Iterator<ViewElement> remaining = Collections.emptyIterator();
+    private int batchSize = MAX_BATCH_SIZE;
+
+    BatchIterator(Batches batches, Function<ViewElement, T> decode) {
+        this.batches = batches;
+        this.decode = decode;
+    }
+
+    @Override
+    public boolean hasNext() {
+        while (!remaining.hasNext() && (batch == null || batch.number() != 0)) {
+            try {
+                batch = batches.next(batch, batchSize);
+                remaining = batch.elements().iterator();
+            } catch (InvalidRequestException e) {
+                if (batchSize == 1) {
+                    throw e;
+                }
+                // The elements may be too large for one reply.
+                batchSize /= BATCH_SIZE_DIVISOR;
+            }
+        }
+        return remaining.hasNext();
+    }
+
+    @Override
+    public T next() {
+        if (!hasNext()) {
+            throw new NoSuchElementException("no more elements");
+        }
+        return decode.apply(remaining.next());
+    }
+}

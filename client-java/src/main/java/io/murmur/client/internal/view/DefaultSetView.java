@@ -1,0 +1,51 @@
+package io.murmur.client.internal.view;
+
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
+import io.murmur.client.RequestOptions;
+import io.murmur.client.SetView;
+import io.murmur.protocol.ViewOperation.Opcode;
+
+/** Implements {@link SetView}. */
+public record DefaultSetView<E>(ViewRequests requests, ElementCodec<E> codec) implements SetView<E> {
+    @Override
+    public long size() {
+        return requests.number(Opcode.SET_SIZE, List.of());
+    }
+
+    @Override
+    public boolean contains(E member) {
+        return requests.number(Opcode.SET_CONTAINS, codec.name(member)) > 0;
+    }
+
+    @Override
+    public boolean add(E member) {
+        return requests.number(Opcode.SET_ADD, codec.name(member)) > 0;
+    }
+
+    @Override
+    public long addAll(Collection<? extends E> members) {
+        return requests.number(Opcode.SET_ADD, codec.names(members));
+    }
+
+    @Override
+    public boolean remove(E member) {
+        return requests.number(Opcode.SET_REMOVE, codec.name(member)) > 0;
+    }
+
+    @Override
+    public long removeAll(Collection<? extends E> members) {
+        return requests.number(Opcode.SET_REMOVE, codec.names(members));
+    }
+
+    @Override
+    public Iterator<E> iterator() {
+        return requests.scan(Opcode.SET_SCAN, member -> codec.decode(member.name()));
+    }
+
+    @Override
+    public SetView<E> withOptions(RequestOptions options) {
+        return new DefaultSetView<>(requests.withOptions(options), codec);
+    }
+}

@@ -1,0 +1,64 @@
+package io.murmur.client.internal.view;
+
+import io.murmur.client.internal.cache.CacheCodec;
+import io.murmur.client.Codec;
+import java.util.Collection;
+import io.murmur.model.Limits;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import io.murmur.protocol.ViewElement;
+
+/** Encodes and decodes the elements of a view, and reports invalid data as a bad request. Thread-safe. */
+public final class ElementCodec<T> {
+    private final String role;
+    private final Codec<T> codec;
+
+    private ElementCodec(String role, Codec<T> codec) {
+        this.role = role;
+        this.codec = codec;
+    }
+
+    /** Wraps a codec for values. Error messages refer to them as {@code role}. */
+    public static <T> ElementCodec<T> ofValues(String role, Codec<T> codec) {
+        return new ElementCodec<>(role, Objects.requireNonNull(codec, role + "Codec"));
+    }
+
+    /** Wraps a codec for fields or members, which nodes identify by their bytes. */
+    public static <T> ElementCodec<T> ofNames(String role, Codec<T> codec) {
+        return new ElementCodec<>(role, Objects.requireNonNull(codec, role + "Codec").canonical());
+    }
+
+    byte[] encode(T element) {
+        Objects.requireNonNull(element, role);
+        byte[] bytes;
+        try {
+            bytes = codec.encode(element);
+        } catch (RuntimeException e) {
+            throw CacheCodec.badRequest("cannot encode the " + role + ": " + e.getMessage(), e);
+        }
+        if (bytes.length > Limits.VALUE_CEILING_BYTES) {
+            throw CacheCodec.badRequest("a " + role + " must not exceed " + Limits.VALUE_CEILING_BYTES + " bytes, but has " + bytes.length, null);
+        }
+        return bytes;
+    }
+
+    List<ViewElement> name(T name) {
+        return List.of(ViewElement.named(encode(name)));
+    }
+
+    List<ViewElement> names(Collection<? extends T> names) {
+        return Objects.requireNonNull(names, role + "s").stream().map(this::encode).map(ViewElement::named).toList();
+    }
+
+    T decode(byte @Nullable [] bytes) {
+        if (bytes == null) {
+            throw CacheCodec.badRequest("the stored element has no '" + role + "' field", null);
+        }
+        try {
+            return Objects.requireNonNull(codec.decode(bytes), "the codec returned null");
+        } catch (RuntimeException e) {
+            throw CacheCodec.badRequest("cannot decode a stored " + role + ": " + e.getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,118 @@
+package io.murmur.client.internal.view;
+
+import io.murmur.client.internal.cache.CacheCodec;
+import io.murmur.client.internal.options.CacheOperation;
+import io.murmur.client.internal.cache.CacheRequests;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.client.internal.options.DefaultConsistencyLevel;
+import io.murmur.client.internal.options.DefaultRequestOptions;
+import java.util.function.Function;
+import io.murmur.client.internal.connection.Futures;
+import java.util.Iterator;
+import io.murmur.model.Key;
+import io.murmur.model.Level;
+import java.util.List;
+import io.murmur.protocol.wire.MessageCodec;
+import io.murmur.client.internal.connection.PendingCall;
+import io.murmur.client.RequestOptions;
+import java.util.stream.Stream;
+import io.murmur.protocol.ViewElement;
+import io.murmur.protocol.ViewOperation;
+import io.murmur.protocol.ClientReply.Elements;
+import io.murmur.protocol.ViewOperation.Opcode;
+import java.util.Locale;
+
+/** Sends the operations of one view, and waits for their results. Thread-safe. */
+public final class ViewRequests {
+    private final CacheRequests requests;
+    private final Key key;
+    private final DefaultRequestOptions readOptions;
+    private final DefaultRequestOptions writeOptions;
+
+    public ViewRequests(CacheRequests requests, Key key, RequestOptions options) {
+        this.requests = requests;
+        this.key = key;
+        this.readOptions = CacheOperation.VIEW.check(options);
+        Level level = readOptions.wireLevel();
+        this.writeOptions = level != null && level.isSerial() ? readOptions : withLevel(requests.serialLevel());
+    }
+
+    /** Returns {@code count}, or throws if one request cannot ask for that many elements. */
+    static int checkCount(int count, int max) {
+        if (count < 1 || count > max) {
+            throw new IllegalArgumentException("the count must be from 1 to " + max + ", not " + count);
+        }
+        return count;
+    }
+
+    ViewRequests withOptions(RequestOptions options) {
+        return new ViewRequests(requests, key, options);
+    }
+
+    private DefaultRequestOptions withLevel(Level level) {
+        return DefaultRequestOptions.of(readOptions.consistency(new DefaultConsistencyLevel(level)));
+    }
+
+    Key key() {
+ return key;
+ }
+
+    long nowNanos() {
+        return requests.clock().monotonicNanos();
+    }
+
+    /** Runs an operation, and returns the number in its result. */
+    long number(Opcode type, List<ViewElement> elements, long... parameters) {
+        return execute(type, elements, parameters).number();
+    }
+
+    /** Runs an operation, and returns the elements in its result. */
+    Stream<ViewElement> elements(Opcode type, List<ViewElement> elements, long... parameters) {
+        return execute(type, elements, parameters).elements().stream();
+    }
+
+    /** Iterates with an operation that takes and returns a cursor. */
+    <T> Iterator<T> scan(Opcode type, Function<ViewElement, T> decode) {
+        return new BatchIterator<>((previous, count) -> execute(type, List.of(), count, previous == null ? 0 : previous.number()), decode);
+    }
+
+    Elements execute(Opcode type, List<ViewElement> elements, long... parameters) {
+        requests.router().checkBlockingAllowed();
+        return Futures.await(requests.submit(
+                type.name().toLowerCase(Locale.ROOT),
+                () -> call(ViewOperation.of(type, checkSize(elements), parameters), type.isWrite() ? writeOptions : readOptions),
+                (result, trace) -> (Elements) result));
+    }
+
+    /** Waits briefly, and returns whether the queue may have a message. Does not notify the request observer. */
+    boolean awaitMessage(long maxWaitMillis, long visibilityMillis) {
+        long timeoutMillis = requests.timeout(readOptions).toMillis();
+        // An attempt counts as late after a third of the timeout.
+        long waitMillis = Math.min(Math.min(maxWaitMillis, ViewOperation.MAX_WAIT_MILLIS), timeoutMillis / 6);
+        Level level = Level.SERIAL.equals(writeOptions.wireLevel()) ? Level.QUORUM : Level.LOCAL_QUORUM;
+        PendingCall call = call(ViewOperation.of(Opcode.QUEUE_AWAIT, List.of(), waitMillis, visibilityMillis), withLevel(level));
+        return ((Elements) Futures.await(requests.send(call))).number() > 0;
+    }
+
+    private PendingCall call(ViewOperation operation, DefaultRequestOptions options) {
+        Opcode type = operation.type();
+        boolean mayBeSlow = type == Opcode.QUEUE_AWAIT || ViewElement.totalBytes(operation.elements()) > MessageCodec.MAX_UNCHUNKED_BYTES;
+        PendingCall call = requests.call(
+                key,
+                (id, epoch, deadline, origin) -> new ClientRequest.View(id, epoch, deadline, key, operation, options.wireTtl(), options.wireLevel(), origin),
+                type.isWrite(), mayBeSlow, options);
+        if (type.isWrite() || type == Opcode.QUEUE_AWAIT) {
+call.shareCoordinator();
+}
+        return call;
+    }
+
+    private static List<ViewElement> checkSize(List<ViewElement> elements) {
+        long bytes = ViewElement.totalBytes(elements);
+        if (elements.size() > ViewOperation.MAX_ELEMENTS || bytes > ViewOperation.MAX_BYTES) {
+            throw CacheCodec.badRequest("a request takes at most " + ViewOperation.MAX_ELEMENTS + " elements and " + ViewOperation.MAX_BYTES
+                + " bytes, but has " + elements.size() + " and " + bytes + "; split it", null);
+        }
+        return elements;
+    }
+}

@@ -1,0 +1,132 @@
+package io.murmur.protocol;
+
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * An operation on the hash, set, sorted set or stream of one key. An absent key is an empty collection.
+ *
+ * @param parameters the numbers that the type lists. Durations are in milliseconds, and scores are given by their bits
+ */
+public record ViewOperation(Opcode type, List<ViewElement> elements, List<Long> parameters) {
+    /** Maximum number of elements that one operation can name or ask for. */
+    public static final int MAX_ELEMENTS = 10_000;
+
+    /** Maximum {@linkplain ViewElement#totalBytes size} of the elements of one operation or result. */
+    public static final int MAX_BYTES = 15 << 20;
+
+    /** Maximum number of messages that one operation can receive. */
+    public static final int MAX_RECEIVED = 100;
+
+    /** The longest wait of {@link Opcode#QUEUE_AWAIT}. Its node does not notice the messages sent through other nodes. */
+    public static final int MAX_WAIT_MILLIS = 100;
+
+    /** The view that an operation belongs to. */
+    public enum Structure { MAP, SET, SORTED_SET, QUEUE }
+
+    /** States whether an operation reveals stored data, changes it, or both. */
+    public enum Access { READ, WRITE, READ_WRITE }
+
+    /** The operations. The position of a constant is its wire code, so only append constants. */
+    public enum Opcode {
+        /** Returns the number of fields. */
+        MAP_SIZE(Structure.MAP, Access.READ, 0),
+        /** Returns 1 if a field exists. */
+        MAP_CONTAINS(Structure.MAP, Access.READ, 0),
+        /** Returns the fields that exist, with their values. */
+        MAP_GET(Structure.MAP, Access.READ, 0),
+        /** Returns some fields and the next cursor. Parameters: count, cursor. */
+        MAP_SCAN(Structure.MAP, Access.READ, 2),
+        /** Stores the fields, and returns how many are new. */
+        MAP_PUT(Structure.MAP, Access.WRITE, 0),
+        /** Stores the fields that are absent, and returns their number. */
+        MAP_PUT_IF_ABSENT(Structure.MAP, Access.WRITE, 0),
+        /** Stores the second field and returns 1 if the first field has the given value. */
+        MAP_COMPARE_AND_SET(Structure.MAP, Access.READ_WRITE, 0),
+        /** Adds to a decimal field, and returns the sum. Parameter: delta. */
+        MAP_INCREMENT(Structure.MAP, Access.READ_WRITE, 1),
+        /** Removes the fields, and returns how many existed. */
+        MAP_REMOVE(Structure.MAP, Access.WRITE, 0),
+        /** Returns the number of members. */
+        SET_SIZE(Structure.SET, Access.READ, 0),
+        /** Returns 1 if a member exists. */
+        SET_CONTAINS(Structure.SET, Access.READ, 0),
+        /** Returns some members and the next cursor. Parameters: count, cursor. */
+        SET_SCAN(Structure.SET, Access.READ, 2),
+        /** Adds the members, and returns how many are new. */
+        SET_ADD(Structure.SET, Access.WRITE, 0),
+        /** Removes the members, and returns how many existed. */
+        SET_REMOVE(Structure.SET, Access.WRITE, 0),
+        /** Returns the number of members. */
+        SORTED_SET_SIZE(Structure.SORTED_SET, Access.READ, 0),
+        /** Returns a member with its score, if it exists. */
+        SORTED_SET_SCORE(Structure.SORTED_SET, Access.READ, 0),
+        /** Returns the rank of a member, or -1. */
+        SORTED_SET_RANK(Structure.SORTED_SET, Access.READ, 0),
+        /** Returns the rank of a member in descending order, or -1. */
+        SORTED_SET_REVERSE_RANK(Structure.SORTED_SET, Access.READ, 0),
+        /** Returns members in ascending order. Parameters: count, first rank. */
+        SORTED_SET_RANGE(Structure.SORTED_SET, Access.READ, 2),
+        /** Returns members in descending order. Parameters: count, first reverse rank. */
+        SORTED_SET_REVERSE_RANGE(Structure.SORTED_SET, Access.READ, 2),
+        /** Counts the members in a range. Parameters: minimum and maximum score. */
+        SORTED_SET_COUNT(Structure.SORTED_SET, Access.READ, 2),
+        /** Returns the members after an optional one, and how many remain. Parameters: count, minimum, maximum. */
+        SORTED_SET_SCAN(Structure.SORTED_SET, Access.READ, 3),
+        /** Stores the members with their scores, and returns how many are new. */
+        SORTED_SET_ADD(Structure.SORTED_SET, Access.WRITE, 0),
+        /** Adds to a member's score, and returns the bits of the sum. */
+        SORTED_SET_INCREMENT(Structure.SORTED_SET, Access.READ_WRITE, 0),
+        /** Removes the members, and returns how many existed. */
+        SORTED_SET_REMOVE(Structure.SORTED_SET, Access.WRITE, 0),
+        /** Removes and returns the first member. */
+        SORTED_SET_POP_MIN(Structure.SORTED_SET, Access.READ_WRITE, 0),
+        /** Removes and returns the last member. */
+        SORTED_SET_POP_MAX(Structure.SORTED_SET, Access.READ_WRITE, 0),
+        /** Returns the number of messages. */
+        QUEUE_SIZE(Structure.QUEUE, Access.READ, 0),
+        /** Returns the number of delivered messages without an acknowledgement. */
+        QUEUE_IN_FLIGHT(Structure.QUEUE, Access.READ, 0),
+        /** Returns 1 once a message may be available. Parameters: wait, visibility timeout. */
+        QUEUE_AWAIT(Structure.QUEUE, Access.READ, 2),
+        /** Appends the values as messages, and returns their ids and their number. */
+        QUEUE_SEND(Structure.QUEUE, Access.WRITE, 0),
+        /** Delivers messages. Parameters: count, visibility timeout. */
+        QUEUE_RECEIVE(Structure.QUEUE, Access.READ_WRITE, 2),
+        /** Removes the messages whose deliveries are current, and returns their number. */
+        QUEUE_ACKNOWLEDGE(Structure.QUEUE, Access.WRITE, 0),
+        /** Restarts the visibility timeout of the current deliveries, and returns their number. */
+        QUEUE_EXTEND(Structure.QUEUE, Access.WRITE, 0),
+        /** Ends the current deliveries early, and returns their number. */
+        QUEUE_RELEASE(Structure.QUEUE, Access.WRITE, 0);
+
+        private final Structure structure;
+        private final Access access;
+        private final int parameterCount;
+
+        Opcode(Structure structure, Access access, int parameterCount) {
+            this.structure = structure;
+            this.access = access;
+            this.parameterCount = parameterCount;
+        }
+
+        public Structure structure() { return structure; }
+
+        public Access access() { return access; }
+
+        public boolean isWrite() { return access != Access.READ; }
+
+        public int parameterCount() { return parameterCount; }
+    }
+
+    public ViewOperation {
+        if (parameters.size() != type.parameterCount()) {
+            throw new IllegalArgumentException(type + " needs " + type.parameterCount() + " parameters");
+        }
+    }
+
+    /** Creates an operation. */
+    public static ViewOperation of(Opcode type, List<ViewElement> elements, long... parameters) {
+        return new ViewOperation(type, elements, Arrays.stream(parameters).boxed().toList());
+    }
+}

@@ -1,0 +1,152 @@
+package io.murmur.scenarios;
+
+import io.murmur.datatypes.tree.StoredRoot;
+import java.util.ArrayList;
+import io.murmur.protocol.AtomicOperation;
+import java.nio.ByteBuffer;
+import io.murmur.protocol.ClientReply;
+import io.murmur.model.ring.ClusterVersion;
+import java.util.Collections;
+import java.time.Duration;
+import io.murmur.protocol.Failure;
+import java.util.stream.IntStream;
+import java.util.List;
+import java.util.Objects;
+import io.murmur.protocol.Origin;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import io.murmur.protocol.ViewElement;
+import io.murmur.protocol.ViewOperation;
+import static org.assertj.core.api.Assertions.assertThat;
+import io.murmur.protocol.ClientReply.Elements;
+import io.murmur.protocol.ViewOperation.Opcode;
+import java.util.Random;
+
+/** Verifies the retries and the timing of operations on collection views. */
+class ViewRulesTest {
+    private static final Duration VISIBILITY = Duration.ofSeconds(4);
+    private static final ViewOperation RECEIVE = ViewOperation.of(Opcode.QUEUE_RECEIVE, List.of(), 10, VISIBILITY.toMillis());
+
+    @Test
+    void retryThatStopsForMissingPagesIsAppliedOnce() {
+        assertThat(incrementThroughColdNode(Mutant.NONE)).containsExactly(8L, 8L, 8L, 9L);
+        assertThat(incrementThroughColdNode(Mutant.REPEAT_RETRIED_VIEW_OPERATION)).containsExactly(8L, 9L, 10L, 11L);
+assertThat(incrementThroughColdNode(Mutant.RECORD_POSTPONED_ATTEMPT)).containsExactly(0L, 0L, 0L, 8L);
+    }
+
+    /** Returns the results of a retry, its delayed first attempt, a retry after a crash, and a new increment. */
+    private static List<Long> incrementThroughColdNode(Mutant mutant) {
+        SingleKeyClient client = new SingleKeyClient(mutant);
+        List<ViewElement> fields = IntStream.range(0, 200).mapToObj(i -> new ViewElement(ByteBuffer.allocate(40).putInt(i).array(), new byte[] {'7'}, 0)).toList();
+        run(client, ViewOperation.of(Opcode.MAP_PUT, fields));
+        client.advance(Duration.ofSeconds(5));
+        assertThat(StoredRoot.of(Objects.requireNonNull(client.read())).inlinePages()).isEmpty();
+
+        ViewOperation increment = ViewOperation.of(Opcode.MAP_INCREMENT, List.of(fields.get(100)), 1);
+        Origin first = client.newOrigin();
+        List<ClientReply.Result> results = new ArrayList<>();
+        results.add(client.attempt(increment, retryOf(first)));
+        results.add(client.attempt(increment, first));
+        client.crashLastCoordinator();
+        results.add(client.attempt(increment, retryOf(first)));
+        results.add(client.attempt(increment, null));
+        return results.stream().map(result -> ((Elements) result).number()).toList();
+    }
+
+    @Test
+    void retriedReceiveReturnsTheSameMessagesAfterCoordinatorCrashed() {
+        SingleKeyClient client = new SingleKeyClient(Mutant.NONE);
+        run(client, send(15));
+        Origin origin = client.newOrigin();
+        ClientReply.Result first = client.attempt(RECEIVE, origin);
+        client.crashLastCoordinator();
+
+        assertThat(client.attempt(RECEIVE, retryOf(origin))).usingRecursiveComparison().isEqualTo(first);
+        assertThat(run(client, RECEIVE).elements()).hasSize(5);
+    }
+
+    @Test
+    void redeliversReleasedAndTimedOutMessagesButNotExtendedOnes() {
+        SingleKeyClient client = new SingleKeyClient(Mutant.NONE);
+        run(client, send(3));
+        List<ViewElement> messages = run(client, RECEIVE).elements();
+        client.advance(VISIBILITY.dividedBy(2));
+        assertThat(run(client, RECEIVE).elements()).isEmpty();
+
+        run(client, ViewOperation.of(Opcode.QUEUE_EXTEND, messages.subList(0, 1)));
+        run(client, ViewOperation.of(Opcode.QUEUE_RELEASE, messages.subList(2, 3)));
+        assertRedelivered(client, messages.get(2));
+        client.advance(VISIBILITY.dividedBy(2));
+        assertRedelivered(client, messages.get(1));
+
+        for (Opcode type : List.of(Opcode.QUEUE_EXTEND, Opcode.QUEUE_RELEASE, Opcode.QUEUE_ACKNOWLEDGE)) {
+            assertThat(run(client, ViewOperation.of(type, messages.subList(1, 3)))).isEqualTo(Elements.of(0));
+        }
+        assertThat(run(client, ViewOperation.of(Opcode.QUEUE_ACKNOWLEDGE, messages)).number()).isEqualTo(1);
+    }
+
+    private static void assertRedelivered(SingleKeyClient client, ViewElement message) {
+        assertThat(run(client, RECEIVE).elements()).usingRecursiveComparison().isEqualTo(List.of(new ViewElement(message.name(), message.value(), 2)));
+    }
+
+    @Test
+    void completesChangesThatDependOnTheTimeAndStoreTheirPagesAhead() {
+        SingleKeyClient client = new SingleKeyClient(Mutant.NONE);
+        assertThat(run(client, send(300)).elements()).hasSize(300);
+        assertThat(run(client, ViewOperation.of(Opcode.QUEUE_RECEIVE, List.of(), 30, 1)).elements()).hasSize(30);
+    }
+
+    @Test
+    void eachMessageWakesOneWaiter() {
+        SingleKeyClient client = new SingleKeyClient(Mutant.NONE);
+        ViewOperation await = ViewOperation.of(Opcode.QUEUE_AWAIT, List.of(), ViewOperation.MAX_WAIT_MILLIS, 1);
+        client.begin(await);
+        client.begin(await);
+        client.advance(Duration.ofMillis(40));
+        client.begin(send(1));
+
+        assertThat(List.of(client.nextResult(), client.nextResult())).contains(Elements.of(1));
+        assertThat(client.nextResult()).isEqualTo(Elements.of(0));
+    }
+
+    @Test
+    void rejectsViewsBeforeFinalization() {
+        SingleKeyClient client = new SingleKeyClient(Mutant.NONE, SimulationProfile.BRIEF, ClusterVersion.V2);
+        assertThat(client.attempt(send(1), null)).asString().contains("needs cluster version 3");
+        assertThat(client.read()).isNull();
+    }
+
+    @Test
+    void arbitraryArgumentsSucceedOrAreBadRequests() {
+        SingleKeyClient client = new SingleKeyClient(Mutant.NONE);
+        Random random = new Random(1);
+        long[] numbers = {0, 1, 1, 5, 5, -1, Long.MAX_VALUE, Long.MIN_VALUE, Double.doubleToLongBits(Double.POSITIVE_INFINITY)};
+        for (ViewOperation.Structure structure : ViewOperation.Structure.values()) {
+            client.apply(new AtomicOperation.GetAndRemove(), null);
+            List<Opcode> types = Stream.of(Opcode.values()).filter(type -> type.structure() == structure).toList();
+            for (int i = 0; i < 20 * types.size(); i++) {
+                Opcode type = types.get(i % types.size());
+                List<ViewElement> elements = random.ints(random.nextInt(3), 0, numbers.length)
+                    .mapToObj(n -> new ViewElement(new byte[8 * random.nextInt(8)], n == 0 ? null : new byte[n], numbers[n])).toList();
+                long[] parameters = random.ints(type.parameterCount(), 0, numbers.length).mapToLong(n -> numbers[n]).toArray();
+                if (client.attempt(ViewOperation.of(type, elements, parameters), null) instanceof ClientReply.Failed failed) {
+                    assertThat(failed.failure()).as("%s", type).isInstanceOf(Failure.BadRequest.class);
+                }
+            }
+        }
+    }
+
+    private static ViewOperation send(int count) {
+        return ViewOperation.of(Opcode.QUEUE_SEND, Collections.nCopies(count, new ViewElement(new byte[0], new byte[100], 0)));
+    }
+
+    private static Elements run(SingleKeyClient client, ViewOperation operation) {
+        ClientReply.Result result = client.attempt(operation, null);
+        assertThat(result).isInstanceOf(Elements.class);
+        return (Elements) result;
+    }
+
+    private static Origin retryOf(Origin first) {
+        return new Origin(first.version(), first.sinceNanos(), true);
+    }
+}
