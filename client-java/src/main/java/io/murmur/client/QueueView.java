@@ -1,7 +1,7 @@
 package io.murmur.client;
 
-import java.util.Collection;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -21,16 +21,16 @@ import java.util.Optional;
 public interface QueueView<E> extends CollectionView {
     /** Appends a message, and returns its id. */
     default String send(E body) {
-return sendAll(List.of(Objects.requireNonNull(body, "body"))).get(0);
-}
+        return sendAll(List.of(Objects.requireNonNull(body, "body"))).get(0);
+    }
 
     /** Appends messages in order, and returns their ids. */
     List<String> sendAll(Collection<? extends E> bodies);
 
     /** Receives one message like {@link #receive(int, Duration)}; empty if none becomes available in time. */
     default Optional<QueueMessage<E>> receive(Duration maxWait) throws InterruptedException {
-return receive(1, maxWait).stream().findFirst();
-}
+        return receive(1, maxWait).stream().findFirst();
+    }
 
     /**
      * Waits until a message is available, and receives up to {@code count} messages. Redeliveries come first, and then

@@ -327,7 +327,7 @@ public final class FakeNode implements AutoCloseable {
                     case ClientRequest.GetChanges changes ->
                         one(changes, new ClientReply.Failed(new Failure.BadRequest("nothing is followed here")));
                     case ClientRequest.View view -> one(view, ClientReply.Elements.of(0));
-case ClientRequest.GetRing get -> ringReply(get);
+                    case ClientRequest.GetRing get -> ringReply(get);
                 });
     }
 
@@ -359,7 +359,7 @@ case ClientRequest.GetRing get -> ringReply(get);
             case ClientRequest.GetChanges ignored -> null;
             case ClientRequest.GetInvalidations ignored -> null;
             case ClientRequest.View ignored -> null;
-case ClientRequest.GetRing ignored -> null;
+            case ClientRequest.GetRing ignored -> null;
         };
     }
 

@@ -1,44 +1,44 @@
 package io.murmur.node;
 
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayList;
-import org.junit.jupiter.api.BeforeEach;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.murmur.client.Cache;
 import io.murmur.client.CacheOptions;
-import java.util.concurrent.Callable;
 import io.murmur.client.Codec;
-import java.util.Collections;
-import java.util.stream.Collectors;
-import java.util.function.Consumer;
-import java.time.Duration;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.function.Function;
-import java.util.concurrent.Future;
-import java.io.IOException;
-import java.util.stream.IntStream;
 import io.murmur.client.InvalidRequestException;
-import java.util.List;
-import java.util.Map;
 import io.murmur.client.MapView;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.QueueMessage;
 import io.murmur.client.QueueView;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import io.murmur.client.RequestOptions;
-import io.murmur.fixtures.RespClient;
 import io.murmur.client.ScoredMember;
 import io.murmur.client.SetView;
 import io.murmur.client.SortedSetView;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
+import io.murmur.fixtures.RespClient;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests the Java client's collection views together with a Redis client. */
 @Timeout(60)
@@ -115,7 +115,8 @@ class CollectionViewsTest {
     @Test
     void sortedSetIsARedisSortedSet() throws Exception {
         redis.run("ZADD sorted 1 a 2 b");
-        assertThat(sorted.addAll(Map.of("b", 2.0, "c", 3.0, "d", Double.POSITIVE_INFINITY))).isEqualTo(2);
+        assertThat(sorted.addAll(Map.of("b", 2.0, "c", 3.0, "d", Double.POSITIVE_INFINITY)))
+                .isEqualTo(2);
         assertThat(sorted.increment("a", 0.5)).isEqualTo(1.5);
         assertThat(text("ZSCORE sorted a")).isEqualTo("1.5");
         assertThat(sorted.score("b")).hasValue(2);
@@ -137,16 +138,20 @@ class CollectionViewsTest {
 
     @Test
     void iteratesOverLargeCollectionsWhileElementsAreRemoved() throws Exception {
-        List<String> names = IntStream.range(10_000, 13_000).mapToObj(i -> "element-" + i).toList();
+        List<String> names =
+                IntStream.range(10_000, 13_000).mapToObj(i -> "element-" + i).toList();
         map.putAll(names.stream().collect(Collectors.toMap(name -> name, name -> name)));
         set.addAll(names);
         sorted.addAll(names.stream().collect(Collectors.toMap(name -> name, name -> 1.0)));
         assertThat(List.of(map.size(), set.size(), sorted.size())).containsOnly(3_000L);
         assertThat(text("HGET map element-12345")).isEqualTo("element-12345");
 
-        assertThat(drain(map, Map.Entry::getValue, map::removeAll).sorted().toList()).isEqualTo(names);
-        assertThat(drain(set, member -> member, set::removeAll).sorted().toList()).isEqualTo(names);
-        assertThat(drain(sorted, ScoredMember::member, sorted::removeAll).toList()).isEqualTo(names);
+        assertThat(drain(map, Map.Entry::getValue, map::removeAll).sorted().toList())
+                .isEqualTo(names);
+        assertThat(drain(set, member -> member, set::removeAll).sorted().toList())
+                .isEqualTo(names);
+        assertThat(drain(sorted, ScoredMember::member, sorted::removeAll).toList())
+                .isEqualTo(names);
     }
 
     /** Iterates over a view, and removes the visited elements after every other batch. */
@@ -171,7 +176,9 @@ class CollectionViewsTest {
         assertThat(map).map(Map.Entry::getKey).containsExactlyInAnyOrderElementsOf(fields);
 
         queue.sendAll(List.of(value, "small"));
-        assertThat(queue.receive(10, HOUR)).map(message -> message.body().length()).containsExactly(1 << 20);
+        assertThat(queue.receive(10, HOUR))
+                .map(message -> message.body().length())
+                .containsExactly(1 << 20);
     }
 
     @Test
@@ -189,8 +196,13 @@ class CollectionViewsTest {
         assertRejected(() -> map.put("big", "x".repeat(8 << 20)), "limits.max-value-bytes");
         assertRejected(() -> map.removeAll(Collections.nCopies(10_001, "text")), "split it");
         assertRejected(() -> sorted.addAll(Map.of("a", 1.0, "b", Double.NaN)), "NaN");
-        assertRejected(() -> client.cache("unknown", TEXT, TEXT).setView("k", TEXT).add("a"), "unknown");
-        assertRejected(() -> client.cache("murmur.locks", TEXT, TEXT).setView("k", TEXT).add("a"), "murmur.locks");
+        assertRejected(
+                () -> client.cache("unknown", TEXT, TEXT).setView("k", TEXT).add("a"), "unknown");
+        assertRejected(
+                () -> client.cache("murmur.locks", TEXT, TEXT)
+                        .setView("k", TEXT)
+                        .add("a"),
+                "murmur.locks");
 
         assertThat(cache.get("set")).contains("text");
         assertThat(map.size()).isEqualTo(2);
@@ -227,14 +239,20 @@ class CollectionViewsTest {
 
         QueueMessage<String> message = queue.receive(HOUR).orElseThrow();
         assertThat(List.of(message.id(), message.body())).containsExactly(first, "first");
-        assertThat(redis.run("XREADGROUP GROUP workers w STREAMS queue >")).contains(second, "second").doesNotContain("first");
+        assertThat(redis.run("XREADGROUP GROUP workers w STREAMS queue >"))
+                .contains(second, "second")
+                .doesNotContain("first");
         assertThat(queue.inFlightCount()).isEqualTo(2);
         assertThat(queue.release(message)).isTrue();
-        assertThat(redis.run("XAUTOCLAIM queue workers w 3600000 0 JUSTID")).contains(first).doesNotContain(second);
+        assertThat(redis.run("XAUTOCLAIM queue workers w 3600000 0 JUSTID"))
+                .contains(first)
+                .doesNotContain(second);
         assertThat(queue.acknowledge(message)).isFalse();
 
         redis.run("XDEL queue " + first);
-        QueueMessage<String> again = cache.queueView("queue", TEXT, Duration.ofMillis(1)).receive(HOUR).orElseThrow();
+        QueueMessage<String> again = cache.queueView("queue", TEXT, Duration.ofMillis(1))
+                .receive(HOUR)
+                .orElseThrow();
         assertThat(again.id()).isEqualTo(second);
         assertThat(again.deliveryCount()).isEqualTo(2);
         assertThat(queue.extend(again)).isTrue();
@@ -249,14 +267,16 @@ class CollectionViewsTest {
         QueueMessage<String> message = queue.receive(HOUR).orElseThrow();
 
         assertRejected(message::body, "no 'body' field");
-        assertThatThrownBy(() -> cache.queueView("other", TEXT, HOUR).acknowledge(message)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> cache.queueView("other", TEXT, HOUR).acknowledge(message))
+                .isInstanceOf(IllegalArgumentException.class);
         assertThat(queue.acknowledge(message)).isTrue();
         assertThat(redis.run("XREADGROUP GROUP audit a STREAMS queue >")).contains(id);
     }
 
     @Test
     void concurrentWorkersReceiveEachMessageOnceUntilInterrupted() throws Exception {
-        List<String> bodies = IntStream.range(1_000, 2_000).mapToObj(i -> i + "x".repeat(100)).toList();
+        List<String> bodies =
+                IntStream.range(1_000, 2_000).mapToObj(i -> i + "x".repeat(100)).toList();
         BlockingQueue<String> processed = new LinkedBlockingQueue<>();
         Callable<Void> worker = () -> {
             while (true) {
@@ -266,7 +286,8 @@ class CollectionViewsTest {
             }
         };
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-        List<Future<Void>> workers = Stream.generate(() -> threads.submit(worker)).limit(4).toList();
+        List<Future<Void>> workers =
+                Stream.generate(() -> threads.submit(worker)).limit(4).toList();
         List<String> seen = new ArrayList<>();
         try {
             queue.sendAll(bodies);

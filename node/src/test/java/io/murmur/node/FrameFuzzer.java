@@ -1,7 +1,5 @@
 package io.murmur.node;
 
-import io.murmur.protocol.ViewElement;
-import io.murmur.protocol.ViewOperation;
 import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.DigestsCompared;
 import io.murmur.cluster.message.PeerReply;
@@ -25,6 +23,8 @@ import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.Origin;
 import io.murmur.protocol.Trace;
+import io.murmur.protocol.ViewElement;
+import io.murmur.protocol.ViewOperation;
 import io.murmur.protocol.permit.Permits;
 import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.protocol.wire.WireWriter;
@@ -75,9 +75,26 @@ final class FrameFuzzer {
                 new ClientRequest.GetKeys(41, 1, deadline, key.cache(), 0, null, 10, null, 0, new byte[] {'k'}),
                 new ClientRequest.Change(42, 1, deadline, key, new AtomicOperation.GetAndTouch(1000)),
                 new ClientRequest.GetRing(6, 1, deadline),
-                new ClientRequest.View(64, 1, deadline, Key.of(key.cache(), "map"), ViewOperation.of(ViewOperation.Opcode.MAP_INCREMENT, List.of(ViewElement.named(key.bytes())), 1), 1000, Level.SERIAL, null),
-new ClientRequest.View(65, 1, deadline, key, ViewOperation.of(ViewOperation.Opcode.QUEUE_AWAIT, List.of(), 1, 1), 0, null, null),
-new ClientRequest.AcquireTag(27, 1, deadline, key.cache(), "tag", 1000),
+                new ClientRequest.View(
+                        64,
+                        1,
+                        deadline,
+                        Key.of(key.cache(), "map"),
+                        ViewOperation.of(
+                                ViewOperation.Opcode.MAP_INCREMENT, List.of(ViewElement.named(key.bytes())), 1),
+                        1000,
+                        Level.SERIAL,
+                        null),
+                new ClientRequest.View(
+                        65,
+                        1,
+                        deadline,
+                        key,
+                        ViewOperation.of(ViewOperation.Opcode.QUEUE_AWAIT, List.of(), 1, 1),
+                        0,
+                        null,
+                        null),
+                new ClientRequest.AcquireTag(27, 1, deadline, key.cache(), "tag", 1000),
                 new ClientRequest.AcquireTag(9, 1, deadline, key.cache(), "tag", 1000, Level.LOCAL_SERIAL),
                 new ClientRequest.PutAll(
                         27, 1, deadline, List.of(entry), 1000, null, false, null, List.of(new TagGeneration("tag", 1))),

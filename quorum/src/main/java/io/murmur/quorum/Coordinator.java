@@ -78,8 +78,9 @@ final class Coordinator {
                 throw new IllegalStateException("not a shard-level request: " + changes);
             case ClientRequest.GetInvalidations poll ->
                 throw new IllegalStateException("not a shard-level request: " + poll);
-            case ClientRequest.View view -> throw new IllegalStateException("request needs a view coordinator: " + view);
-case ClientRequest.GetRing ignored -> {
+            case ClientRequest.View view ->
+                throw new IllegalStateException("request needs a view coordinator: " + view);
+            case ClientRequest.GetRing ignored -> {
                 Ring ring = context.environment().ring().current();
                 reply.accept(new ClientReply.RingReply(
                         id,

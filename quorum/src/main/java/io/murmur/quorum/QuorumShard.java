@@ -255,7 +255,8 @@ public final class QuorumShard {
             clockGate.delay(() -> changeOnce(key, level, deadlineNanos, change, origin, callback));
             return;
         }
-        atomics.change(key, level, context.now(), context.times().deadline(deadlineNanos, origin), change, origin, callback);
+        atomics.change(
+                key, level, context.now(), context.times().deadline(deadlineNanos, origin), change, origin, callback);
     }
 
     /**

@@ -1,29 +1,22 @@
 package io.murmur.client.internal;
 
-import io.murmur.client.Codec;
-import io.murmur.client.internal.view.DefaultMapView;
-import io.murmur.client.internal.view.DefaultQueueView;
-import io.murmur.client.internal.view.DefaultSetView;
-import io.murmur.client.internal.view.DefaultSortedSetView;
-import io.murmur.client.internal.options.Durations;
-import io.murmur.client.internal.view.ElementCodec;
-import io.murmur.client.MapView;
-import io.murmur.client.QueueView;
-import io.murmur.client.SetView;
-import io.murmur.client.SortedSetView;
-import io.murmur.client.internal.view.ViewRequests;
 import io.murmur.client.AsyncCache;
 import io.murmur.client.BatchResult;
 import io.murmur.client.Cache;
 import io.murmur.client.CacheLoader;
 import io.murmur.client.CacheWriter;
 import io.murmur.client.ChangeFeed;
+import io.murmur.client.Codec;
 import io.murmur.client.ConditionalResult;
 import io.murmur.client.LoadingCache;
 import io.murmur.client.LoadingOptions;
+import io.murmur.client.MapView;
 import io.murmur.client.NearCache;
+import io.murmur.client.QueueView;
 import io.murmur.client.ReadResult;
 import io.murmur.client.RequestOptions;
+import io.murmur.client.SetView;
+import io.murmur.client.SortedSetView;
 import io.murmur.client.TtlResult;
 import io.murmur.client.WriteBehind;
 import io.murmur.client.WriteBehindOptions;
@@ -39,6 +32,13 @@ import io.murmur.client.internal.options.CacheOperation;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
 import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.client.internal.options.DefaultWriteBehindOptions;
+import io.murmur.client.internal.options.Durations;
+import io.murmur.client.internal.view.DefaultMapView;
+import io.murmur.client.internal.view.DefaultQueueView;
+import io.murmur.client.internal.view.DefaultSetView;
+import io.murmur.client.internal.view.DefaultSortedSetView;
+import io.murmur.client.internal.view.ElementCodec;
+import io.murmur.client.internal.view.ViewRequests;
 import io.murmur.client.internal.writebehind.DefaultWriteBehind;
 import io.murmur.protocol.ChangePosition;
 import java.time.Duration;
@@ -205,7 +205,10 @@ final class DefaultCache<K, V> implements Cache<K, V> {
 
     @Override
     public <F, T> MapView<F, T> mapView(K key, Codec<F> fieldCodec, Codec<T> valueCodec) {
-        return new DefaultMapView<>(viewRequests(key), ElementCodec.ofNames("field", fieldCodec), ElementCodec.ofValues("value", valueCodec));
+        return new DefaultMapView<>(
+                viewRequests(key),
+                ElementCodec.ofNames("field", fieldCodec),
+                ElementCodec.ofValues("value", valueCodec));
     }
 
     @Override
@@ -220,11 +223,15 @@ final class DefaultCache<K, V> implements Cache<K, V> {
 
     @Override
     public <E> QueueView<E> queueView(K key, Codec<E> bodyCodec, Duration visibilityTimeout) {
-        return new DefaultQueueView<>(viewRequests(key), ElementCodec.ofValues("body", bodyCodec), Durations.checkTtl("visibilityTimeout", visibilityTimeout).toMillis());
+        return new DefaultQueueView<>(
+                viewRequests(key),
+                ElementCodec.ofValues("body", bodyCodec),
+                Durations.checkTtl("visibilityTimeout", visibilityTimeout).toMillis());
     }
 
     private ViewRequests viewRequests(K key) {
-        return new ViewRequests(async.requests(), async.codec().key(Objects.requireNonNull(key, "key")), RequestOptions.defaults());
+        return new ViewRequests(
+                async.requests(), async.codec().key(Objects.requireNonNull(key, "key")), RequestOptions.defaults());
     }
 
     @Override

@@ -607,9 +607,9 @@ public final class Engine implements Receiver {
             control.run(() -> journals.poll(getChanges, replyTo(request, callerLoop, reply)));
         } else if (request instanceof ClientRequest.GetInvalidations getInvalidations) {
             control.run(() -> invalidations.poll(getInvalidations, replyTo(request, callerLoop, reply)));
-} else if (request instanceof ClientRequest.View view) {
-EngineShard shard = router.shardOf(view.key());
-shard.loop().run(() -> shard.views().coordinate(view, sinceNanos, replyTo(request, callerLoop, reply)));
+        } else if (request instanceof ClientRequest.View view) {
+            EngineShard shard = router.shardOf(view.key());
+            shard.loop().run(() -> shard.views().coordinate(view, sinceNanos, replyTo(request, callerLoop, reply)));
         } else {
             router.call(request, sinceNanos, callerLoop, reply);
         }

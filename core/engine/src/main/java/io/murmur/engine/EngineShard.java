@@ -1,6 +1,5 @@
 package io.murmur.engine;
 
-import io.murmur.datatypes.view.ViewCoordinator;
 import io.murmur.antientropy.RepairStorage;
 import io.murmur.antientropy.SyncEnvironment;
 import io.murmur.antientropy.SyncShard;
@@ -19,6 +18,7 @@ import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.message.PeerCalls;
 import io.murmur.datatypes.store.PageStore;
 import io.murmur.datatypes.store.PageSweeper;
+import io.murmur.datatypes.view.ViewCoordinator;
 import io.murmur.engine.EngineEnvironment.ShardEnvironment;
 import io.murmur.engine.Latencies.Operation;
 import io.murmur.engine.clock.ClockMonitor;
@@ -313,8 +313,8 @@ public final class EngineShard {
     }
 
     ViewCoordinator views() {
- return views;
- }
+        return views;
+    }
 
     PageSweeper sweeper() {
         return sweeper;

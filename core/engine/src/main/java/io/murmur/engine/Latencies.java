@@ -160,7 +160,7 @@ public final class Latencies {
             case ClientRequest.GetInvalidations ignored ->
                 throw new IllegalStateException("request type has no latency histogram");
             case ClientRequest.View ignored -> throw new IllegalStateException("request type has no latency histogram");
-case ClientRequest.GetRing ignored -> Operation.GET_RING;
+            case ClientRequest.GetRing ignored -> Operation.GET_RING;
         };
     }
 

@@ -76,8 +76,9 @@ final class ShardRouter {
                 throw new IllegalStateException("request cannot be routed to a shard: " + changes);
             case ClientRequest.GetInvalidations poll ->
                 throw new IllegalStateException("request cannot be routed to a shard: " + poll);
-            case ClientRequest.View view -> throw new IllegalStateException("request needs a view coordinator: " + view);
-case ClientRequest.GetRing getRing -> toShard(shards.get(0), getRing, sinceNanos, callerLoop, reply);
+            case ClientRequest.View view ->
+                throw new IllegalStateException("request needs a view coordinator: " + view);
+            case ClientRequest.GetRing getRing -> toShard(shards.get(0), getRing, sinceNanos, callerLoop, reply);
             case ClientRequest.GetAll all -> split(all, all.keys(), sinceNanos, callerLoop, reply, all::subset);
             case ClientRequest.DeleteAll all -> split(all, all.keys(), sinceNanos, callerLoop, reply, all::subset);
             case ClientRequest.PutAll all -> split(all, all.keys(), sinceNanos, callerLoop, reply, all::subset);

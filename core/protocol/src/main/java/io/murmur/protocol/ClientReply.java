@@ -105,7 +105,12 @@ public sealed interface ClientReply extends Message.Reply {
     /** The result of a {@link ViewOperation}, whose type defines the meaning of the number and the elements. */
     record Elements(long number, List<ViewElement> elements, KeyEffect effect) implements Result {
         /** The effect on the key. The position of a constant is its wire code. */
-        public enum KeyEffect { NONE, CREATED, UPDATED, DELETED }
+        public enum KeyEffect {
+            NONE,
+            CREATED,
+            UPDATED,
+            DELETED
+        }
 
         /** Returns a result that has only a number. */
         public static Elements of(long number) {

@@ -336,8 +336,16 @@ public sealed interface ClientRequest extends Message.Request {
      * @param level the level of a read; SERIAL or LOCAL_SERIAL for a change
      * @param origin see {@link Change}
      */
-    record View(long id, long epoch, long deadlineNanos, Key key, ViewOperation operation, long timeToLiveMillis,
-            @Nullable Level level, @Nullable Origin origin) implements ClientRequest {
+    record View(
+            long id,
+            long epoch,
+            long deadlineNanos,
+            Key key,
+            ViewOperation operation,
+            long timeToLiveMillis,
+            @Nullable Level level,
+            @Nullable Origin origin)
+            implements ClientRequest {
         @Override
         public int sinceVersion() {
             return ClusterVersion.V3;

@@ -22,10 +22,19 @@ public record ViewOperation(Opcode type, List<ViewElement> elements, List<Long> 
     public static final int MAX_WAIT_MILLIS = 100;
 
     /** The view that an operation belongs to. */
-    public enum Structure { MAP, SET, SORTED_SET, QUEUE }
+    public enum Structure {
+        MAP,
+        SET,
+        SORTED_SET,
+        QUEUE
+    }
 
     /** States whether an operation reveals stored data, changes it, or both. */
-    public enum Access { READ, WRITE, READ_WRITE }
+    public enum Access {
+        READ,
+        WRITE,
+        READ_WRITE
+    }
 
     /** The operations. The position of a constant is its wire code, so only append constants. */
     public enum Opcode {
@@ -110,13 +119,21 @@ public record ViewOperation(Opcode type, List<ViewElement> elements, List<Long> 
             this.parameterCount = parameterCount;
         }
 
-        public Structure structure() { return structure; }
+        public Structure structure() {
+            return structure;
+        }
 
-        public Access access() { return access; }
+        public Access access() {
+            return access;
+        }
 
-        public boolean isWrite() { return access != Access.READ; }
+        public boolean isWrite() {
+            return access != Access.READ;
+        }
 
-        public int parameterCount() { return parameterCount; }
+        public int parameterCount() {
+            return parameterCount;
+        }
     }
 
     public ViewOperation {
@@ -127,6 +144,7 @@ public record ViewOperation(Opcode type, List<ViewElement> elements, List<Long> 
 
     /** Creates an operation. */
     public static ViewOperation of(Opcode type, List<ViewElement> elements, long... parameters) {
-        return new ViewOperation(type, elements, Arrays.stream(parameters).boxed().toList());
+        return new ViewOperation(
+                type, elements, Arrays.stream(parameters).boxed().toList());
     }
 }

@@ -1,12 +1,12 @@
 package io.murmur.node.net;
 
-import io.murmur.protocol.ViewOperation;
 import io.murmur.model.Key;
 import io.murmur.node.transfer.TransferRequest;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
+import io.murmur.protocol.ViewOperation;
 import io.murmur.security.Permission;
 import io.murmur.security.User;
 import java.util.ArrayList;
@@ -76,7 +76,7 @@ sealed interface Authorization {
             case ClientRequest.Change change ->
                 single(change, change.key(), requiredPermissions(change.operation()), user);
             case ClientRequest.View view -> single(view, view.key(), requiredPermissions(view.operation()), user);
-case ClientRequest.GetAll all -> batch(all, all.keys(), Permission.READ, user, all::subset);
+            case ClientRequest.GetAll all -> batch(all, all.keys(), Permission.READ, user, all::subset);
             case ClientRequest.DeleteAll all -> batch(all, all.keys(), Permission.WRITE, user, all::subset);
             case ClientRequest.PutAll all -> batch(all, all.keys(), Permission.WRITE, user, all::subset);
         };

@@ -1,6 +1,5 @@
 package io.murmur.node.net;
 
-import io.murmur.protocol.ViewOperation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.Key;
@@ -12,6 +11,7 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Origin;
+import io.murmur.protocol.ViewOperation;
 import io.murmur.protocol.permit.Permits;
 import io.murmur.security.Permission;
 import io.murmur.security.SecretHash;
@@ -106,8 +106,9 @@ class AuthorizationTest {
 
     private static Stream<String> cachesThatAllow(ViewOperation.Opcode type) {
         ViewOperation operation = ViewOperation.of(type, List.of(), new long[type.parameterCount()]);
-        return Stream.of("readable", "writable").filter(cache -> Authorization.ALLOWED.equals(
-            Authorization.of(new ClientRequest.View(1, 1, 0, Key.of(cache, "key"), operation, 0, null, null), USER)));
+        return Stream.of("readable", "writable")
+                .filter(cache -> Authorization.ALLOWED.equals(Authorization.of(
+                        new ClientRequest.View(1, 1, 0, Key.of(cache, "key"), operation, 0, null, null), USER)));
     }
 
     @Test

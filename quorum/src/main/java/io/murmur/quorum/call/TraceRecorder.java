@@ -421,7 +421,7 @@ public final class TraceRecorder {
             case ClientReply.Keys ignored -> {}
             case ClientReply.ChangedKeys ignored -> {}
             case ClientReply.Elements ignored -> {}
-case ClientReply.Invalidations ignored -> {}
+            case ClientReply.Invalidations ignored -> {}
             case Failed failed -> failure = truncated(failed.failure());
         }
         context.requestEnded(this);

@@ -67,7 +67,15 @@ record InterceptedPageCluster(PageCluster cluster, Mutant mutant, BiConsumer<Obj
             ChangeFunction<R> function,
             Executor callerLoop,
             Consumer<CasOutcome<R>> callback) {
-        cluster.change(key, level, sinceNanos, deadlineNanos, origin, mutant.mutatePagedChange(function), callerLoop, callback);
+        cluster.change(
+                key,
+                level,
+                sinceNanos,
+                deadlineNanos,
+                origin,
+                mutant.mutatePagedChange(function),
+                callerLoop,
+                callback);
     }
 
     @Override

@@ -1,9 +1,5 @@
 package io.murmur.scenarios;
 
-import io.murmur.simulation.QueueLoad;
-import io.murmur.protocol.wire.ViewCodec;
-import io.murmur.protocol.ViewElement;
-import io.murmur.protocol.ViewOperation;
 import io.murmur.cluster.AccessCounters;
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Hints;
@@ -67,8 +63,11 @@ import io.murmur.protocol.ClientReply.Invalidations;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.Origin;
+import io.murmur.protocol.ViewElement;
+import io.murmur.protocol.ViewOperation;
 import io.murmur.protocol.permit.Permits;
 import io.murmur.protocol.wire.CellCodec;
+import io.murmur.protocol.wire.ViewCodec;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import io.murmur.quorum.call.RequestRouter;
@@ -1988,7 +1987,9 @@ enum Mutant {
 
                 @Override
                 public byte @Nullable [] encodeResult(R result) {
-                    return function.isFinal(result) ? function.encodeResult(result) : ViewCodec.encodeResult(ClientReply.Elements.of(0));
+                    return function.isFinal(result)
+                            ? function.encodeResult(result)
+                            : ViewCodec.encodeResult(ClientReply.Elements.of(0));
                 }
 
                 @Override
@@ -2003,7 +2004,8 @@ enum Mutant {
     ACCEPT_STALE_ACKNOWLEDGEMENT(Scenario.QUEUES) {
         @Override
         ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
-            if (request instanceof ClientRequest.View it && it.operation().type() == ViewOperation.Opcode.QUEUE_ACKNOWLEDGE) {
+            if (request instanceof ClientRequest.View it
+                    && it.operation().type() == ViewOperation.Opcode.QUEUE_ACKNOWLEDGE) {
                 ViewElement receipt = it.operation().elements().getFirst();
                 ViewElement next = new ViewElement(receipt.name(), null, receipt.number() + 1);
                 return rewritten(it, ViewOperation.of(it.operation().type(), List.of(receipt, next)), it.origin());
@@ -2364,7 +2366,15 @@ enum Mutant {
     }
 
     private static ClientRequest rewritten(ClientRequest.View view, ViewOperation operation, @Nullable Origin origin) {
-        return new ClientRequest.View(view.id(), view.epoch(), view.deadlineNanos(), view.key(), operation, view.timeToLiveMillis(), view.level(), origin);
+        return new ClientRequest.View(
+                view.id(),
+                view.epoch(),
+                view.deadlineNanos(),
+                view.key(),
+                operation,
+                view.timeToLiveMillis(),
+                view.level(),
+                origin);
     }
 
     private static boolean isEvictedByAge(Cell cell) {

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
             "With --healing replicas must converge through hinted handoff only, or anti-entropy only.",
             "With --atomic histories must be linearizable. The ring changes in every fifth seed (--changes: in all).",
             "With --locks leases must not overlap, fencing tokens must increase, and limiters must keep their limit.",
-"With --queues each message must be stored once, and stay until its last delivery is acknowledged.",
+            "With --queues each message must be stored once, and stay until its last delivery is acknowledged.",
             "With --cuts one node is isolated repeatedly. All nodes must serve one second after each cut ends.",
             "With --transactions transfers across slots must keep their sum and be strictly serializable.",
             "With --collections paged lists must be linearizable, and no page may be missing or orphaned.",
@@ -67,8 +67,8 @@ final class SimulationCommand implements Callable<Integer> {
             description = "Use locks, semaphores and rate limiters; the ring changes in every third seed.")
     private boolean locks;
 
-@Option(names = "--queues", description = "Use a queue view; the ring changes in every third seed.")
-private boolean queues;
+    @Option(names = "--queues", description = "Use a queue view; the ring changes in every third seed.")
+    private boolean queues;
 
     @Option(names = "--cuts", description = "Isolate one node repeatedly and check the recovery time.")
     private boolean cuts;
@@ -144,9 +144,9 @@ private boolean queues;
         if (upgrade) {
             return new SeedRunner(command, SimulationProfile.upgrade(mutant), System.out);
         }
-if (queues) {
-return new SeedRunner(command, SimulationProfile.queues(mutant), System.out);
-}
+        if (queues) {
+            return new SeedRunner(command, SimulationProfile.queues(mutant), System.out);
+        }
         if (locks) {
             return new SeedRunner(command, SimulationProfile.locks(mutant), System.out);
         }

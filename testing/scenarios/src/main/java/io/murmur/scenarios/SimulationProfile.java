@@ -1,6 +1,5 @@
 package io.murmur.scenarios;
 
-import io.murmur.simulation.QueueLoad;
 import io.murmur.cluster.Hints;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit;
@@ -10,6 +9,7 @@ import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.CutsScenario;
 import io.murmur.simulation.HealingScenario;
 import io.murmur.simulation.PermitScenario;
+import io.murmur.simulation.QueueLoad;
 import io.murmur.simulation.RegionScenario;
 import io.murmur.simulation.ScenarioSettings;
 import io.murmur.simulation.SeedRunner;
@@ -267,8 +267,10 @@ enum SimulationProfile {
     /** Returns the scenario with a queue view. The ring changes in every third seed. */
     static SeedRunner.Scenario queues(Mutant mutant) {
         return (seed, transcript) -> seed % 3 == 0
-                ? ChangeScenario.run(seed, QUEUES.scenario(), MurmurProcess.changing(mutant, QUEUES), QueueLoad::new, transcript)
-                : ClusterScenario.run(seed, QUEUES.scenario(), MurmurProcess.with(mutant, QUEUES), QueueLoad::new, transcript);
+                ? ChangeScenario.run(
+                        seed, QUEUES.scenario(), MurmurProcess.changing(mutant, QUEUES), QueueLoad::new, transcript)
+                : ClusterScenario.run(
+                        seed, QUEUES.scenario(), MurmurProcess.with(mutant, QUEUES), QueueLoad::new, transcript);
     }
 
     /** Returns the scenario with locks, semaphores and rate limiters. The ring changes in every third seed. */

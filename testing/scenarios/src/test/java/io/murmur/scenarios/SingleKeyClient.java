@@ -1,6 +1,5 @@
 package io.murmur.scenarios;
 
-import io.murmur.protocol.ViewOperation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.Cell;
@@ -17,6 +16,7 @@ import io.murmur.protocol.ClientReply.Changed;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.Origin;
+import io.murmur.protocol.ViewOperation;
 import io.murmur.simulation.ClientEnvironment;
 import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.Transcript;
@@ -86,7 +86,8 @@ final class SingleKeyClient {
     }
 
     private ClientRequest view(ViewOperation operation, @Nullable Origin origin) {
-        return new ClientRequest.View(++lastId, 0, deadline(), KEY, operation, ClientRequest.TTL_NONE, Level.SERIAL, origin);
+        return new ClientRequest.View(
+                ++lastId, 0, deadline(), KEY, operation, ClientRequest.TTL_NONE, Level.SERIAL, origin);
     }
 
     void advance(Duration duration) {
@@ -133,10 +134,10 @@ final class SingleKeyClient {
 
     private ClientReply.Result send(ClientRequest request) {
         environment.network().send(coordinators.get(lastId % coordinators.size()), request);
-return nextResult();
-}
+        return nextResult();
+    }
 
-ClientReply.Result nextResult() {
+    ClientReply.Result nextResult() {
         assertThat(world.runUntil(() -> !replies.isEmpty(), TIMEOUT)).isTrue();
         return ((ClientReply.One) replies.remove()).result();
     }

@@ -1,46 +1,52 @@
 package io.murmur.scenarios;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.murmur.datatypes.tree.StoredRoot;
-import java.util.ArrayList;
-import io.murmur.protocol.AtomicOperation;
-import java.nio.ByteBuffer;
-import io.murmur.protocol.ClientReply;
 import io.murmur.model.ring.ClusterVersion;
-import java.util.Collections;
-import java.time.Duration;
+import io.murmur.protocol.AtomicOperation;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.Failure;
-import java.util.stream.IntStream;
-import java.util.List;
-import java.util.Objects;
 import io.murmur.protocol.Origin;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.ViewOperation.Opcode;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
 import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 /** Verifies the retries and the timing of operations on collection views. */
 class ViewRulesTest {
     private static final Duration VISIBILITY = Duration.ofSeconds(4);
-    private static final ViewOperation RECEIVE = ViewOperation.of(Opcode.QUEUE_RECEIVE, List.of(), 10, VISIBILITY.toMillis());
+    private static final ViewOperation RECEIVE =
+            ViewOperation.of(Opcode.QUEUE_RECEIVE, List.of(), 10, VISIBILITY.toMillis());
 
     @Test
     void retryThatStopsForMissingPagesIsAppliedOnce() {
         assertThat(incrementThroughColdNode(Mutant.NONE)).containsExactly(8L, 8L, 8L, 9L);
-        assertThat(incrementThroughColdNode(Mutant.REPEAT_RETRIED_VIEW_OPERATION)).containsExactly(8L, 9L, 10L, 11L);
-assertThat(incrementThroughColdNode(Mutant.RECORD_POSTPONED_ATTEMPT)).containsExactly(0L, 0L, 0L, 8L);
+        assertThat(incrementThroughColdNode(Mutant.REPEAT_RETRIED_VIEW_OPERATION))
+                .containsExactly(8L, 9L, 10L, 11L);
+        assertThat(incrementThroughColdNode(Mutant.RECORD_POSTPONED_ATTEMPT)).containsExactly(0L, 0L, 0L, 8L);
     }
 
     /** Returns the results of a retry, its delayed first attempt, a retry after a crash, and a new increment. */
     private static List<Long> incrementThroughColdNode(Mutant mutant) {
         SingleKeyClient client = new SingleKeyClient(mutant);
-        List<ViewElement> fields = IntStream.range(0, 200).mapToObj(i -> new ViewElement(ByteBuffer.allocate(40).putInt(i).array(), new byte[] {'7'}, 0)).toList();
+        List<ViewElement> fields = IntStream.range(0, 200)
+                .mapToObj(i -> new ViewElement(ByteBuffer.allocate(40).putInt(i).array(), new byte[] {'7'}, 0))
+                .toList();
         run(client, ViewOperation.of(Opcode.MAP_PUT, fields));
         client.advance(Duration.ofSeconds(5));
-        assertThat(StoredRoot.of(Objects.requireNonNull(client.read())).inlinePages()).isEmpty();
+        assertThat(StoredRoot.of(Objects.requireNonNull(client.read())).inlinePages())
+                .isEmpty();
 
         ViewOperation increment = ViewOperation.of(Opcode.MAP_INCREMENT, List.of(fields.get(100)), 1);
         Origin first = client.newOrigin();
@@ -61,7 +67,9 @@ assertThat(incrementThroughColdNode(Mutant.RECORD_POSTPONED_ATTEMPT)).containsEx
         ClientReply.Result first = client.attempt(RECEIVE, origin);
         client.crashLastCoordinator();
 
-        assertThat(client.attempt(RECEIVE, retryOf(origin))).usingRecursiveComparison().isEqualTo(first);
+        assertThat(client.attempt(RECEIVE, retryOf(origin)))
+                .usingRecursiveComparison()
+                .isEqualTo(first);
         assertThat(run(client, RECEIVE).elements()).hasSize(5);
     }
 
@@ -80,20 +88,27 @@ assertThat(incrementThroughColdNode(Mutant.RECORD_POSTPONED_ATTEMPT)).containsEx
         assertRedelivered(client, messages.get(1));
 
         for (Opcode type : List.of(Opcode.QUEUE_EXTEND, Opcode.QUEUE_RELEASE, Opcode.QUEUE_ACKNOWLEDGE)) {
-            assertThat(run(client, ViewOperation.of(type, messages.subList(1, 3)))).isEqualTo(Elements.of(0));
+            assertThat(run(client, ViewOperation.of(type, messages.subList(1, 3))))
+                    .isEqualTo(Elements.of(0));
         }
-        assertThat(run(client, ViewOperation.of(Opcode.QUEUE_ACKNOWLEDGE, messages)).number()).isEqualTo(1);
+        assertThat(run(client, ViewOperation.of(Opcode.QUEUE_ACKNOWLEDGE, messages))
+                        .number())
+                .isEqualTo(1);
     }
 
     private static void assertRedelivered(SingleKeyClient client, ViewElement message) {
-        assertThat(run(client, RECEIVE).elements()).usingRecursiveComparison().isEqualTo(List.of(new ViewElement(message.name(), message.value(), 2)));
+        assertThat(run(client, RECEIVE).elements())
+                .usingRecursiveComparison()
+                .isEqualTo(List.of(new ViewElement(message.name(), message.value(), 2)));
     }
 
     @Test
     void completesChangesThatDependOnTheTimeAndStoreTheirPagesAhead() {
         SingleKeyClient client = new SingleKeyClient(Mutant.NONE);
         assertThat(run(client, send(300)).elements()).hasSize(300);
-        assertThat(run(client, ViewOperation.of(Opcode.QUEUE_RECEIVE, List.of(), 30, 1)).elements()).hasSize(30);
+        assertThat(run(client, ViewOperation.of(Opcode.QUEUE_RECEIVE, List.of(), 30, 1))
+                        .elements())
+                .hasSize(30);
     }
 
     @Test
@@ -120,16 +135,25 @@ assertThat(incrementThroughColdNode(Mutant.RECORD_POSTPONED_ATTEMPT)).containsEx
     void arbitraryArgumentsSucceedOrAreBadRequests() {
         SingleKeyClient client = new SingleKeyClient(Mutant.NONE);
         Random random = new Random(1);
-        long[] numbers = {0, 1, 1, 5, 5, -1, Long.MAX_VALUE, Long.MIN_VALUE, Double.doubleToLongBits(Double.POSITIVE_INFINITY)};
+        long[] numbers = {
+            0, 1, 1, 5, 5, -1, Long.MAX_VALUE, Long.MIN_VALUE, Double.doubleToLongBits(Double.POSITIVE_INFINITY)
+        };
         for (ViewOperation.Structure structure : ViewOperation.Structure.values()) {
             client.apply(new AtomicOperation.GetAndRemove(), null);
-            List<Opcode> types = Stream.of(Opcode.values()).filter(type -> type.structure() == structure).toList();
+            List<Opcode> types = Stream.of(Opcode.values())
+                    .filter(type -> type.structure() == structure)
+                    .toList();
             for (int i = 0; i < 20 * types.size(); i++) {
                 Opcode type = types.get(i % types.size());
                 List<ViewElement> elements = random.ints(random.nextInt(3), 0, numbers.length)
-                    .mapToObj(n -> new ViewElement(new byte[8 * random.nextInt(8)], n == 0 ? null : new byte[n], numbers[n])).toList();
-                long[] parameters = random.ints(type.parameterCount(), 0, numbers.length).mapToLong(n -> numbers[n]).toArray();
-                if (client.attempt(ViewOperation.of(type, elements, parameters), null) instanceof ClientReply.Failed failed) {
+                        .mapToObj(n -> new ViewElement(
+                                new byte[8 * random.nextInt(8)], n == 0 ? null : new byte[n], numbers[n]))
+                        .toList();
+                long[] parameters = random.ints(type.parameterCount(), 0, numbers.length)
+                        .mapToLong(n -> numbers[n])
+                        .toArray();
+                if (client.attempt(ViewOperation.of(type, elements, parameters), null)
+                        instanceof ClientReply.Failed failed) {
                     assertThat(failed.failure()).as("%s", type).isInstanceOf(Failure.BadRequest.class);
                 }
             }
@@ -137,7 +161,8 @@ assertThat(incrementThroughColdNode(Mutant.RECORD_POSTPONED_ATTEMPT)).containsEx
     }
 
     private static ViewOperation send(int count) {
-        return ViewOperation.of(Opcode.QUEUE_SEND, Collections.nCopies(count, new ViewElement(new byte[0], new byte[100], 0)));
+        return ViewOperation.of(
+                Opcode.QUEUE_SEND, Collections.nCopies(count, new ViewElement(new byte[0], new byte[100], 0)));
     }
 
     private static Elements run(SingleKeyClient client, ViewOperation operation) {

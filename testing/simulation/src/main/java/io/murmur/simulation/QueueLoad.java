@@ -1,24 +1,24 @@
 package io.murmur.simulation;
 
-import java.util.ArrayList;
-import java.nio.ByteBuffer;
-import io.murmur.protocol.ClientRequest;
-import java.util.Collections;
-import java.util.function.Consumer;
-import java.util.HashSet;
 import io.murmur.model.Key;
 import io.murmur.model.Level;
-import java.util.List;
 import io.murmur.model.NodeId;
-import org.jspecify.annotations.Nullable;
+import io.murmur.protocol.ClientReply.Elements;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.ViewElement;
+import io.murmur.protocol.ViewOperation;
+import io.murmur.protocol.ViewOperation.Opcode;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import io.murmur.protocol.ViewElement;
-import io.murmur.protocol.ViewOperation;
-import io.murmur.protocol.ClientReply.Elements;
-import io.murmur.protocol.ViewOperation.Opcode;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Producers and workers that share a queue view, and retry their requests. Workers abandon and release messages, and
@@ -49,7 +49,8 @@ public final class QueueLoad implements Load {
         private final List<Long> acknowledged = new ArrayList<>();
         private boolean hasUnknownAcknowledgement;
 
-        @Nullable String brokenRule() {
+        @Nullable
+        String brokenRule() {
             if (ids.size() > 1) {
                 return "a message is stored once";
             }
@@ -59,7 +60,9 @@ public final class QueueLoad implements Load {
             if (acknowledged.isEmpty()) {
                 return ids.isEmpty() || hasUnknownAcknowledgement ? null : "a message stays until it is acknowledged";
             }
-            return acknowledged.equals(List.of(Collections.max(deliveries))) ? null : "only the last delivery is acknowledged";
+            return acknowledged.equals(List.of(Collections.max(deliveries)))
+                    ? null
+                    : "only the last delivery is acknowledged";
         }
     }
 
@@ -73,7 +76,8 @@ public final class QueueLoad implements Load {
     public void start() {
         endNanos = world.nowNanos() + 10 * SECOND;
         for (int number = 1; number <= CLIENTS; number++) {
-            RetryingClient client = new RetryingClient(world, number, () -> choose(context.coordinators().get()));
+            RetryingClient client = new RetryingClient(
+                    world, number, () -> choose(context.coordinators().get()));
             repeat(client, () -> produce(client));
             repeat(client, () -> receive(client, 2, messages -> messages.forEach(message -> process(client, message))));
         }
@@ -99,11 +103,16 @@ public final class QueueLoad implements Load {
     }
 
     private void produce(RetryingClient client) {
-        byte[] body = ByteBuffer.allocate(random.nextInt(Integer.BYTES, 100)).putInt(jobs.size()).array();
+        byte[] body = ByteBuffer.allocate(random.nextInt(Integer.BYTES, 100))
+                .putInt(jobs.size())
+                .array();
         Job job = new Job();
         jobs.add(job);
-        call(client, ViewOperation.of(Opcode.QUEUE_SEND, List.of(new ViewElement(new byte[0], body, 0))),
-            result -> result.ifPresent(sent -> job.ids.add(ByteBuffer.wrap(sent.elements().getFirst().name()))));
+        call(
+                client,
+                ViewOperation.of(Opcode.QUEUE_SEND, List.of(new ViewElement(new byte[0], body, 0))),
+                result -> result.ifPresent(sent ->
+                        job.ids.add(ByteBuffer.wrap(sent.elements().getFirst().name()))));
     }
 
     private void receive(RetryingClient client, int count, Consumer<List<ViewElement>> callback) {
@@ -145,11 +154,22 @@ public final class QueueLoad implements Load {
     /** Runs an operation. The callback receives no result if the operation has failed. */
     private void call(RetryingClient client, ViewOperation operation, Consumer<Optional<Elements>> callback) {
         running++;
-        client.call((id, deadline, origin) -> new ClientRequest.View(id, world.ringEpoch(), deadline, QUEUE, operation, ClientRequest.TTL_NONE, Level.SERIAL, origin), (result, wasRetried) -> {
-            running--;
-            world.count((wasRetried ? "retries" : "first attempts") + (result instanceof Elements ? " succeeded" : " failed"));
-            callback.accept(result instanceof Elements elements ? Optional.of(elements) : Optional.empty());
-        });
+        client.call(
+                (id, deadline, origin) -> new ClientRequest.View(
+                        id,
+                        world.ringEpoch(),
+                        deadline,
+                        QUEUE,
+                        operation,
+                        ClientRequest.TTL_NONE,
+                        Level.SERIAL,
+                        origin),
+                (result, wasRetried) -> {
+                    running--;
+                    world.count((wasRetried ? "retries" : "first attempts")
+                            + (result instanceof Elements ? " succeeded" : " failed"));
+                    callback.accept(result instanceof Elements elements ? Optional.of(elements) : Optional.empty());
+                });
     }
 
     @Override
@@ -182,7 +202,10 @@ public final class QueueLoad implements Load {
         for (Job job : jobs) {
             String rule = job.brokenRule();
             if (rule != null) {
-                violations.add(new Violation(rule, "message " + jobs.indexOf(job) + ": deliveries " + job.deliveries + ", acknowledged " + job.acknowledged));
+                violations.add(new Violation(
+                        rule,
+                        "message " + jobs.indexOf(job) + ": deliveries " + job.deliveries + ", acknowledged "
+                                + job.acknowledged));
             }
         }
         return violations;

@@ -1,6 +1,5 @@
 package io.murmur.simulation;
 
-import org.jspecify.annotations.Nullable;
 import io.murmur.model.HybridClock;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -16,6 +15,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The network and timers of a simulated client process. It retries slow requests, and can be paused. */
 final class RetryingClient {
@@ -76,10 +76,16 @@ final class RetryingClient {
     }
 
     void send(Key key, PermitOperation operation, Consumer<Reply> callback) {
-        call((id, deadline, origin) -> new ClientRequest.Change(id, world.ringEpoch(), deadline, key, operation, false, origin),
-            (result, wasRetried) -> callback.accept(result instanceof ClientReply.Changed changed
-                ? new Reply.Decided(PermitResult.of(changed), wasRetried)
-                : failed(result instanceof ClientReply.Failed failed ? failed.failure().name() : "no reply")));
+        call(
+                (id, deadline, origin) ->
+                        new ClientRequest.Change(id, world.ringEpoch(), deadline, key, operation, false, origin),
+                (result, wasRetried) -> callback.accept(
+                        result instanceof ClientReply.Changed changed
+                                ? new Reply.Decided(PermitResult.of(changed), wasRetried)
+                                : failed(
+                                        result instanceof ClientReply.Failed failed
+                                                ? failed.failure().name()
+                                                : "no reply")));
     }
 
     /** Sends a request, and retries it once if the reply is slow. */

@@ -204,7 +204,7 @@ final class SimulatedClient {
             case ClientReply.Keys ignored -> throw new IllegalStateException("not used in this simulation");
             case ClientReply.ChangedKeys ignored -> throw new IllegalStateException("not used in this simulation");
             case ClientReply.Elements ignored -> throw new IllegalStateException("not used in this simulation");
-case ClientReply.Invalidations ignored -> throw new IllegalStateException("not used in this simulation");
+            case ClientReply.Invalidations ignored -> throw new IllegalStateException("not used in this simulation");
             case ClientReply.Failed failed ->
                 new Failed(
                         failed.failure().name(),

@@ -108,7 +108,7 @@ final class TranscriptFormatter {
                 "GetInvalidations " + poll.cache() + " since " + poll.position();
             case ClientRequest.GetChanges changes -> "GetChanges " + changes.cache() + " since " + changes.number();
             case ClientRequest.View view -> view.operation().type() + " " + text(view.key());
-case ClientRequest.GetRing ignored -> "GetRing";
+            case ClientRequest.GetRing ignored -> "GetRing";
         };
     }
 
@@ -154,7 +154,7 @@ case ClientRequest.GetRing ignored -> "GetRing";
                         + (changed.version() == null ? "" : " " + of(changed.version()));
             case ClientReply.Keys keys -> "Keys " + keys.live().size();
             case ClientReply.Elements it -> "Elements " + it.number() + " " + it.effect();
-case ClientReply.Invalidations changed -> changed.toString();
+            case ClientReply.Invalidations changed -> changed.toString();
             case ClientReply.ChangedKeys changed ->
                 "ChangedKeys " + changed.keys().size() + " until " + changed.number();
             case ClientReply.Failed failed -> "Failed " + of(failed.failure());

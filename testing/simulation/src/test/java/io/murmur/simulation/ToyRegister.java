@@ -177,7 +177,7 @@ final class ToyRegister implements SimulatedProcess {
             case ClientRequest.GetInvalidations ignored ->
                 throw new IllegalStateException("not used in this simulation");
             case ClientRequest.View ignored -> throw new IllegalStateException("not used in this simulation");
-case ClientRequest.GetRing ignored -> throw new IllegalStateException("not used in this simulation");
+            case ClientRequest.GetRing ignored -> throw new IllegalStateException("not used in this simulation");
         }
     }
 

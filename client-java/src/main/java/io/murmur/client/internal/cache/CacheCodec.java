@@ -252,7 +252,8 @@ public final class CacheCodec<K, V> {
 
     public V decoded(byte[] bytes) {
         if (TypedValue.isCollection(bytes) && !values.equals(RawCodec.INSTANCE)) {
-            throw badRequest("this key holds a Redis collection, such as a hash; read it with a Redis client or a view", null);
+            throw badRequest(
+                    "this key holds a Redis collection, such as a hash; read it with a Redis client or a view", null);
         }
         try {
             return Objects.requireNonNull(values.decode(bytes), "the codec returned null");

@@ -58,8 +58,8 @@ public final class CacheRequests {
 
     /** Returns the default level of atomic operations. */
     public Level serialLevel() {
- return serialLevel;
- }
+        return serialLevel;
+    }
 
     /** Creates a request without submitting it. Its timeout starts now. */
     public PendingCall call(

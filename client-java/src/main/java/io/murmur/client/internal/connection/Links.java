@@ -113,7 +113,7 @@ public final class Links {
         Link best = null;
         int bestRank = Integer.MAX_VALUE;
         boolean isOrdered = call.prefersFirstReplica() || call.sharesCoordinator();
-boolean mayStick = isConcurrent && !isOrdered && nowNanos - stickySinceNanos < STICKY_NANOS;
+        boolean mayStick = isConcurrent && !isOrdered && nowNanos - stickySinceNanos < STICKY_NANOS;
         Link sticky = mayStick ? stickyLink : null;
         if (sticky == null) {
             roundRobin++;

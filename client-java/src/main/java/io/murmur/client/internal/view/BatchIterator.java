@@ -1,13 +1,13 @@
 package io.murmur.client.internal.view;
 
-import java.util.Collections;
-import java.util.function.Function;
 import io.murmur.client.InvalidRequestException;
+import io.murmur.protocol.ClientReply.Elements;
+import io.murmur.protocol.ViewElement;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import io.murmur.protocol.ViewElement;
-import io.murmur.protocol.ClientReply.Elements;
 
 /** Iterates over a collection, fetching one batch at a time. Not thread-safe. */
 final class BatchIterator<T> implements Iterator<T> {

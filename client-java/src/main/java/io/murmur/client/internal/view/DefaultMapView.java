@@ -1,20 +1,21 @@
 package io.murmur.client.internal.view;
 
+import io.murmur.client.MapView;
+import io.murmur.client.RequestOptions;
+import io.murmur.protocol.ViewElement;
+import io.murmur.protocol.ViewOperation.Opcode;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import io.murmur.client.MapView;
 import java.util.Objects;
 import java.util.Optional;
-import io.murmur.client.RequestOptions;
-import io.murmur.protocol.ViewElement;
-import io.murmur.protocol.ViewOperation.Opcode;
 
 /** Implements {@link MapView}. */
-public record DefaultMapView<F, V>(ViewRequests requests, ElementCodec<F> fieldCodec, ElementCodec<V> valueCodec) implements MapView<F, V> {
+public record DefaultMapView<F, V>(ViewRequests requests, ElementCodec<F> fieldCodec, ElementCodec<V> valueCodec)
+        implements MapView<F, V> {
     @Override
     public long size() {
         return requests.number(Opcode.MAP_SIZE, List.of());
@@ -22,14 +23,18 @@ public record DefaultMapView<F, V>(ViewRequests requests, ElementCodec<F> fieldC
 
     @Override
     public Optional<V> get(F field) {
-        return requests.elements(Opcode.MAP_GET, fieldCodec.name(field)).findFirst().map(found -> valueCodec.decode(found.value()));
+        return requests.elements(Opcode.MAP_GET, fieldCodec.name(field))
+                .findFirst()
+                .map(found -> valueCodec.decode(found.value()));
     }
 
     @Override
     public Map<F, V> getAll(Collection<? extends F> fields) {
         Map<F, V> found = new LinkedHashMap<>();
-requests.elements(Opcode.MAP_GET, fieldCodec.names(fields)).map(this::decode).forEach(entry -> found.put(entry.getKey(), entry.getValue()));
-return Collections.unmodifiableMap(found);
+        requests.elements(Opcode.MAP_GET, fieldCodec.names(fields))
+                .map(this::decode)
+                .forEach(entry -> found.put(entry.getKey(), entry.getValue()));
+        return Collections.unmodifiableMap(found);
     }
 
     @Override
@@ -44,7 +49,11 @@ return Collections.unmodifiableMap(found);
 
     @Override
     public long putAll(Map<? extends F, ? extends V> entries) {
-        return requests.number(Opcode.MAP_PUT, Objects.requireNonNull(entries, "entries").entrySet().stream().map(entry -> encode(entry.getKey(), entry.getValue())).toList());
+        return requests.number(
+                Opcode.MAP_PUT,
+                Objects.requireNonNull(entries, "entries").entrySet().stream()
+                        .map(entry -> encode(entry.getKey(), entry.getValue()))
+                        .toList());
     }
 
     @Override

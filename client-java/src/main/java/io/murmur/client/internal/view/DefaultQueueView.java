@@ -1,21 +1,22 @@
 package io.murmur.client.internal.view;
 
-import io.murmur.protocol.ViewOperation;
-import java.nio.ByteBuffer;
-import java.util.Collection;
-import java.time.Duration;
-import io.murmur.model.Key;
-import java.util.List;
-import java.util.Objects;
 import io.murmur.client.QueueMessage;
 import io.murmur.client.QueueView;
 import io.murmur.client.RequestOptions;
-import java.util.concurrent.TimeUnit;
+import io.murmur.model.Key;
 import io.murmur.protocol.ViewElement;
+import io.murmur.protocol.ViewOperation;
 import io.murmur.protocol.ViewOperation.Opcode;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 
 /** Implements {@link QueueView}. */
-public record DefaultQueueView<E>(ViewRequests requests, ElementCodec<E> codec, long visibilityMillis) implements QueueView<E> {
+public record DefaultQueueView<E>(ViewRequests requests, ElementCodec<E> codec, long visibilityMillis)
+        implements QueueView<E> {
     @Override
     public long size() {
         return requests.number(Opcode.QUEUE_SIZE, List.of());
@@ -23,25 +24,29 @@ public record DefaultQueueView<E>(ViewRequests requests, ElementCodec<E> codec, 
 
     @Override
     public List<String> sendAll(Collection<? extends E> bodies) {
-        List<ViewElement> messages = Objects.requireNonNull(bodies, "bodies").stream().map(body -> new ViewElement(new byte[0], codec.encode(body), 0)).toList();
-return requests.elements(Opcode.QUEUE_SEND, messages).map(DefaultQueueView::idOf).toList();
+        List<ViewElement> messages = Objects.requireNonNull(bodies, "bodies").stream()
+                .map(body -> new ViewElement(new byte[0], codec.encode(body), 0))
+                .toList();
+        return requests.elements(Opcode.QUEUE_SEND, messages)
+                .map(DefaultQueueView::idOf)
+                .toList();
     }
 
     @Override
     public List<QueueMessage<E>> receive(int count, Duration maxWait) throws InterruptedException {
         ViewRequests.checkCount(count, ViewOperation.MAX_RECEIVED);
-long waitNanos = Math.max(0, TimeUnit.NANOSECONDS.convert(Objects.requireNonNull(maxWait, "maxWait")));
-long startNanos = requests.nowNanos();
-boolean mayHaveMessage = true;
-while (!Thread.interrupted()) {
-    List<QueueMessage<E>> messages = mayHaveMessage ? receiveNow(count) : List.of();
-    long remainingNanos = waitNanos - (requests.nowNanos() - startNanos);
-    if (!messages.isEmpty() || remainingNanos <= 0) {
-        return messages;
-    }
-    mayHaveMessage = requests.awaitMessage(TimeUnit.NANOSECONDS.toMillis(remainingNanos) + 1, visibilityMillis);
-}
-throw new InterruptedException("interrupted while waiting for a message");
+        long waitNanos = Math.max(0, TimeUnit.NANOSECONDS.convert(Objects.requireNonNull(maxWait, "maxWait")));
+        long startNanos = requests.nowNanos();
+        boolean mayHaveMessage = true;
+        while (!Thread.interrupted()) {
+            List<QueueMessage<E>> messages = mayHaveMessage ? receiveNow(count) : List.of();
+            long remainingNanos = waitNanos - (requests.nowNanos() - startNanos);
+            if (!messages.isEmpty() || remainingNanos <= 0) {
+                return messages;
+            }
+            mayHaveMessage = requests.awaitMessage(TimeUnit.NANOSECONDS.toMillis(remainingNanos) + 1, visibilityMillis);
+        }
+        throw new InterruptedException("interrupted while waiting for a message");
     }
 
     @Override
@@ -51,7 +56,11 @@ throw new InterruptedException("interrupted while waiting for a message");
 
     @Override
     public long acknowledgeAll(Collection<QueueMessage<E>> messages) {
-        return requests.number(Opcode.QUEUE_ACKNOWLEDGE, Objects.requireNonNull(messages, "messages").stream().map(this::receipt).toList());
+        return requests.number(
+                Opcode.QUEUE_ACKNOWLEDGE,
+                Objects.requireNonNull(messages, "messages").stream()
+                        .map(this::receipt)
+                        .toList());
     }
 
     @Override
@@ -76,12 +85,14 @@ throw new InterruptedException("interrupted while waiting for a message");
 
     private List<QueueMessage<E>> receiveNow(int count) {
         return requests.elements(Opcode.QUEUE_RECEIVE, List.of(), count, visibilityMillis)
-                .<QueueMessage<E>>map(element -> new Delivery<>(requests.key(), element, codec)).toList();
+                .<QueueMessage<E>>map(element -> new Delivery<>(requests.key(), element, codec))
+                .toList();
     }
 
     /** Identifies a delivery by its id and delivery count, which are unique only within one queue. */
     private ViewElement receipt(QueueMessage<E> message) {
-        if (Objects.requireNonNull(message, "message") instanceof Delivery<E> delivery && delivery.queue().equals(requests.key())) {
+        if (Objects.requireNonNull(message, "message") instanceof Delivery<E> delivery
+                && delivery.queue().equals(requests.key())) {
             return new ViewElement(delivery.element().name(), null, delivery.deliveryCount());
         }
         throw new IllegalArgumentException("message " + message.id() + " was not received from this queue");
@@ -94,15 +105,23 @@ throw new InterruptedException("interrupted while waiting for a message");
 
     private record Delivery<E>(Key queue, ViewElement element, ElementCodec<E> codec) implements QueueMessage<E> {
         @Override
-        public String id() { return idOf(element); }
+        public String id() {
+            return idOf(element);
+        }
 
         @Override
-        public E body() { return codec.decode(element.value()); }
+        public E body() {
+            return codec.decode(element.value());
+        }
 
         @Override
-        public long deliveryCount() { return element.number(); }
+        public long deliveryCount() {
+            return element.number();
+        }
 
         @Override
-        public String toString() { return "QueueMessage[id=" + id() + ", deliveryCount=" + deliveryCount() + "]"; }
+        public String toString() {
+            return "QueueMessage[id=" + id() + ", deliveryCount=" + deliveryCount() + "]";
+        }
     }
 }

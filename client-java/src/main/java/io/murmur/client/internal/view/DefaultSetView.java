@@ -1,11 +1,11 @@
 package io.murmur.client.internal.view;
 
-import java.util.Collection;
-import java.util.Iterator;
-import java.util.List;
 import io.murmur.client.RequestOptions;
 import io.murmur.client.SetView;
 import io.murmur.protocol.ViewOperation.Opcode;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
 
 /** Implements {@link SetView}. */
 public record DefaultSetView<E>(ViewRequests requests, ElementCodec<E> codec) implements SetView<E> {

@@ -1,6 +1,11 @@
 package io.murmur.client.internal.view;
 
+import io.murmur.client.RequestOptions;
+import io.murmur.client.ScoredMember;
+import io.murmur.client.SortedSetView;
+import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation;
+import io.murmur.protocol.ViewOperation.Opcode;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
@@ -9,11 +14,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
-import io.murmur.client.RequestOptions;
-import io.murmur.client.ScoredMember;
-import io.murmur.client.SortedSetView;
-import io.murmur.protocol.ViewElement;
-import io.murmur.protocol.ViewOperation.Opcode;
 
 /** Implements {@link SortedSetView}. */
 public record DefaultSortedSetView<E>(ViewRequests requests, ElementCodec<E> codec) implements SortedSetView<E> {
@@ -26,7 +26,9 @@ public record DefaultSortedSetView<E>(ViewRequests requests, ElementCodec<E> cod
 
     @Override
     public OptionalDouble score(E member) {
-        return requests.elements(Opcode.SORTED_SET_SCORE, codec.name(member)).mapToDouble(ViewElement::score).findFirst();
+        return requests.elements(Opcode.SORTED_SET_SCORE, codec.name(member))
+                .mapToDouble(ViewElement::score)
+                .findFirst();
     }
 
     @Override
@@ -51,14 +53,21 @@ public record DefaultSortedSetView<E>(ViewRequests requests, ElementCodec<E> cod
 
     @Override
     public Iterable<ScoredMember<E>> rangeByScore(double min, double max) {
-        BatchIterator.Batches batches = (previous, count) -> requests.execute(Opcode.SORTED_SET_SCAN,
-previous == null ? List.of() : List.of(previous.elements().get(previous.elements().size() - 1)), count, Double.doubleToLongBits(min), Double.doubleToLongBits(max));
-return () -> new BatchIterator<>(batches, this::decode);
+        BatchIterator.Batches batches = (previous, count) -> requests.execute(
+                Opcode.SORTED_SET_SCAN,
+                previous == null
+                        ? List.of()
+                        : List.of(previous.elements().get(previous.elements().size() - 1)),
+                count,
+                Double.doubleToLongBits(min),
+                Double.doubleToLongBits(max));
+        return () -> new BatchIterator<>(batches, this::decode);
     }
 
     @Override
     public long count(double min, double max) {
-        return requests.number(Opcode.SORTED_SET_COUNT, List.of(), Double.doubleToLongBits(min), Double.doubleToLongBits(max));
+        return requests.number(
+                Opcode.SORTED_SET_COUNT, List.of(), Double.doubleToLongBits(min), Double.doubleToLongBits(max));
     }
 
     @Override
@@ -68,7 +77,11 @@ return () -> new BatchIterator<>(batches, this::decode);
 
     @Override
     public long addAll(Map<? extends E, Double> scores) {
-        return requests.number(Opcode.SORTED_SET_ADD, Objects.requireNonNull(scores, "scores").entrySet().stream().map(entry -> encode(entry.getKey(), entry.getValue())).toList());
+        return requests.number(
+                Opcode.SORTED_SET_ADD,
+                Objects.requireNonNull(scores, "scores").entrySet().stream()
+                        .map(entry -> encode(entry.getKey(), entry.getValue()))
+                        .toList());
     }
 
     @Override
@@ -88,12 +101,16 @@ return () -> new BatchIterator<>(batches, this::decode);
 
     @Override
     public Optional<ScoredMember<E>> pollFirst() {
-        return requests.elements(Opcode.SORTED_SET_POP_MIN, List.of()).findFirst().map(this::decode);
+        return requests.elements(Opcode.SORTED_SET_POP_MIN, List.of())
+                .findFirst()
+                .map(this::decode);
     }
 
     @Override
     public Optional<ScoredMember<E>> pollLast() {
-        return requests.elements(Opcode.SORTED_SET_POP_MAX, List.of()).findFirst().map(this::decode);
+        return requests.elements(Opcode.SORTED_SET_POP_MAX, List.of())
+                .findFirst()
+                .map(this::decode);
     }
 
     @Override
@@ -115,7 +132,9 @@ return () -> new BatchIterator<>(batches, this::decode);
         if (offset < 0) {
             throw new IllegalArgumentException("the offset must be at least 0, not " + offset);
         }
-        return requests.elements(type, List.of(), ViewRequests.checkCount(count, ViewOperation.MAX_ELEMENTS), offset).map(this::decode).toList();
+        return requests.elements(type, List.of(), ViewRequests.checkCount(count, ViewOperation.MAX_ELEMENTS), offset)
+                .map(this::decode)
+                .toList();
     }
 
     private ViewElement encode(E member, double score) {

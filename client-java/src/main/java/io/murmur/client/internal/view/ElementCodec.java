@@ -1,13 +1,13 @@
 package io.murmur.client.internal.view;
 
-import io.murmur.client.internal.cache.CacheCodec;
 import io.murmur.client.Codec;
-import java.util.Collection;
+import io.murmur.client.internal.cache.CacheCodec;
 import io.murmur.model.Limits;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import io.murmur.protocol.ViewElement;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes the elements of a view, and reports invalid data as a bad request. Thread-safe. */
 public final class ElementCodec<T> {
@@ -26,7 +26,8 @@ public final class ElementCodec<T> {
 
     /** Wraps a codec for fields or members, which nodes identify by their bytes. */
     public static <T> ElementCodec<T> ofNames(String role, Codec<T> codec) {
-        return new ElementCodec<>(role, Objects.requireNonNull(codec, role + "Codec").canonical());
+        return new ElementCodec<>(
+                role, Objects.requireNonNull(codec, role + "Codec").canonical());
     }
 
     byte[] encode(T element) {
@@ -38,7 +39,9 @@ public final class ElementCodec<T> {
             throw CacheCodec.badRequest("cannot encode the " + role + ": " + e.getMessage(), e);
         }
         if (bytes.length > Limits.VALUE_CEILING_BYTES) {
-            throw CacheCodec.badRequest("a " + role + " must not exceed " + Limits.VALUE_CEILING_BYTES + " bytes, but has " + bytes.length, null);
+            throw CacheCodec.badRequest(
+                    "a " + role + " must not exceed " + Limits.VALUE_CEILING_BYTES + " bytes, but has " + bytes.length,
+                    null);
         }
         return bytes;
     }
@@ -48,7 +51,10 @@ public final class ElementCodec<T> {
     }
 
     List<ViewElement> names(Collection<? extends T> names) {
-        return Objects.requireNonNull(names, role + "s").stream().map(this::encode).map(ViewElement::named).toList();
+        return Objects.requireNonNull(names, role + "s").stream()
+                .map(this::encode)
+                .map(ViewElement::named)
+                .toList();
     }
 
     T decode(byte @Nullable [] bytes) {

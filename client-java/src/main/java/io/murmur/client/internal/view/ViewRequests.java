@@ -1,26 +1,26 @@
 package io.murmur.client.internal.view;
 
+import io.murmur.client.RequestOptions;
 import io.murmur.client.internal.cache.CacheCodec;
-import io.murmur.client.internal.options.CacheOperation;
 import io.murmur.client.internal.cache.CacheRequests;
-import io.murmur.protocol.ClientRequest;
+import io.murmur.client.internal.connection.Futures;
+import io.murmur.client.internal.connection.PendingCall;
+import io.murmur.client.internal.options.CacheOperation;
 import io.murmur.client.internal.options.DefaultConsistencyLevel;
 import io.murmur.client.internal.options.DefaultRequestOptions;
-import java.util.function.Function;
-import io.murmur.client.internal.connection.Futures;
-import java.util.Iterator;
 import io.murmur.model.Key;
 import io.murmur.model.Level;
-import java.util.List;
-import io.murmur.protocol.wire.MessageCodec;
-import io.murmur.client.internal.connection.PendingCall;
-import io.murmur.client.RequestOptions;
-import java.util.stream.Stream;
+import io.murmur.protocol.ClientReply.Elements;
+import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation;
-import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.ViewOperation.Opcode;
+import io.murmur.protocol.wire.MessageCodec;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Sends the operations of one view, and waits for their results. Thread-safe. */
 public final class ViewRequests {
@@ -54,8 +54,8 @@ public final class ViewRequests {
     }
 
     Key key() {
- return key;
- }
+        return key;
+    }
 
     long nowNanos() {
         return requests.clock().monotonicNanos();
@@ -73,14 +73,17 @@ public final class ViewRequests {
 
     /** Iterates with an operation that takes and returns a cursor. */
     <T> Iterator<T> scan(Opcode type, Function<ViewElement, T> decode) {
-        return new BatchIterator<>((previous, count) -> execute(type, List.of(), count, previous == null ? 0 : previous.number()), decode);
+        return new BatchIterator<>(
+                (previous, count) -> execute(type, List.of(), count, previous == null ? 0 : previous.number()), decode);
     }
 
     Elements execute(Opcode type, List<ViewElement> elements, long... parameters) {
         requests.router().checkBlockingAllowed();
         return Futures.await(requests.submit(
                 type.name().toLowerCase(Locale.ROOT),
-                () -> call(ViewOperation.of(type, checkSize(elements), parameters), type.isWrite() ? writeOptions : readOptions),
+                () -> call(
+                        ViewOperation.of(type, checkSize(elements), parameters),
+                        type.isWrite() ? writeOptions : readOptions),
                 (result, trace) -> (Elements) result));
     }
 
@@ -90,28 +93,35 @@ public final class ViewRequests {
         // An attempt counts as late after a third of the timeout.
         long waitMillis = Math.min(Math.min(maxWaitMillis, ViewOperation.MAX_WAIT_MILLIS), timeoutMillis / 6);
         Level level = Level.SERIAL.equals(writeOptions.wireLevel()) ? Level.QUORUM : Level.LOCAL_QUORUM;
-        PendingCall call = call(ViewOperation.of(Opcode.QUEUE_AWAIT, List.of(), waitMillis, visibilityMillis), withLevel(level));
+        PendingCall call =
+                call(ViewOperation.of(Opcode.QUEUE_AWAIT, List.of(), waitMillis, visibilityMillis), withLevel(level));
         return ((Elements) Futures.await(requests.send(call))).number() > 0;
     }
 
     private PendingCall call(ViewOperation operation, DefaultRequestOptions options) {
         Opcode type = operation.type();
-        boolean mayBeSlow = type == Opcode.QUEUE_AWAIT || ViewElement.totalBytes(operation.elements()) > MessageCodec.MAX_UNCHUNKED_BYTES;
+        boolean mayBeSlow = type == Opcode.QUEUE_AWAIT
+                || ViewElement.totalBytes(operation.elements()) > MessageCodec.MAX_UNCHUNKED_BYTES;
         PendingCall call = requests.call(
                 key,
-                (id, epoch, deadline, origin) -> new ClientRequest.View(id, epoch, deadline, key, operation, options.wireTtl(), options.wireLevel(), origin),
-                type.isWrite(), mayBeSlow, options);
+                (id, epoch, deadline, origin) -> new ClientRequest.View(
+                        id, epoch, deadline, key, operation, options.wireTtl(), options.wireLevel(), origin),
+                type.isWrite(),
+                mayBeSlow,
+                options);
         if (type.isWrite() || type == Opcode.QUEUE_AWAIT) {
-call.shareCoordinator();
-}
+            call.shareCoordinator();
+        }
         return call;
     }
 
     private static List<ViewElement> checkSize(List<ViewElement> elements) {
         long bytes = ViewElement.totalBytes(elements);
         if (elements.size() > ViewOperation.MAX_ELEMENTS || bytes > ViewOperation.MAX_BYTES) {
-            throw CacheCodec.badRequest("a request takes at most " + ViewOperation.MAX_ELEMENTS + " elements and " + ViewOperation.MAX_BYTES
-                + " bytes, but has " + elements.size() + " and " + bytes + "; split it", null);
+            throw CacheCodec.badRequest(
+                    "a request takes at most " + ViewOperation.MAX_ELEMENTS + " elements and " + ViewOperation.MAX_BYTES
+                            + " bytes, but has " + elements.size() + " and " + bytes + "; split it",
+                    null);
         }
         return elements;
     }

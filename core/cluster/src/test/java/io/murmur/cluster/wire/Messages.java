@@ -1,7 +1,5 @@
 package io.murmur.cluster.wire;
 
-import io.murmur.protocol.ViewElement;
-import io.murmur.protocol.ViewOperation;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.message.Ballot;
 import io.murmur.cluster.message.ClockMessage;
@@ -56,6 +54,8 @@ import io.murmur.protocol.IdentityClaim;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.Origin;
 import io.murmur.protocol.Trace;
+import io.murmur.protocol.ViewElement;
+import io.murmur.protocol.ViewOperation;
 import io.murmur.protocol.WireCredentials;
 import io.murmur.protocol.wire.MessageCodec;
 import java.time.Duration;
@@ -328,10 +328,25 @@ final class Messages {
                                 Arbitraries.of(Level.SERIAL, Level.LOCAL_SERIAL))
                         .as((id, deadline, key, operation, traced, origin, tags, level) -> new ClientRequest.Change(
                                 id, ~id, deadline, key, operation, traced, origin, tags, level)));
-kinds.put(ClientRequest.View.class, Combinators.combine(longs(), longs(), deadlines(), keys(), viewOperations(), timesToLive(), levels(), origins()).as(ClientRequest.View::new));
+        kinds.put(
+                ClientRequest.View.class,
+                Combinators.combine(
+                                longs(),
+                                longs(),
+                                deadlines(),
+                                keys(),
+                                viewOperations(),
+                                timesToLive(),
+                                levels(),
+                                origins())
+                        .as(ClientRequest.View::new));
         kinds.put(
                 ClientReply.One.class,
-                Combinators.combine(longs(), longs(), Arbitraries.oneOf(results(), results(), viewResults()), traces().injectNull(0.5))
+                Combinators.combine(
+                                longs(),
+                                longs(),
+                                Arbitraries.oneOf(results(), results(), viewResults()),
+                                traces().injectNull(0.5))
                         .as(ClientReply.One::new));
         kinds.put(
                 ClientReply.Many.class,
@@ -1019,16 +1034,24 @@ kinds.put(ClientRequest.View.class, Combinators.combine(longs(), longs(), deadli
     }
 
     private static Arbitrary<List<ViewElement>> viewElements() {
-        return Combinators.combine(bytes(16), bytes(16).injectNull(0.3), longs()).as(ViewElement::new).list().ofMaxSize(3);
+        return Combinators.combine(bytes(16), bytes(16).injectNull(0.3), longs())
+                .as(ViewElement::new)
+                .list()
+                .ofMaxSize(3);
     }
 
     private static Arbitrary<ViewOperation> viewOperations() {
-        return Combinators.combine(Arbitraries.of(ViewOperation.Opcode.class), viewElements(), longs().list().ofSize(3))
-            .as((type, elements, numbers) -> new ViewOperation(type, elements, numbers.subList(0, type.parameterCount())));
+        return Combinators.combine(
+                        Arbitraries.of(ViewOperation.Opcode.class),
+                        viewElements(),
+                        longs().list().ofSize(3))
+                .as((type, elements, numbers) ->
+                        new ViewOperation(type, elements, numbers.subList(0, type.parameterCount())));
     }
 
     private static Arbitrary<ClientReply.Result> viewResults() {
-        return Combinators.combine(longs(), viewElements(), Arbitraries.of(ClientReply.Elements.KeyEffect.class)).as(ClientReply.Elements::new);
+        return Combinators.combine(longs(), viewElements(), Arbitraries.of(ClientReply.Elements.KeyEffect.class))
+                .as(ClientReply.Elements::new);
     }
 
     private static Arbitrary<ClientReply.Result> results() {

@@ -22,6 +22,11 @@ public record PageSettings(TreeShape shape, long cacheBytes, int maxInlineBytes,
         return Math.max(1 << 20, cacheBytes / 64);
     }
 
+    /** Returns the limit on inline pages for a change that did not reproduce the pages that it had stored ahead. */
+    int maxRerunInlineBytes() {
+        return 7 * maxInlineBytes;
+    }
+
     /** Returns the size of a root's inline pages above which changes that add pages wait for a flush. */
     int maxBacklogBytes() {
         return maxInlineBytes / 4;

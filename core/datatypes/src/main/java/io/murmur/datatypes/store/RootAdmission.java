@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +58,7 @@ final class RootAdmission {
         }
         CollectionId id = next.root.id();
         boolean isUploaded = previous == null && (leased.containsKey(id) || !operation.hasCreated(id));
-        if (isUploaded && !next.key.equals(leased.get(id))) {
+        if (isUploaded && !Objects.equals(next.key, leased.get(id))) {
             throw new Postponed(() -> requests.renewUpload(next.key, id, level, requests.remainingTime())
                     .thenRun(() -> leased.put(id, next.key)));
         }
@@ -87,7 +88,10 @@ final class RootAdmission {
                     .flush(previous.key, level, backlog)
                     .thenRunAsync(() -> markWritten(backlog), requests.loop()));
         }
-        if (addedBytes > store.settings().maxInlineBytes()) {
+        // Storing pages ahead again would not help if they depend on the time, or on a root that keeps changing.
+        boolean staysInline =
+                leased.containsKey(id) && bytesOf(pending) <= store.settings().maxRerunInlineBytes();
+        if (addedBytes > store.settings().maxInlineBytes() && !staysInline) {
             throw new Postponed(() -> writeAhead(next, previous, pending));
         }
         unflushed.put(next.key, pending);

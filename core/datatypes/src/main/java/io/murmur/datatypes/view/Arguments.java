@@ -2,16 +2,20 @@ package io.murmur.datatypes.view;
 
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.protocol.ClientReply;
-import java.util.List;
-import java.util.function.Predicate;
 import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation;
+import java.util.List;
+import java.util.function.Predicate;
 
 /** Reads the untrusted arguments of an operation. Invalid ones cause an {@link InvalidOperationException}. */
 record Arguments(ViewOperation operation) {
-    ViewOperation.Opcode type() { return operation.type(); }
+    ViewOperation.Opcode type() {
+        return operation.type();
+    }
 
-    List<ViewElement> elements() { return operation.elements(); }
+    List<ViewElement> elements() {
+        return operation.elements();
+    }
 
     ViewElement element(int index) {
         if (index >= elements().size()) {
@@ -21,26 +25,39 @@ record Arguments(ViewOperation operation) {
     }
 
     /** Returns the name of the first element. */
-    BinaryString name() { return nameOf(element(0)); }
+    BinaryString name() {
+        return nameOf(element(0));
+    }
 
-    List<BinaryString> names() { return elements().stream().map(Arguments::nameOf).toList(); }
+    List<BinaryString> names() {
+        return elements().stream().map(Arguments::nameOf).toList();
+    }
 
-    long parameter(int index) { return operation.parameters().get(index); }
+    long parameter(int index) {
+        return operation.parameters().get(index);
+    }
 
     long parameter(int index, long min, long max) {
         long value = parameter(index);
         if (value < min || value > max) {
-            throw new InvalidOperationException("parameter " + index + " of " + type() + " must be from " + min + " to " + max + ", not " + value);
+            throw new InvalidOperationException(
+                    "parameter " + index + " of " + type() + " must be from " + min + " to " + max + ", not " + value);
         }
         return value;
     }
 
     /** Returns the requested number of elements. */
-    int count() { return (int) parameter(0, 1, ViewOperation.MAX_ELEMENTS); }
+    int count() {
+        return (int) parameter(0, 1, ViewOperation.MAX_ELEMENTS);
+    }
 
-    double score(int index) { return checkScore(Double.longBitsToDouble(parameter(index))); }
+    double score(int index) {
+        return checkScore(Double.longBitsToDouble(parameter(index)));
+    }
 
-    static BinaryString nameOf(ViewElement element) { return new BinaryString(element.name()); }
+    static BinaryString nameOf(ViewElement element) {
+        return new BinaryString(element.name());
+    }
 
     static byte[] valueOf(ViewElement element) {
         if (element.value() == null) {

@@ -1,16 +1,16 @@
 package io.murmur.datatypes.view;
 
+import com.google.common.primitives.Longs;
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.HashFields;
 import io.murmur.datatypes.collection.ScanPage;
-import org.jspecify.annotations.Nullable;
-import java.util.Arrays;
 import io.murmur.model.Cell;
-import com.google.common.primitives.Longs;
-import java.util.List;
-import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ClientReply.Elements;
+import io.murmur.protocol.ViewElement;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Applies the operations of a map view to a hash. */
 final class MapOperations {
@@ -18,9 +18,9 @@ final class MapOperations {
 
     static Elements apply(HashFields hash, Arguments arguments) {
         List<BinaryString> names = arguments.names();
-if (arguments.type().isWrite()) {
-hash.prefetchForChange(names);
-}
+        if (arguments.type().isWrite()) {
+            hash.prefetchForChange(names);
+        }
         return switch (arguments.type()) {
             case MAP_SIZE -> Elements.of(hash.size());
             case MAP_CONTAINS -> Elements.of(hash.contains(arguments.name()) ? 1 : 0);
@@ -30,7 +30,9 @@ hash.prefetchForChange(names);
                 yield Elements.of(page.cursor(), read(hash, page.elements()));
             }
             case MAP_PUT -> Arguments.countSuccesses(arguments.elements(), field -> put(hash, field));
-            case MAP_PUT_IF_ABSENT -> Arguments.countSuccesses(arguments.elements(), field -> !hash.contains(Arguments.nameOf(field)) && put(hash, field));
+            case MAP_PUT_IF_ABSENT ->
+                Arguments.countSuccesses(
+                        arguments.elements(), field -> !hash.contains(Arguments.nameOf(field)) && put(hash, field));
             case MAP_COMPARE_AND_SET -> {
                 boolean matches = Arrays.equals(hash.value(arguments.name()), Arguments.valueOf(arguments.element(0)));
                 if (matches) {
@@ -45,8 +47,12 @@ hash.prefetchForChange(names);
     }
 
     private static List<ViewElement> read(HashFields hash, List<BinaryString> names) {
-hash.prefetch(names);
-        return names.stream().distinct().map(name -> new ViewElement(name.bytes(), hash.value(name), 0)).filter(field -> field.value() != null).toList();
+        hash.prefetch(names);
+        return names.stream()
+                .distinct()
+                .map(name -> new ViewElement(name.bytes(), hash.value(name), 0))
+                .filter(field -> field.value() != null)
+                .toList();
     }
 
     private static boolean put(HashFields hash, ViewElement field) {
@@ -70,7 +76,10 @@ hash.prefetch(names);
             throw new InvalidOperationException("adding " + delta + " to the field would overflow");
         }
         long sum = current + delta;
-        hash.put(name, Long.toString(sum).getBytes(StandardCharsets.US_ASCII), field == null ? Cell.NEVER : field.expiresAtMillis());
+        hash.put(
+                name,
+                Long.toString(sum).getBytes(StandardCharsets.US_ASCII),
+                field == null ? Cell.NEVER : field.expiresAtMillis());
         return sum;
     }
 }

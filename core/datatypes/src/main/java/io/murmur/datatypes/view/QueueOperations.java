@@ -1,21 +1,22 @@
 package io.murmur.datatypes.view;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.murmur.datatypes.stream.ConsumerGroup;
 import io.murmur.datatypes.stream.EntryStream;
 import io.murmur.datatypes.stream.PendingEntry;
 import io.murmur.datatypes.stream.StreamEntry;
 import io.murmur.datatypes.stream.StreamId;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.function.Consumer;
-import java.util.Iterator;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
+import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation;
-import static java.nio.charset.StandardCharsets.US_ASCII;
-import io.murmur.protocol.ClientReply.Elements;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies one operation of a queue view to a stream. A message in flight is a pending entry of one consumer group, and
@@ -51,7 +52,8 @@ final class QueueOperations {
             case QUEUE_SIZE -> Elements.of(stream.length());
             case QUEUE_IN_FLIGHT -> Elements.of(group == null ? 0 : group.pendingCount());
             case QUEUE_AWAIT -> Elements.of(hasMessage() ? 1 : 0);
-            case QUEUE_SEND -> Elements.of(arguments.elements().stream().map(this::send).toList());
+            case QUEUE_SEND ->
+                Elements.of(arguments.elements().stream().map(this::send).toList());
             case QUEUE_RECEIVE -> Elements.of(stream.exists() ? receive() : List.of());
             case QUEUE_ACKNOWLEDGE -> forCurrentDeliveries(this::acknowledge);
             case QUEUE_EXTEND -> forCurrentDeliveries(delivery -> reassign(delivery, EXTENDED, nowMillis));
@@ -74,13 +76,15 @@ final class QueueOperations {
         }
         ensureGroup();
         // The pages of a large batch are stored ahead, so the next run must produce the same IDs.
-StreamId id = stream.nextId(arrivalMillis);
+        StreamId id = stream.nextId(arrivalMillis);
         stream.add(id, List.of(BODY, Arguments.valueOf(message)));
         return ViewElement.named(id.bytes());
     }
 
     private boolean hasMessage() {
-        return group == null ? stream.length() > 0 : group.hasUndelivered() || !redeliverable(group, 1).isEmpty();
+        return group == null
+                ? stream.length() > 0
+                : group.hasUndelivered() || !redeliverable(group, 1).isEmpty();
     }
 
     private List<ViewElement> receive() {
@@ -92,7 +96,8 @@ StreamId id = stream.nextId(arrivalMillis);
             if (due.hasNext()) {
                 redeliver(workers, due.next()).ifPresent(messages::add);
             } else if (workers.hasUndelivered()) {
-                messages.add(message(workers.deliver(RECEIVED, 1, true, nowMillis).getFirst(), 1));
+                messages.add(
+                        message(workers.deliver(RECEIVED, 1, true, nowMillis).getFirst(), 1));
             } else {
                 break;
             }
@@ -135,12 +140,15 @@ StreamId id = stream.nextId(arrivalMillis);
         if (workers == null) {
             return Elements.of(0);
         }
-        List<StreamId> ids = arguments.elements().stream().map(QueueOperations::idOf).toList();
+        List<StreamId> ids =
+                arguments.elements().stream().map(QueueOperations::idOf).toList();
         workers.prefetch(ids, null);
         stream.prefetch(ids, false);
         return Arguments.countSuccesses(arguments.elements(), receipt -> {
             PendingEntry delivery = workers.pending(idOf(receipt));
-            if (delivery == null || delivery.deliveryCount() != receipt.number() || !(isOwnedBy(delivery, RECEIVED) || isOwnedBy(delivery, EXTENDED))) {
+            if (delivery == null
+                    || delivery.deliveryCount() != receipt.number()
+                    || !(isOwnedBy(delivery, RECEIVED) || isOwnedBy(delivery, EXTENDED))) {
                 return false;
             }
             action.accept(delivery);

@@ -1,15 +1,15 @@
 package io.murmur.datatypes.view;
 
-import java.util.function.Consumer;
+import io.murmur.cluster.Timers;
+import io.murmur.model.Key;
+import io.murmur.protocol.ClientReply.Elements;
+import io.murmur.protocol.ClientReply.Result;
 import java.time.Duration;
 import java.util.HashMap;
-import io.murmur.model.Key;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.SequencedSet;
-import io.murmur.cluster.Timers;
-import io.murmur.protocol.ClientReply.Elements;
-import io.murmur.protocol.ClientReply.Result;
+import java.util.function.Consumer;
 
 /**
  * Holds the long polls of clients that wait for a message. A client that is woken must request the message itself, so a

@@ -1,12 +1,12 @@
 package io.murmur.datatypes.view;
 
 import io.murmur.datatypes.collection.ScoredMembers;
+import io.murmur.datatypes.collection.ScoredMembers.Scored;
+import io.murmur.protocol.ClientReply.Elements;
+import io.murmur.protocol.ViewElement;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import io.murmur.protocol.ViewElement;
-import io.murmur.protocol.ClientReply.Elements;
-import io.murmur.datatypes.collection.ScoredMembers.Scored;
 
 /** Applies the operations of a sorted-set view. */
 final class SortedSetOperations {
@@ -33,14 +33,19 @@ final class SortedSetOperations {
                 int to = size - Math.clamp(arguments.parameter(1), 0, size);
                 yield result(set.range(Math.max(0, to - arguments.count()), to).reversed());
             }
-            case SORTED_SET_COUNT -> Elements.of(Math.max(0, set.countBelow(arguments.score(1), true) - set.countBelow(arguments.score(0), false)));
+            case SORTED_SET_COUNT ->
+                Elements.of(Math.max(
+                        0, set.countBelow(arguments.score(1), true) - set.countBelow(arguments.score(0), false)));
             case SORTED_SET_SCAN -> scan(set, arguments);
             case SORTED_SET_ADD -> {
-                set.putAll(arguments.elements().stream().map(member -> new Scored(Arguments.nameOf(member), Arguments.checkScore(member.score()))).toList());
+                set.putAll(arguments.elements().stream()
+                        .map(member -> new Scored(Arguments.nameOf(member), Arguments.checkScore(member.score())))
+                        .toList());
                 yield Elements.of(set.size() - size);
             }
             case SORTED_SET_INCREMENT -> {
-                double sum = Objects.requireNonNullElse(set.score(arguments.name()), 0.0) + arguments.element(0).score();
+                double sum = Objects.requireNonNullElse(set.score(arguments.name()), 0.0)
+                        + arguments.element(0).score();
                 set.put(arguments.name(), Arguments.checkScore(sum));
                 yield Elements.of(Double.doubleToLongBits(sum));
             }
@@ -52,10 +57,13 @@ final class SortedSetOperations {
     }
 
     private static Elements scan(ScoredMembers set, Arguments arguments) {
-        int from = arguments.elements().isEmpty() ? set.countBelow(arguments.score(1), false) : countUpTo(set, arguments.element(0));
+        int from = arguments.elements().isEmpty()
+                ? set.countBelow(arguments.score(1), false)
+                : countUpTo(set, arguments.element(0));
         int matching = Math.max(0, set.countBelow(arguments.score(2), true) - from);
         int count = Math.min(matching, arguments.count());
-        return Elements.of(matching - count, result(set.range(from, from + count)).elements());
+        return Elements.of(
+                matching - count, result(set.range(from, from + count)).elements());
     }
 
     /** Returns the rank that follows a score and member, even if that member has been moved or removed. */
@@ -64,7 +72,9 @@ final class SortedSetOperations {
         int high = set.countBelow(last.score(), true);
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (Arrays.compareUnsigned(set.range(middle, middle + 1).getFirst().member().bytes(), last.name()) <= 0) {
+            if (Arrays.compareUnsigned(
+                            set.range(middle, middle + 1).getFirst().member().bytes(), last.name())
+                    <= 0) {
                 low = middle + 1;
             } else {
                 high = middle;
@@ -74,6 +84,8 @@ final class SortedSetOperations {
     }
 
     private static Elements result(List<Scored> members) {
-        return Elements.of(members.stream().map(scored -> ViewElement.scored(scored.member().bytes(), scored.score())).toList());
+        return Elements.of(members.stream()
+                .map(scored -> ViewElement.scored(scored.member().bytes(), scored.score()))
+                .toList());
     }
 }

@@ -1,28 +1,28 @@
 package io.murmur.datatypes.view;
 
+import io.murmur.cluster.Loop;
+import io.murmur.cluster.RingSource;
+import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.datatypes.store.PageOperation;
 import io.murmur.datatypes.store.PageStore;
 import io.murmur.model.CacheSettings;
-import io.murmur.quorum.call.CallLimits;
-import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.protocol.ClientReply;
-import io.murmur.protocol.ClientRequest;
 import io.murmur.model.Clock;
-import io.murmur.model.ring.ClusterVersion;
-import java.util.function.Consumer;
-import java.time.Duration;
-import io.murmur.protocol.Failure;
-import io.murmur.cluster.Loop;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import io.murmur.quorum.common.QuorumSettings;
 import io.murmur.model.ReservedKey;
-import io.murmur.cluster.RingSource;
-import io.murmur.protocol.ViewElement;
-import io.murmur.protocol.ViewOperation;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.ClientReply.Result;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.ViewElement;
+import io.murmur.protocol.ViewOperation;
 import io.murmur.protocol.ViewOperation.Opcode;
+import io.murmur.quorum.call.CallLimits;
+import io.murmur.quorum.common.QuorumSettings;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the view requests for the keys of one shard. Use it only on the shard's event loop. */
 public final class ViewCoordinator {
@@ -39,7 +39,8 @@ public final class ViewCoordinator {
     private final Reader reader;
     private final QueueWaiters waiters;
 
-    public ViewCoordinator(Loop loop, Clock clock, RingSource rings, QuorumSettings settings, PageStore store, Reader reader) {
+    public ViewCoordinator(
+            Loop loop, Clock clock, RingSource rings, QuorumSettings settings, PageStore store, Reader reader) {
         this.loop = loop;
         this.clock = clock;
         this.rings = rings;
@@ -76,14 +77,16 @@ public final class ViewCoordinator {
         if (ReservedKey.isReserved(request.key())) {
             return new Failure.BadRequest("the key starts with a reserved prefix; use another key");
         }
-        if (request.operation().type().isWrite() && (request.level() == null || !request.level().isSerial())) {
+        if (request.operation().type().isWrite()
+                && (request.level() == null || !request.level().isSerial())) {
             return new Failure.BadRequest("changing a collection needs level SERIAL or LOCAL_SERIAL");
         }
         int maxBytes = settings.limits().maxValueBytes();
         for (ViewElement element : request.operation().elements()) {
             int bytes = element.name().length + element.valueBytes();
             if (bytes > maxBytes) {
-                return new Failure.BadRequest("element too large: " + bytes + " bytes; at most " + maxBytes + " are allowed (limits.max-value-bytes)");
+                return new Failure.BadRequest("element too large: " + bytes + " bytes; at most " + maxBytes
+                        + " are allowed (limits.max-value-bytes)");
             }
         }
         return CallLimits.rejection(request.timeToLiveMillis());
@@ -92,23 +95,37 @@ public final class ViewCoordinator {
     private void change(ClientRequest.View request, long sinceNanos, Consumer<Result> reply) {
         PageOperation pages = store.newOperation(loop);
         Opcode type = request.operation().type();
-        pages.change(request.key(), Objects.requireNonNull(request.level()), sinceNanos, request.deadlineNanos(), request.origin(), function(request, pages), outcome -> {
-            Result result = resultOf(outcome);
-            reply.accept(result);
-            if ((type == Opcode.QUEUE_SEND || type == Opcode.QUEUE_RELEASE) && result instanceof Elements messages) {
-                waiters.wake(request.key(), messages.number());
-            }
-        });
+        pages.change(
+                request.key(),
+                Objects.requireNonNull(request.level()),
+                sinceNanos,
+                request.deadlineNanos(),
+                request.origin(),
+                function(request, pages),
+                outcome -> {
+                    Result result = resultOf(outcome);
+                    reply.accept(result);
+                    if ((type == Opcode.QUEUE_SEND || type == Opcode.QUEUE_RELEASE)
+                            && result instanceof Elements messages) {
+                        waiters.wake(request.key(), messages.number());
+                    }
+                });
     }
 
     private void read(ClientRequest.View request, long sinceNanos, Consumer<Result> reply) {
-        ClientRequest.Get get = new ClientRequest.Get(request.id(), request.epoch(), request.deadlineNanos(), request.key(), request.level());
+        ClientRequest.Get get = new ClientRequest.Get(
+                request.id(), request.epoch(), request.deadlineNanos(), request.key(), request.level());
         reader.get(get, sinceNanos, response -> {
             Result root = ((ClientReply.One) response).result();
             if (root instanceof ClientReply.Value value) {
                 PageOperation pages = store.newOperation(loop);
                 ViewFunction function = function(request, pages);
-                pages.read(request.key(), value.cell(), request.deadlineNanos(), cell -> function.apply(cell, clock.wallMillis()).result(), outcome -> reply.accept(resultOf(outcome)));
+                pages.read(
+                        request.key(),
+                        value.cell(),
+                        request.deadlineNanos(),
+                        cell -> function.apply(cell, clock.wallMillis()).result(),
+                        outcome -> reply.accept(resultOf(outcome)));
             } else {
                 reply.accept(root);
             }
@@ -118,7 +135,11 @@ public final class ViewCoordinator {
     private ViewFunction function(ClientRequest.View request, PageOperation pages) {
         CacheSettings cache = settings.caches().get(request.key().cache());
         Duration defaultTtl = cache == null ? null : cache.timeToLive();
-        return new ViewFunction(new Arguments(request.operation()), pages.pages(request.key()), clock.wallMillis(), nowMillis -> CallLimits.expiry(request.timeToLiveMillis(), defaultTtl, nowMillis));
+        return new ViewFunction(
+                new Arguments(request.operation()),
+                pages.pages(request.key()),
+                clock.wallMillis(),
+                nowMillis -> CallLimits.expiry(request.timeToLiveMillis(), defaultTtl, nowMillis));
     }
 
     private static Result resultOf(CasOutcome<Result> outcome) {

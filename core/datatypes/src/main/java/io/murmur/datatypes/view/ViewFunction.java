@@ -1,28 +1,27 @@
 package io.murmur.datatypes.view;
 
-import io.murmur.datatypes.stream.EntryStream;
+import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.datatypes.collection.ExpiringValue;
 import io.murmur.datatypes.collection.HashFields;
 import io.murmur.datatypes.collection.MemberSet;
-import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.collection.ScoredMembers;
 import io.murmur.datatypes.collection.StoredCollection;
 import io.murmur.datatypes.collection.WrongTypeException;
-import java.util.function.BiFunction;
+import io.murmur.datatypes.stream.EntryStream;
+import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
-import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.protocol.ClientReply;
-import io.murmur.protocol.Failure;
-import io.murmur.model.Marker;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import io.murmur.protocol.wire.ViewCodec;
-import io.murmur.protocol.ViewElement;
-import io.murmur.protocol.ViewOperation;
 import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.ClientReply.Elements.KeyEffect;
 import io.murmur.protocol.ClientReply.Result;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.ViewElement;
+import io.murmur.protocol.ViewOperation;
+import io.murmur.protocol.wire.ViewCodec;
+import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies an operation to the cell of its key. Pure, and may throw {@link io.murmur.datatypes.tree.MissingPages}. A
@@ -31,7 +30,8 @@ import java.util.function.LongUnaryOperator;
  * @param arrivalMillis the time at which the request arrived
  * @param initialExpiry maps the current time to the expiry time of a new collection
  */
-record ViewFunction(Arguments arguments, PageContext pages, long arrivalMillis, LongUnaryOperator initialExpiry) implements ChangeFunction<Result> {
+record ViewFunction(Arguments arguments, PageContext pages, long arrivalMillis, LongUnaryOperator initialExpiry)
+        implements ChangeFunction<Result> {
     @Override
     public Step<Result> apply(Cell.@Nullable Live current, long nowMillis) {
         try {
@@ -39,16 +39,26 @@ record ViewFunction(Arguments arguments, PageContext pages, long arrivalMillis, 
                 case MAP -> run(current, nowMillis, HashFields::of, MapOperations::apply);
                 case SET -> run(current, nowMillis, MemberSet::of, SetOperations::apply);
                 case SORTED_SET -> run(current, nowMillis, ScoredMembers::of, SortedSetOperations::apply);
-                case QUEUE -> run(current, nowMillis, EntryStream::of, (stream, given) -> new QueueOperations(stream, given, arrivalMillis, nowMillis).apply());
+                case QUEUE ->
+                    run(
+                            current,
+                            nowMillis,
+                            EntryStream::of,
+                            (stream, given) -> new QueueOperations(stream, given, arrivalMillis, nowMillis).apply());
             };
         } catch (WrongTypeException e) {
-            return rejected("the key holds another type than this view needs; use the matching view, or delete the key");
+            return rejected(
+                    "the key holds another type than this view needs; use the matching view, or delete the key");
         } catch (InvalidOperationException e) {
             return rejected(String.valueOf(e.getMessage()));
         }
     }
 
-    private <C extends StoredCollection> Step<Result> run(Cell.@Nullable Live current, long nowMillis, StoredCollection.Decoder<C> decoder, BiFunction<C, Arguments, Elements> operation) {
+    private <C extends StoredCollection> Step<Result> run(
+            Cell.@Nullable Live current,
+            long nowMillis,
+            StoredCollection.Decoder<C> decoder,
+            BiFunction<C, Arguments, Elements> operation) {
         C collection = decoder.of(current, nowMillis, pages);
         Elements result = operation.apply(collection, arguments);
         if (ViewElement.totalBytes(result.elements()) > ViewOperation.MAX_BYTES) {
@@ -60,8 +70,13 @@ record ViewFunction(Arguments arguments, PageContext pages, long arrivalMillis, 
         if (!collection.exists()) {
             return new Step.Remove<>(result.withEffect(KeyEffect.DELETED));
         }
-        ExpiringValue next = ExpiringValue.of(collection.encode(), current == null ? initialExpiry.applyAsLong(nowMillis) : ExpiringValue.keyExpiresAtMillis(current));
-        return new Step.Put<>(next.bytes(), next.expiresAtMillis(), result.withEffect(current == null ? KeyEffect.CREATED : KeyEffect.UPDATED));
+        ExpiringValue next = ExpiringValue.of(
+                collection.encode(),
+                current == null ? initialExpiry.applyAsLong(nowMillis) : ExpiringValue.keyExpiresAtMillis(current));
+        return new Step.Put<>(
+                next.bytes(),
+                next.expiresAtMillis(),
+                result.withEffect(current == null ? KeyEffect.CREATED : KeyEffect.UPDATED));
     }
 
     private static Step<Result> rejected(String detail) {
@@ -69,8 +84,12 @@ record ViewFunction(Arguments arguments, PageContext pages, long arrivalMillis, 
     }
 
     @Override
-    public byte[] encodeResult(Result result) { return ViewCodec.encodeResult(result); }
+    public byte[] encodeResult(Result result) {
+        return ViewCodec.encodeResult(result);
+    }
 
     @Override
-    public Result decodeResult(byte @Nullable [] encoded) { return ViewCodec.decodeResult(Objects.requireNonNull(encoded)); }
+    public Result decodeResult(byte @Nullable [] encoded) {
+        return ViewCodec.decodeResult(Objects.requireNonNull(encoded));
+    }
 }

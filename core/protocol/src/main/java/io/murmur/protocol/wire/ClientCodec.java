@@ -64,7 +64,8 @@ final class ClientCodec {
                 || type == GET_INVALIDATIONS
                 || type == DELETE_ALL
                 || type == ACQUIRE_TAG
-                || type == LOCAL_CHANGE || type == VIEW
+                || type == LOCAL_CHANGE
+                || type == VIEW
                 || type == CLEAR_AT_LEVEL
                 || type == ACQUIRE_TAG_AT_LEVEL;
     }
@@ -340,7 +341,16 @@ final class ClientCodec {
                         in.readCount(ClientRequest.MAX_BATCH),
                         in.readInt(),
                         in.readBoolean());
-case VIEW -> new ClientRequest.View(id, epoch, deadline, readRequestKey(in), ViewCodec.readOperation(in), in.readVarint(), FieldCodec.readLevel(in), header.readOrigin(in, null));
+            case VIEW ->
+                new ClientRequest.View(
+                        id,
+                        epoch,
+                        deadline,
+                        readRequestKey(in),
+                        ViewCodec.readOperation(in),
+                        in.readVarint(),
+                        FieldCodec.readLevel(in),
+                        header.readOrigin(in, null));
             case CHANGE, LOCAL_CHANGE ->
                 new ClientRequest.Change(
                         id,
@@ -410,9 +420,9 @@ case VIEW -> new ClientRequest.View(id, epoch, deadline, readRequestKey(in), Vie
         } else if (result instanceof ClientReply.Changed changed) {
             out.writeByte(CHANGED);
             OperationCodec.write(out, changed);
-} else if (result instanceof ClientReply.Elements elements) {
-out.writeByte(ELEMENTS);
-ViewCodec.write(out, elements);
+        } else if (result instanceof ClientReply.Elements elements) {
+            out.writeByte(ELEMENTS);
+            ViewCodec.write(out, elements);
         } else if (result instanceof ClientReply.Keys keys) {
             out.writeByte(KEYS);
             out.writeCount(keys.live().size(), ClientRequest.MAX_LISTED_KEYS);
@@ -510,7 +520,7 @@ ViewCodec.write(out, elements);
                         in.readCount(FieldCodec.MAX_OWNERS));
             case FAILED -> new ClientReply.Failed(FailureCodec.read(in));
             case CHANGED -> OperationCodec.readChanged(in);
-case ELEMENTS -> ViewCodec.readElements(in);
+            case ELEMENTS -> ViewCodec.readElements(in);
             case KEYS ->
                 new ClientReply.Keys(
                         FieldCodec.readList(in, ClientRequest.MAX_LISTED_KEYS, CellCodec::readKey),

@@ -1,12 +1,12 @@
 package io.murmur.protocol.wire;
 
-import java.util.Arrays;
 import io.murmur.protocol.ClientReply;
-import java.util.List;
-import io.murmur.protocol.ViewElement;
-import io.murmur.protocol.ViewOperation;
 import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.ClientReply.Elements.KeyEffect;
+import io.murmur.protocol.ViewElement;
+import io.murmur.protocol.ViewOperation;
+import java.util.Arrays;
+import java.util.List;
 
 /** Encodes and decodes operations on collections and their results. */
 public final class ViewCodec {
@@ -63,11 +63,14 @@ public final class ViewCodec {
     }
 
     static Elements readElements(WireReader in) {
-        return new Elements(in.readVarint(), FieldCodec.readList(in, MAX_RESULT_ELEMENTS, ViewCodec::readElement),
+        return new Elements(
+                in.readVarint(),
+                FieldCodec.readList(in, MAX_RESULT_ELEMENTS, ViewCodec::readElement),
                 EFFECTS.get(in.readCount(EFFECTS.size() - 1)));
     }
 
     private static ViewElement readElement(WireReader in) {
-        return new ViewElement(FieldCodec.readValue(in), in.readBoolean() ? FieldCodec.readValue(in) : null, in.readVarint());
+        return new ViewElement(
+                FieldCodec.readValue(in), in.readBoolean() ? FieldCodec.readValue(in) : null, in.readVarint());
     }
 }

@@ -4,9 +4,9 @@ import io.murmur.model.Key;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Changed;
+import io.murmur.protocol.ClientReply.Elements.KeyEffect;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientReply.Written;
-import io.murmur.protocol.ClientReply.Elements.KeyEffect;
 import io.murmur.protocol.ClientRequest;
 import java.util.List;
 
@@ -31,8 +31,9 @@ public final class NonRedisWrites {
             case ClientRequest.Change change
             when singleResult(reply) instanceof Changed changed && changed.applied() ->
                 changed(change.key(), change.operation(), changed.value() != null, listener);
-case ClientRequest.View view when singleResult(reply) instanceof ClientReply.Elements result && result.effect() != KeyEffect.NONE ->
- collectionChanged(view, result.effect(), listener);
+            case ClientRequest.View view
+            when singleResult(reply) instanceof ClientReply.Elements result && result.effect() != KeyEffect.NONE ->
+                collectionChanged(view, result.effect(), listener);
             case ClientRequest.PutAll all ->
                 batch(all.keys(), reply, "set", KeyChange.overwritten(all.timeToLiveMillis()), listener);
             case ClientRequest.DeleteAll all -> batch(all.keys(), reply, "del", KeyChange.DELETED, listener);
@@ -66,7 +67,11 @@ case ClientRequest.View view when singleResult(reply) instanceof ClientReply.Ele
             default -> null;
         };
         if (command != null) {
-            listener.written(view.key(), command, new KeyChange(effect != KeyEffect.CREATED, effect != KeyEffect.DELETED, false, false, List.of(), true));
+            listener.written(
+                    view.key(),
+                    command,
+                    new KeyChange(
+                            effect != KeyEffect.CREATED, effect != KeyEffect.DELETED, false, false, List.of(), true));
         }
     }
 
