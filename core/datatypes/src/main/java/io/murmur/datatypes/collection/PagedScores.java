@@ -143,6 +143,11 @@ final class PagedScores implements ScoreLayout {
         byScore.prefetch(keys, false);
     }
 
+    @Override
+    public void prefetchPositions(List<Scored> positions) {
+        byScore.prefetch(positions.stream().map(PagedScores::scoreKey).toList(), false);
+    }
+
     private List<byte[]> currentScoreKeys(Collection<BinaryString> names) {
         prefetch(names, true);
         List<byte[]> keys = new ArrayList<>();

@@ -37,4 +37,7 @@ interface ScoreLayout extends NameLayout {
     default List<BinaryString> names(int from, int to) {
         return range(from, to).stream().map(Scored::member).toList();
     }
+
+    /** Requests the pages for several calls of {@link #countBefore}. */
+    default void prefetchPositions(List<Scored> positions) {}
 }

@@ -110,6 +110,11 @@ public final class ScoredMembers extends NamedElements {
         return score == null ? -1 : layout.countBefore(new Scored(member, score));
     }
 
+    /** Requests the pages for counting the members below several scores at once. */
+    public void prefetchScores(List<Double> scores) {
+        layout.prefetchPositions(scores.stream().map(score -> new Scored(BinaryString.EMPTY, score)).toList());
+    }
+
     /** Counts the members whose score is less than {@code score}, or optionally equal to it. */
     public int countBelow(double score, boolean orEqual) {
         if (score == (orEqual ? Double.POSITIVE_INFINITY : Double.NEGATIVE_INFINITY)) {
