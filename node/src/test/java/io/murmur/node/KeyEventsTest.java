@@ -115,6 +115,14 @@ class KeyEventsTest {
             bzmpop 1 1 min min count 2            | zpopmin min, del min
             rpush left a                          | new left, rpush left
             lmpop 1 left right                    | rpop left, del left
+            pfadd hll a                           | new hll, pfadd hll
+            pfadd hll a                           |
+            pfcount hll                           |
+            pfmerge hll2 hll                      | new hll2, pfadd hll2
+            geoadd geo 1 1 a                      | new geo, zadd geo
+            georadius geo 1 1 9 m store near      | new near, georadiusstore near
+            geosearchstore near geo frommember a byradius 1 m | geosearchstore near
+            georadius geo 2 2 9 m store near      | del near
             xadd x 1 a b                          | new x, xadd x
             xadd x maxlen 1 2 a b                 | xadd x, xtrim x
             xtrim x maxlen 1                      |

@@ -67,6 +67,14 @@ class KeyTrackingTest {
         assertThat(reader.receive()).isEqualTo(invalidation("key"));
     }
 
+    @Test
+    void tracksPfcountAlthoughItMayWrite() throws Exception {
+        reader.run("CLIENT TRACKING ON");
+        assertThat(reader.run("PFCOUNT visitors")).isEqualTo("0");
+        writer.run("PFADD visitors a");
+        assertThat(reader.receive()).isEqualTo(invalidation("visitors"));
+    }
+
     /** If the invalidation overtook the reply, the client would cache the stale value. */
     @Test
     void invalidationNeverOvertakesReadReply() throws Exception {

@@ -110,9 +110,11 @@ public final class ScoredMembers extends NamedElements {
         return score == null ? -1 : layout.countBefore(new Scored(member, score));
     }
 
-    /** Requests the pages for counting the members below several scores at once. */
+    /** Requests the pages for counting the members below each of several scores. */
     public void prefetchScores(List<Double> scores) {
-        layout.prefetchPositions(scores.stream().map(score -> new Scored(BinaryString.EMPTY, score)).toList());
+        layout.prefetchPositions(scores.stream()
+                .map(score -> new Scored(BinaryString.EMPTY, score))
+                .toList());
     }
 
     /** Counts the members whose score is less than {@code score}, or optionally equal to it. */

@@ -1,6 +1,5 @@
 package io.murmur.datatypes.geo;
 
-
 import java.util.List;
 
 /** A range of longitudes and latitudes, in degrees. */
@@ -16,15 +15,26 @@ public record GeoBounds(double west, double south, double east, double north) {
         // A distance spans the most longitudes on the edge that is nearer to a pole.
         double scale = StrictMath.cos(Math.toRadians(Math.abs(center.latitude()) + latitudes));
         double longitudes = Math.toDegrees(halfWidth / GeoPoint.EARTH_RADIUS / scale);
-        return new GeoBounds(center.longitude() - longitudes, center.latitude() - latitudes, center.longitude() + longitudes, center.latitude() + latitudes);
+        return new GeoBounds(
+                center.longitude() - longitudes,
+                center.latitude() - latitudes,
+                center.longitude() + longitudes,
+                center.latitude() + latitudes);
     }
 
     /** Returns whether a point is within the bounds or on an edge. */
     public boolean contains(GeoPoint point) {
-        return point.longitude() >= west && point.longitude() <= east && point.latitude() >= south && point.latitude() <= north;
+        return point.longitude() >= west
+                && point.longitude() <= east
+                && point.latitude() >= south
+                && point.latitude() <= north;
     }
 
     List<GeoPoint> corners() {
-        return List.of(new GeoPoint(west, south), new GeoPoint(west, north), new GeoPoint(east, south), new GeoPoint(east, north));
+        return List.of(
+                new GeoPoint(west, south),
+                new GeoPoint(west, north),
+                new GeoPoint(east, south),
+                new GeoPoint(east, north));
     }
 }

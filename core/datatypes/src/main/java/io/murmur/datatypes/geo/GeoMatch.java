@@ -1,6 +1,5 @@
 package io.murmur.datatypes.geo;
 
-
 import io.murmur.datatypes.collection.BinaryString;
 
 /**

@@ -1,7 +1,5 @@
 package io.murmur.datatypes.geo;
 
-
-
 /** A position on Earth, in degrees. */
 public record GeoPoint(double longitude, double latitude) {
     /** The radius, in meters, of the sphere that Redis uses. */

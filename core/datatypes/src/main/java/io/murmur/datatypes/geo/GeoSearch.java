@@ -1,6 +1,5 @@
 package io.murmur.datatypes.geo;
 
-
 import io.murmur.datatypes.collection.ScoredMembers;
 import io.murmur.datatypes.collection.ScoredMembers.Scored;
 import java.util.ArrayList;
@@ -19,7 +18,9 @@ public final class GeoSearch {
      */
     public static List<GeoMatch> find(ScoredMembers set, GeoShape shape, int limit) {
         List<GridCell> cells = GridCover.of(shape);
-        set.prefetchScores(cells.stream().flatMap(cell -> Stream.of(cell.startScore(), cell.endScore())).toList());
+        set.prefetchScores(cells.stream()
+                .flatMap(cell -> Stream.of(cell.startScore(), cell.endScore()))
+                .toList());
         List<GeoMatch> matches = new ArrayList<>();
         long examined = 0;
         for (GridCell cell : cells) {
@@ -40,7 +41,8 @@ public final class GeoSearch {
         for (Scored candidate : candidates) {
             GeoPoint point = GeoPoint.ofScore(candidate.score());
             if (shape.contains(point)) {
-                matches.add(new GeoMatch(candidate.member(), candidate.score(), shape.center().distanceTo(point)));
+                matches.add(new GeoMatch(
+                        candidate.member(), candidate.score(), shape.center().distanceTo(point)));
             }
         }
     }

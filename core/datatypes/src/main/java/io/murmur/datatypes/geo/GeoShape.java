@@ -1,6 +1,5 @@
 package io.murmur.datatypes.geo;
 
-
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 
@@ -54,9 +53,14 @@ public sealed interface GeoShape {
     record Polygon(List<GeoPoint> vertices, GeoPoint center, GeoBounds bounds) implements GeoShape {
         /** Creates a polygon from at least three vertices. Its center is their mean on the sphere. */
         public static Polygon of(List<GeoPoint> vertices) {
-            DoubleSummaryStatistics x = vertices.stream().mapToDouble(GeoPoint::longitude).summaryStatistics();
-            DoubleSummaryStatistics y = vertices.stream().mapToDouble(GeoPoint::latitude).summaryStatistics();
-            return new Polygon(List.copyOf(vertices), mean(vertices), new GeoBounds(x.getMin(), y.getMin(), x.getMax(), y.getMax()));
+            DoubleSummaryStatistics x =
+                    vertices.stream().mapToDouble(GeoPoint::longitude).summaryStatistics();
+            DoubleSummaryStatistics y =
+                    vertices.stream().mapToDouble(GeoPoint::latitude).summaryStatistics();
+            return new Polygon(
+                    List.copyOf(vertices),
+                    mean(vertices),
+                    new GeoBounds(x.getMin(), y.getMin(), x.getMax(), y.getMax()));
         }
 
         private static GeoPoint mean(List<GeoPoint> points) {
@@ -70,12 +74,17 @@ public sealed interface GeoShape {
                 y += StrictMath.cos(latitude) * StrictMath.sin(longitude);
                 z += StrictMath.sin(latitude);
             }
-            return new GeoPoint(Math.toDegrees(StrictMath.atan2(y, x)), Math.toDegrees(StrictMath.atan2(z, StrictMath.hypot(x, y))));
+            return new GeoPoint(
+                    Math.toDegrees(StrictMath.atan2(y, x)),
+                    Math.toDegrees(StrictMath.atan2(z, StrictMath.hypot(x, y))));
         }
 
         @Override
         public double radius() {
-            return bounds.corners().stream().mapToDouble(center::distanceTo).max().orElseThrow();
+            return bounds.corners().stream()
+                    .mapToDouble(center::distanceTo)
+                    .max()
+                    .orElseThrow();
         }
 
         @Override

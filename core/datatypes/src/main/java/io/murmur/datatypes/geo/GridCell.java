@@ -1,7 +1,5 @@
 package io.murmur.datatypes.geo;
 
-
-
 /** A cell of the grid that has {@code 2^level} columns and rows, counted from the southwest. */
 record GridCell(int level, long column, long row) {
     /** The level of scores. Its 52 bits fit into a double exactly. */
@@ -39,13 +37,18 @@ record GridCell(int level, long column, long row) {
     /** Returns the cell at an offset. The grid wraps around at its edges. */
     GridCell moved(int east, int north) {
         long mask = (1L << level) - 1;
-        return new GridCell(level, east == 0 ? column : (column + east) & mask, north == 0 ? row : (row + north) & mask);
+        return new GridCell(
+                level, east == 0 ? column : (column + east) & mask, north == 0 ? row : (row + north) & mask);
     }
 
     /** Returns the edges of the cell in the grid over {@link GeoBounds#INDEXED}. */
     GeoBounds bounds() {
         GeoBounds area = GeoBounds.INDEXED;
-        return new GeoBounds(edge(column, area.west(), area.east()), edge(row, area.south(), area.north()), edge(column + 1, area.west(), area.east()), edge(row + 1, area.south(), area.north()));
+        return new GeoBounds(
+                edge(column, area.west(), area.east()),
+                edge(row, area.south(), area.north()),
+                edge(column + 1, area.west(), area.east()),
+                edge(row + 1, area.south(), area.north()));
     }
 
     private double edge(long index, double min, double max) {

@@ -1,6 +1,5 @@
 package io.murmur.datatypes.geo;
 
-
 import java.util.Arrays;
 import java.util.List;
 
@@ -12,7 +11,9 @@ final class GridCover {
     private static final double HALF_EQUATOR_METERS = 20_037_726.37;
 
     /** The offsets to the east and the north. */
-    private static final int[][] SEARCH_ORDER = {{0, 0}, {0, 1}, {0, -1}, {1, 0}, {-1, 0}, {1, 1}, {-1, 1}, {1, -1}, {-1, -1}};
+    private static final int[][] SEARCH_ORDER = {
+        {0, 0}, {0, 1}, {0, -1}, {1, 0}, {-1, 0}, {1, 1}, {-1, 1}, {1, -1}, {-1, -1}
+    };
 
     private GridCover() {}
 

@@ -1,7 +1,5 @@
 package io.murmur.datatypes.hyperloglog;
 
-
-
 /**
  * Implements the improved raw estimator of Otmar Ertl, "New cardinality estimation algorithms for HyperLogLog sketches"
  * (2017). The names are those of the paper.

@@ -1,7 +1,5 @@
 package io.murmur.datatypes.hyperloglog;
 
-
-
 /** Signals that the runs of a sparse HyperLogLog do not add up to the number of registers. */
 public final class CorruptRegistersException extends RuntimeException {
     private static final long serialVersionUID = 1;

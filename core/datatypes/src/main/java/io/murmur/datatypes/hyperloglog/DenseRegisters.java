@@ -1,7 +1,5 @@
 package io.murmur.datatypes.hyperloglog;
 
-
-
 /** Stores each register in six bits, least significant bit first. Each group of three bytes has four registers. */
 final class DenseRegisters implements Registers {
     private static final int BITS = 6;

@@ -1,6 +1,5 @@
 package io.murmur.datatypes.hyperloglog;
 
-
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;

@@ -1,6 +1,5 @@
 package io.murmur.datatypes.hyperloglog;
 
-
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -85,7 +84,8 @@ final class SparseRegisters implements Registers {
         if (value <= current) {
             return Update.UNCHANGED;
         }
-        byte[] split = replaced(offset, sizeAt(offset), run(current, indexInRun), run(value, 1), run(current, length - indexInRun - 1));
+        byte[] split = replaced(
+                offset, sizeAt(offset), run(current, indexInRun), run(value, 1), run(current, length - indexInRun - 1));
         if (split.length > Math.max(bytes.length, MAX_BYTES)) {
             return Update.DOES_NOT_FIT;
         }
@@ -106,7 +106,7 @@ final class SparseRegisters implements Registers {
         }
     }
 
-    /** Returns a copy of the encoding with {@code runs} in place of {@code size} bytes. */
+    /** Returns a copy of the encoding with {@code runs} instead of {@code size} bytes. */
     private byte[] replaced(int offset, int size, byte[]... runs) {
         int added = Arrays.stream(runs).mapToInt(run -> run.length).sum();
         ByteBuffer out = ByteBuffer.allocate(bytes.length - size + added).put(bytes, 0, offset);

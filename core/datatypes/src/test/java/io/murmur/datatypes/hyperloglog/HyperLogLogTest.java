@@ -22,7 +22,15 @@ final class HyperLogLogTest {
 
     /** The expected values were recorded from Redis 8.8. */
     @ParameterizedTest
-    @CsvSource({"1, 1, 21, 2681475488", "100, 100, 285, 2389178818", "1000, 1012, 1924, 3217411539", "1600, 1620, 2918, 2981637464", "1700, 1723, 12304, 43670126", "5000, 5036, 12304, 3809087970", "100000, 100116, 12304, 4091148290"})
+    @CsvSource({
+        "1, 1, 21, 2681475488",
+        "100, 100, 285, 2389178818",
+        "1000, 1012, 1924, 3217411539",
+        "1600, 1620, 2918, 2981637464",
+        "1700, 1723, 12304, 43670126",
+        "5000, 5036, 12304, 3809087970",
+        "100000, 100116, 12304, 4091148290"
+    })
     void hasSameCountAndBytesAsRedis(int elements, long count, int length, long checksum) {
         HyperLogLog sketch = of(0, elements);
         assertEquals(count, sketch.count());

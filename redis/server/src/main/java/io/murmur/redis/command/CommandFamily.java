@@ -8,6 +8,8 @@ public enum CommandFamily {
     LIST("list", "@list"),
     SET("set", "@set"),
     SORTED_SET("sorted-set", "@sortedset"),
+    HYPERLOGLOG("hyperloglog", "@hyperloglog"),
+    GEO("geo", "@geo"),
     STREAM("stream", "@stream"),
     GENERIC("generic", "@keyspace"),
     TRANSACTION("transactions", "@transaction"),

@@ -9,6 +9,7 @@ import io.murmur.model.Version;
 import io.murmur.redis.backend.ChangeBackend;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.Command;
 import io.murmur.redis.session.ResolvedCommand;
 import io.murmur.redis.session.TrackingState;
 import io.murmur.security.Permission;
@@ -196,7 +197,8 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
     private void beforeReading(ClientSession session, ResolvedCommand command, boolean tracksKeys, boolean isStaged) {
         // Register all declared keys of a script in advance. Waiting to see which keys it reads could miss a change.
         if (!command.command().keys().hasKeys()
-                || !(command.command().isReadOnly() || command.command().isScript())) {
+                || (command.command().flags().contains(Command.Flag.WRITE)
+                        && !command.command().isScript())) {
             return;
         }
         String cache = command.cache().name();

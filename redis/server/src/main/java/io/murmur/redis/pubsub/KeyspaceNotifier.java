@@ -37,7 +37,7 @@ public final class KeyspaceNotifier {
             KeyEvent.STRING,
             "set=set,setnx,setex,psetex,getset,mset,msetnx,msetex,bitop"
                     + " incrby=incr,decr,incrby,decrby,increx incrbyfloat"
-                    + " append setrange setbit=setbit,bitfield",
+                    + " append setrange setbit=setbit,bitfield pfadd=pfadd,pfmerge",
             KeyEvent.HASH,
             "hset=hset,hmset,hsetnx,hsetex,himport hdel=hdel,hgetdel hincrby hincrbyfloat"
                     + " hexpire=hexpire,hpexpire,hexpireat,hpexpireat,hgetex hpersist",
@@ -51,7 +51,8 @@ public final class KeyspaceNotifier {
             "xadd",
             KeyEvent.SORTED_SET,
             "zadd zincr=zincrby zrem zpopmin=zpopmin,bzpopmin zpopmax=zpopmax,bzpopmax zremrangebyscore zremrangebyrank"
-                    + " zremrangebylex zinterstore zunionstore zdiffstore zrangestore");
+                    + " zremrangebylex zinterstore zunionstore zdiffstore zrangestore"
+                    + " zadd=geoadd geosearchstore georadiusstore=georadius,georadiusbymember");
 
     private static final Map<String, Event> BY_COMMAND = byCommand();
 

@@ -49,6 +49,8 @@ public record Command(
         ALLOW_BUSY,
         SKIP_MONITOR,
         SKIP_SLOWLOG,
+        /** The command reads keys, but may also store a cached result in them. Not reported, as in Redis. */
+        MAY_REPLICATE,
         BLOCKING,
         MOVABLEKEYS;
 
@@ -187,6 +189,6 @@ public record Command(
 
     /** Returns whether the command never modifies keys. */
     public boolean isReadOnly() {
-        return !flags.contains(Flag.WRITE);
+        return !flags.contains(Flag.WRITE) && !flags.contains(Flag.MAY_REPLICATE);
     }
 }

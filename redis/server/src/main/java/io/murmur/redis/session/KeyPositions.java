@@ -118,7 +118,7 @@ public record KeyPositions(
                 keys.add(request.argument(index));
             }
         }
-        byte[] named = option == null ? null : option.key(request, last + 1);
+        byte[] named = option == null ? null : option.key(request);
         if (named != null) {
             keys.add(named);
         }

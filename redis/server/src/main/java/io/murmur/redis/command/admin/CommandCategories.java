@@ -43,6 +43,7 @@ final class CommandCategories {
             "cluster|count-failure-reports",
             "cluster|replicas",
             "cluster|slaves",
+            "pfdebug",
             "role");
 
     private static final Set<String> DANGEROUS =

@@ -103,6 +103,7 @@ public final class CommandIntrospection implements CommandGroup {
                 CommandSupport.bulk(command.name()),
                 Reply.number(command.arity()),
                 new Reply.Distinct(command.flags().stream()
+                        .filter(flag -> flag != Command.Flag.MAY_REPLICATE)
                         .map(flag -> new Reply.Simple(flag.text()))
                         .toList()),
                 Reply.number(keys.first()),

@@ -19,6 +19,7 @@ final class ConfigTable {
             Map.entry("hash-max-listpack-value", "64"),
             Map.entry("hash-max-ziplist-entries", "128"),
             Map.entry("hash-max-ziplist-value", "64"),
+            Map.entry("hll-sparse-max-bytes", "3000"),
             Map.entry("list-compress-depth", "0"),
             Map.entry("list-max-listpack-size", "-2"),
             Map.entry("list-max-ziplist-size", "-2"),

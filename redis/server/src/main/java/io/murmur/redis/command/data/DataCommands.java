@@ -32,6 +32,7 @@ public final class DataCommands {
         return List.of(
                 new StringCommands(keys, maxBytes),
                 new BitCommands(keys, maxBytes),
+                new HyperLogLogCommands(keys),
                 new HashCommands(keys, random),
                 new FieldExpiryCommands(keys),
                 new HashImportCommands(keys),
@@ -40,6 +41,7 @@ public final class DataCommands {
                 new SortedSetCommands(keys, random),
                 new SortedSetAlgebra(keys),
                 new SortedSetMoves(keys),
+                new GeoCommands(keys),
                 new ListCommands(keys),
                 new BlockingCommands(keys, waiters, CommandFamily.LIST),
                 new BlockingCommands(keys, waiters, CommandFamily.SORTED_SET),

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 public final class SortCommands implements CommandGroup {
 
     private static final KeyPositions KEYS = KeyPositions.ONE.withPatterns("BY", "GET");
-    private static final KeyOption TARGET = new KeyOption("STORE", Map.of("LIMIT", 2, "BY", 1, "GET", 1));
+    private static final KeyOption TARGET = new KeyOption(Set.of("STORE"), 2, Map.of("LIMIT", 2, "BY", 1, "GET", 1));
 
     /** The maximum estimated memory, in bytes, for the key names expanded from BY and GET patterns. */
     static final long MAX_LOOKUP_BYTES = 32 << 20;

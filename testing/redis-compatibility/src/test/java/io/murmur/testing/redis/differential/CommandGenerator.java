@@ -117,6 +117,8 @@ final class CommandGenerator {
             case "$anyDouble" -> Double.toString(Math.scalb(random.nextDouble(), random.nextInt(-1070, 1024)));
             case "$member" -> Integer.toString(random.nextInt(150) * 1001);
             case "$rank" -> Integer.toString(random.nextInt(60));
+            case "$longitude" -> coordinate(180);
+            case "$latitude" -> coordinate(85.05);
             case "$long" -> "long".repeat(260);
             case "$bytes" ->
                 random.ints(random.nextInt(12), 0, 256)
@@ -127,6 +129,11 @@ final class CommandGenerator {
             case "$streamPayload" -> new String(DumpPayload.write(dumpedStream()), ISO_8859_1);
             default -> throw new IllegalArgumentException(name);
         };
+    }
+
+    /** Half of the coordinates are near zero, so that small areas have members too. */
+    private String coordinate(double max) {
+        return Double.toString(random.nextDouble(-max, max) / (random.nextBoolean() ? 1 : 30));
     }
 
     /** Nearby TTLs are distinct, because the outcome of GT and LT with equal ones depends on timing. */

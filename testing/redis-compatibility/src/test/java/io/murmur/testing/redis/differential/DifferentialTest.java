@@ -130,7 +130,8 @@ class DifferentialTest {
 
     private static Set<String> dataCommands(ServerDriver server) throws IOException {
         Set<String> names = new TreeSet<>();
-        for (String category : List.of("string", "bitmap", "hash", "list", "set", "sortedset", "stream", "keyspace")) {
+        for (String category : List.of(
+                "string", "bitmap", "hash", "list", "set", "sortedset", "stream", "hyperloglog", "geo", "keyspace")) {
             for (Resp name : server.call("COMMAND", "LIST", "FILTERBY", "ACLCAT", category)
                     .items()) {
                 names.add(name.text().replaceAll("\\|.*", "").toUpperCase(Locale.ROOT));

@@ -1,0 +1,180 @@
+package io.murmur.redis.command.data;
+
+import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.ChangeFunction.Step;
+import io.murmur.datatypes.hyperloglog.CorruptRegistersException;
+import io.murmur.datatypes.hyperloglog.HyperLogLog;
+import io.murmur.model.Cell;
+import io.murmur.redis.command.CommandFamily;
+import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.resp.CommandException;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.Command;
+import io.murmur.redis.session.Command.Flag;
+import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.KeyPositions;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Implements PFADD, PFCOUNT, PFMERGE and PFDEBUG, which operate on strings. */
+final class HyperLogLogCommands implements CommandGroup {
+    /** Bounds the event-loop time of a union, which visits 16,384 registers for each key. */
+    private static final int MAX_KEYS = 10_000;
+
+    private final Keyspace keyspace;
+
+    HyperLogLogCommands(Keyspace keyspace) {
+        this.keyspace = keyspace;
+    }
+
+    @Override
+    public CommandFamily family() {
+        return CommandFamily.HYPERLOGLOG;
+    }
+
+    @Override
+    public List<Command> commands() {
+        return List.of(
+                Command.writing("pfadd", -2, KeyPositions.ONE, "2.8.9", "Adds elements to a HyperLogLog.", this::add)
+                        .with(Flag.DENYOOM, Flag.FAST),
+                Command.reading(
+                                "pfcount",
+                                -2,
+                                KeyPositions.ALL,
+                                "2.8.9",
+                                "Estimates the number of distinct elements.",
+                                this::count)
+                        .with(Flag.MAY_REPLICATE),
+                Command.readWrite("pfmerge", -2, KeyPositions.ALL, "2.8.9", "Merges HyperLogLogs.", this::merge)
+                        .with(Flag.DENYOOM)
+                        .wrappedBy(keyspace::atomically),
+                Command.readWrite(
+                                "pfdebug",
+                                3,
+                                KeyPositions.AFTER_SUBCOMMAND,
+                                "2.8.9",
+                                "Inspects or converts the encoding of a HyperLogLog.",
+                                this::debug)
+                        .with(Flag.DENYOOM));
+    }
+
+    private void add(CommandCall call) {
+        List<byte[]> elements = call.request().arguments(2);
+        change(call, 1, (current, now) -> {
+            HyperLogLog sketch = decode(current);
+            boolean isChanged = current == null;
+            for (byte[] element : elements) {
+                isChanged |= sketch.add(element);
+            }
+            return isChanged ? put(call, current, now, sketch, Reply.ONE) : new Step.Keep<>(Reply.ZERO);
+        });
+    }
+
+    private void count(CommandCall call) {
+        if (call.request().size() > 2) {
+            keyspace.getAll(
+                    call,
+                    sourceKeys(call, 1),
+                    (List<Cell.@Nullable Live> found) ->
+                            call.reply(Reply.number(checked(() -> HyperLogLog.countUnion(decodeAll(found))))));
+            return;
+        }
+        keyspace.get(call, call.request().argument(1), found -> {
+            HyperLogLog sketch = decode(found);
+            boolean isStale = found != null && !sketch.hasCachedCount();
+            Reply count = Reply.number(checked(sketch::count));
+            if (!isStale) {
+                call.reply(count);
+                return;
+            }
+            // The count is correct even if caching it fails, for example because the cache is full.
+            change(
+                    call.child(ignored -> call.reply(count)),
+                    1,
+                    (current, now) -> Keyspace.isSame(found, current)
+                            ? put(call, current, now, sketch, count)
+                            : new Step.Keep<>(count));
+        });
+    }
+
+    private void merge(CommandCall call) {
+        keyspace.getAll(
+                call,
+                sourceKeys(call, 2),
+                (List<Cell.@Nullable Live> sources) -> change(call, 1, (current, now) -> {
+                    HyperLogLog sketch = decode(current);
+                    sketch.merge(decodeAll(sources));
+                    return put(call, current, now, sketch, Reply.OK);
+                }));
+    }
+
+    private void debug(CommandCall call) {
+        CommandRequest request = call.request();
+        change(call, 2, (current, now) -> {
+            if (current == null) {
+                throw new CommandException("ERR The specified key does not exist");
+            }
+            HyperLogLog sketch = decode(current);
+            if (request.is(1, "ENCODING")) {
+                return new Step.Keep<>(new Reply.Simple(sketch.isDense() ? "dense" : "sparse"));
+            }
+            if (!request.is(1, "TODENSE") && !request.is(1, "GETREG")) {
+                throw new CommandException("ERR Unknown PFDEBUG subcommand '" + request.truncated(1) + "'");
+            }
+            boolean isConverted = sketch.convertToDense();
+            Reply reply = request.is(1, "GETREG") ? numbers(sketch.registers()) : Reply.number(isConverted ? 1 : 0);
+            return isConverted ? put(call, current, now, sketch, reply) : new Step.Keep<>(reply);
+        });
+    }
+
+    private static Reply numbers(byte[] values) {
+        return new Reply.Array(IntStream.range(0, values.length)
+                .mapToObj(i -> Reply.number(values[i]))
+                .toList());
+    }
+
+    private static List<byte[]> sourceKeys(CommandCall call, int firstIndex) {
+        if (call.request().size() - firstIndex > MAX_KEYS) {
+            throw new CommandException("ERR more than " + MAX_KEYS + " source keys; use PFMERGE in several steps");
+        }
+        return call.request().arguments(firstIndex);
+    }
+
+    private void change(CommandCall call, int keyIndex, ChangeFunction<Reply> change) {
+        keyspace.<Reply>change(
+                call,
+                call.request().argument(keyIndex),
+                (current, now) -> checked(() -> change.apply(current, now)),
+                call::reply);
+    }
+
+    private static Step<Reply> put(
+            CommandCall call, Cell.@Nullable Live current, long nowMillis, HyperLogLog sketch, Reply reply) {
+        return StringChanges.putKeepingTtl(current, nowMillis, Lifetime.of(call.cache()), sketch.encode(), reply);
+    }
+
+    private static HyperLogLog decode(Cell.@Nullable Live cell) {
+        HyperLogLog sketch = cell == null ? HyperLogLog.empty() : HyperLogLog.decode(StringChanges.bytes(cell));
+        if (sketch == null) {
+            throw new CommandException("WRONGTYPE Key is not a valid HyperLogLog string value.");
+        }
+        return sketch;
+    }
+
+    private static List<HyperLogLog> decodeAll(List<Cell.@Nullable Live> cells) {
+        return cells.stream().map(HyperLogLogCommands::decode).toList();
+    }
+
+    /** Runs an operation, and converts corrupt registers to Redis' error. */
+    private static <R> R checked(Supplier<R> operation) {
+        try {
+            return operation.get();
+        } catch (CorruptRegistersException e) {
+            throw new CommandException("INVALIDOBJ Corrupted HLL object detected");
+        }
+    }
+}
