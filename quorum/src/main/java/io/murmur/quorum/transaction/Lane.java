@@ -26,6 +26,7 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -52,6 +53,9 @@ final class Lane {
 
     /** Maximum number of one phase's steps in flight. */
     private static final int MAX_STEPS_IN_FLIGHT = 256;
+
+    /** Maximum total size of the values that a transaction reads. */
+    private static final long MAX_READ_BYTES = 64 << 20;
 
     /** Number of consecutive failed validations after which a transaction locks all its keys before reading them. */
     private static final int MAX_OPTIMISTIC_ATTEMPTS = 2;
@@ -84,6 +88,9 @@ final class Lane {
     private boolean hasLostConflict;
     private int failedValidations;
     private long avoidUntilNanos;
+
+    /** The number of requests that a transaction takes. Lower after a transaction has exceeded the read limit. */
+    private int maxCalls = TransactionBatch.MAX_CALLS;
 
     Lane(
             CallContext context,
@@ -242,14 +249,13 @@ final class Lane {
         private Version priority = id;
         private List<TransactionCall<?>> applied = List.of();
         private long deadlineNanos = record.latestDeadline(waiting);
+        private long readBytes;
         private boolean isAborted;
 
         Transaction() {
             int calls = 0;
             for (TransactionCall<?> call : waiting) {
-                if (calls > 0
-                        && (calls == TransactionBatch.MAX_CALLS
-                                || keys.size() + call.keys().size() > MAX_OWN_KEYS)) {
+                if (calls > 0 && (calls == maxCalls || keys.size() + call.keys().size() > MAX_OWN_KEYS)) {
                     break;
                 }
                 calls++;
@@ -317,7 +323,8 @@ final class Lane {
         /** Applies this node's requests, and repeats that with more keys until their guesses are right. */
         private void apply(TransactionBatch base, Collection<TransactionCall<?>> candidates, int pass) {
             TransactionBatch batch = base.copy();
-            List<TransactionCall<?>> calls = batch.coveredPrefix(candidates, TransactionBatch.maxCalls(pass));
+            List<TransactionCall<?>> calls =
+                    batch.coveredPrefix(candidates, Math.min(maxCalls, TransactionBatch.maxCalls(pass)));
             // The tags of a locked value were validated only for the requests that arrived before this transaction.
             applied = batch.apply(
                     batch.hasTags()
@@ -360,6 +367,7 @@ final class Lane {
 
         private void commit(TransactionBatch batch) {
             failedValidations = 0;
+            maxCalls = Math.min(maxCalls + 1, TransactionBatch.MAX_CALLS);
 
             Timers.Timer stall = scheduleEvacuation(locked.size());
             record.commit(batch, guests, applied, locked, deadlineNanos, () -> {
@@ -392,8 +400,8 @@ final class Lane {
         private void onResult(Key key, CrossSlotSteps.KeyStep step, LockResult result) {
             switch (result) {
                 case LockResult.Acquired acquired -> {
-                    if (!(step instanceof CrossSlotSteps.Await)) {
-                        found.putIfAbsent(key, acquired.previous());
+                    if (!(step instanceof CrossSlotSteps.Await) && !found.containsKey(key)) {
+                        onRead(key, acquired.previous());
                     }
                 }
                 case LockResult.Conflict conflict -> {
@@ -416,6 +424,28 @@ final class Lane {
                 }
                 case LockResult.TooLarge ignored -> fail(key, LockResult.TooLarge.failure(key));
             }
+        }
+
+        /** Records a value. At the read limit, fails the requests that exceed it alone, and separates the others. */
+        private void onRead(Key key, Cell cell) {
+            found.put(key, cell);
+            readBytes += cell.weightBytes();
+            if (readBytes > MAX_READ_BYTES) {
+                abort(Verdict.DECLINED);
+                host.declineAll();
+                maxCalls = 1;
+                Failure failure = new Failure.BadRequest("transaction too large: its keys hold more than "
+                        + MAX_READ_BYTES + " bytes; split it into smaller steps");
+                remove(call -> readBytesOf(call) > MAX_READ_BYTES).forEach(call -> call.fail(failure));
+            }
+        }
+
+        private long readBytesOf(TransactionCall<?> call) {
+            return call.keys().stream()
+                    .map(found::get)
+                    .filter(Objects::nonNull)
+                    .mapToLong(Cell::weightBytes)
+                    .sum();
         }
 
         /** Fails the requests that use a key. The others run again. */

@@ -22,6 +22,8 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One caller's transaction request from arrival to completion. Its function may run several times before a result
@@ -30,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the result type of the function
  */
 final class TransactionCall<R> {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TransactionCall.class);
 
     static final Failure TIMED_OUT = new Failure.Timeout(0, 1, Effect.NONE);
 
@@ -121,13 +125,19 @@ final class TransactionCall<R> {
 
     /**
      * Runs the function and its extensions, and returns the new value of each changed key, with null for a deletion. The
-     * request may instead complete on this shard, if it needs too many keys or has to be transferred.
+     * request may instead complete on this shard, if it throws, needs too many keys or has to be transferred.
      *
      * @param cells the current cells; keys that an extension adds count as absent if they are missing
      */
     Map<Key, Cell.@Nullable Live> apply(Map<Key, Cell> cells, long wallMillis, CallLimits limits) {
         usedKeys = declaredKeys;
-        return apply(declaredKeys, change, cells, wallMillis, limits);
+        try {
+            return apply(declaredKeys, change, cells, wallMillis, limits);
+        } catch (RuntimeException e) {
+            LOG.error("the function of a transaction threw an exception; failing only its request", e);
+            fail(new Failure.BadRequest("internal error in a transaction; see the node's log"));
+            return Map.of();
+        }
     }
 
     private Map<Key, Cell.@Nullable Live> apply(

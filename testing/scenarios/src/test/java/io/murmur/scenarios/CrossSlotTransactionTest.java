@@ -193,6 +193,20 @@ class CrossSlotTransactionTest {
     }
 
     @Test
+    void functionThatThrowsFailsOnlyItsOwnRequest() {
+        Cluster cluster = new Cluster(Mutant.NONE, 3);
+        TransactionFunction<List<Integer>> broken = (cells, now) -> {
+            throw new IllegalStateException("planned failure");
+        };
+        cluster.transact(FIRST, List.of(A, B), broken, () -> {});
+        cluster.increment(FIRST, List.of(A, B), () -> {});
+        cluster.finish();
+
+        assertThat(cluster.failures).singleElement().isInstanceOf(Failure.BadRequest.class);
+        assertThat(cluster.read(List.of(A, B))).containsExactly(1, 1);
+    }
+
+    @Test
     void unchangedKeysAreNotWritten() {
         Cluster cluster = new Cluster(Mutant.NONE, 3);
         cluster.isDropped = message ->
