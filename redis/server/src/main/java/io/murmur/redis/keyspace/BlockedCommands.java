@@ -40,17 +40,28 @@ public final class BlockedCommands {
         return keys.stream().map(key -> next(queue, key)).anyMatch(next -> next.isEmpty() || next.contains(waiter));
     }
 
-    /** Returns whether no earlier waiter can be served by a key with the given number of elements. */
-    boolean isFirst(Object queue, Key key, Runnable waiter, long elements) {
-        boolean[] isFirst = {true};
-        withQueues(
-                key,
-                queues -> isFirst[0] = queues.getOrDefault(queue, Map.of()).entrySet().stream()
-                        .filter(entry -> entry.getValue() <= elements)
-                        .findFirst()
-                        .map(entry -> entry.getKey().equals(waiter))
-                        .orElse(true));
-        return isFirst[0];
+    /**
+     * Returns whether a command may take from a key with the given number of elements: no earlier waiter can be served,
+     * or the command is new and there are enough elements for all waiters too. Waiters are served one at a time, so
+     * workers that kept joining the queue would never again pop concurrently.
+     */
+    boolean mayTake(Object queue, Key key, Runnable waiter, long elements) {
+        boolean[] mayTake = {true};
+        withQueues(key, queues -> {
+            Map<Runnable, Long> waiters = queues.getOrDefault(queue, Map.of());
+            boolean isSurplus = !waiters.containsKey(waiter)
+                    && elements
+                            > waiters.values().stream()
+                                    .mapToDouble(Long::doubleValue)
+                                    .sum();
+            mayTake[0] = isSurplus
+                    || waiters.entrySet().stream()
+                            .filter(entry -> entry.getValue() <= elements)
+                            .findFirst()
+                            .map(entry -> entry.getKey().equals(waiter))
+                            .orElse(true);
+        });
+        return mayTake[0];
     }
 
     /** Unregisters a waiter and wakes the next ones, because elements may remain. */

@@ -77,7 +77,7 @@ public abstract class BlockingCall {
      * Returns whether taking elements from a key is fair to clients that have waited longer. Commands that cannot block skip the queue.
      */
     protected final boolean mayTake(int keyIndex, long elements) {
-        return timeoutMillis == 0 || call.isStaged() || waiters.isFirst(queue, keys.get(keyIndex), wakeUp, elements);
+        return timeoutMillis == 0 || call.isStaged() || waiters.mayTake(queue, keys.get(keyIndex), wakeUp, elements);
     }
 
     private void wake() {
