@@ -6,6 +6,7 @@ import io.murmur.fixtures.RespClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -113,6 +114,34 @@ class RespCrossSlotTest {
             assertThat(client.receive()).isEqualTo("1");
             assertThat(client.receive()).isEqualTo("\"" + round + "\"");
         }
+    }
+
+    @Test
+    void pipelinedScriptsRunInOrderAndFailSeparately() throws Exception {
+        String script = "for i = 1, ARGV[1] do redis.call('EXISTS', i) end return redis.call('INCR', 'b')";
+        // The first error comes from Lua. The second aborts the transaction, which has too many keys.
+        Map<Integer, String> invalid = Map.of(20, "text", 60, "5000");
+        RespClient client = clients.getFirst();
+        for (int index = 0; index < 150; index++) {
+            client.send("EVAL", script, "1", "a", invalid.getOrDefault(index, "1"));
+        }
+        client.send("GET", "b");
+
+        int count = 0;
+        for (int index = 0; index < 150; index++) {
+            assertThat(client.receive()).matches(invalid.containsKey(index) ? ".*ERR.*" : String.valueOf(++count));
+        }
+        assertThat(client.receive()).isEqualTo("\"148\"");
+    }
+
+    @Test
+    void rejectsTransactionThatReadsTooManyBytes() throws Exception {
+        for (int key = 1; key <= 65; key++) {
+            assertThat(run(0, "SETRANGE " + key + " 1048575 x")).isEqualTo("1048576");
+        }
+
+        assertThat(eval("for i = 1, 65 do redis.call('DEL', i) end")).contains("too large");
+        assertThat(eval("return redis.call('DEL', 1, 65)")).isEqualTo("2");
     }
 
     @Test

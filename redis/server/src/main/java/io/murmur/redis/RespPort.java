@@ -96,6 +96,7 @@ public final class RespPort implements RespServer.Host {
     private final Statistics statistics;
     private final RespServer server;
     private final ClusterKeyspace keyspace;
+    private final Keyspace keys;
     private final Channels channels;
     private final KeyspaceNotifier notifier;
     private final SentinelNotifier sentinelNotifier;
@@ -135,9 +136,9 @@ public final class RespPort implements RespServer.Host {
         this.notifier = new KeyspaceNotifier(channels::publish);
         this.keyspace = new ClusterKeyspace(backend.data(), node, notifier);
         Databases databases = new Databases(node.caches(), backend.cluster()::createDatabase, this::route);
-        Keyspace keys = new CallKeyspace(keyspace, databases);
+        this.keys = new CallKeyspace(keyspace, databases);
         this.scripts = new ScriptCommands(keys);
-        this.commands = new Commands(groups(keys, databases, security));
+        this.commands = new Commands(groups(databases, security));
         this.statistics = new Statistics(commands);
         statistics.observer().slowMicros(node.profile().slowThreshold().toMillis() * 1000);
         this.server = new RespServer(
@@ -157,7 +158,7 @@ public final class RespPort implements RespServer.Host {
         node.caches().onChanged(this::cachesChanged);
     }
 
-    private List<CommandGroup> groups(Keyspace keys, Databases databases, @Nullable Security security) {
+    private List<CommandGroup> groups(Databases databases, @Nullable Security security) {
         Supplier<RespServer> port = () -> Objects.requireNonNull(server());
         List<CommandGroup> groups = List.of(
                 new ConnectionCommands(node.caches(), databases, security, this::channels, this::statistics),
@@ -309,6 +310,11 @@ public final class RespPort implements RespServer.Host {
 
     public Statistics statistics() {
         return statistics;
+    }
+
+    @Override
+    public Keyspace keyspace() {
+        return keys;
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.CommandWorkerPool;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -26,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * Runs and commits a transaction or script.
  *
  * <p>The body runs on the coordinating shard, and is retried after a conflict. If it accesses keys that were not
- * loaded, the coordinator adds them to the same transaction and runs it again. A new transaction would not suffice: a
+ * loaded, the coordinator adds them to the same transaction and, unless all are absent, runs it again.
+ * A new transaction would not suffice: a
  * key that is derived from a contended counter would differ each time. A body that keeps discovering keys,
  * because each depends on the previous value, gets one dry run on a worker thread that reads them as it goes.
  *
@@ -47,7 +49,7 @@ final class StagedCall<R> {
      * Number of times that a transaction adds keys before a worker thread discovers the rest. Doubles with each
      * discovery, because the keys may have changed since.
      */
-    private static final int MAX_EXTENSIONS = 8;
+    private static final int MAX_EXTENSIONS = 16;
 
     /** Number of attempts on a shard that may end with missing pages. */
     private static final int MAX_PAGE_ROUNDS = 32;
@@ -185,21 +187,52 @@ final class StagedCall<R> {
                 keys,
                 mode,
                 canSpanSlots && keys.size() > 1
-                        ? extending(keys, mode, MAX_EXTENSIONS << discoveries)
+                        ? new ExtendingFunction(keys, mode)
                         : (cells, now) -> attempt(keys, cells, now, mode));
     }
 
-    /** Returns a function that runs the body, and requests any missing keys from the coordinator. */
-    private TransactionFunction<Outcome<R>> extending(List<Key> keys, Mode mode, int extensionsLeft) {
-        return (cells, now) -> {
-            Changed<Outcome<R>> changed = attempt(keys, cells, now, mode);
-            if (changed.result().thrown() instanceof KeysNeeded needed) {
-                return extensionsLeft == 0
-                        ? abort(cells, new DiscoveryNeeded())
-                        : Changed.needing(needed.keys, extending(needed.keys, mode, extensionsLeft - 1));
+    /** Runs the body, and requests any missing keys from the coordinator. */
+    private final class ExtendingFunction implements TransactionFunction<Outcome<R>> {
+        private final List<Key> initialKeys;
+        private final Mode mode;
+        private int extensionsLeft = MAX_EXTENSIONS << discoveries;
+
+        /** The keys of the last dry run. A retry starts with them, instead of discovering them again. */
+        private List<Key> expectedKeys;
+
+        ExtendingFunction(List<Key> initialKeys, Mode mode) {
+            this.initialKeys = initialKeys;
+            this.expectedKeys = initialKeys;
+            this.mode = mode;
+        }
+
+        @Override
+        public Changed<Outcome<R>> apply(List<Cell> cells, long wallMillis) {
+            List<Key> keys = expectedKeys;
+            return keys.equals(initialKeys)
+                    ? applyTo(keys, cells, wallMillis)
+                    : Changed.needing(keys, (all, now) -> applyTo(keys, all, now));
+        }
+
+        private Changed<Outcome<R>> applyTo(List<Key> keys, List<Cell> cells, long wallMillis) {
+            StagedKeyspace staged = stage(keys, cells, wallMillis, mode);
+            Changed<Outcome<R>> changed = attempt(keys, cells, staged);
+            if (!(changed.result().thrown() instanceof KeysNeeded needed)) {
+                return changed;
             }
-            return changed;
-        };
+            if (extensionsLeft-- <= 0) {
+                return abort(cells, new DiscoveryNeeded());
+            }
+            expectedKeys = needed.keys.stream()
+                    .filter(key -> staged.hasUsed(key) || Collections.binarySearch(initialKeys, key) >= 0)
+                    .toList();
+            R result = changed.result().result();
+            return Changed.needing(
+                    needed.keys,
+                    (all, now) -> result != null && staged.areMissingKeysAbsent(needed.keys, all)
+                            ? succeed(needed.keys, all, staged, result)
+                            : applyTo(needed.keys, all, now));
+        }
     }
 
     private void commit(List<Key> keys, Mode mode, TransactionFunction<Outcome<R>> change) {
@@ -226,8 +259,8 @@ final class StagedCall<R> {
             thrown = e;
         }
         if (!staged.missingKeys().isEmpty()) {
-            // An error of a dry run means nothing.
-            return abort(cells, afterDryRun(keys, staged));
+            // An error of a dry run means nothing. Its result is valid if the missing keys turn out to be absent.
+            return new Changed<>(cells, new Outcome<>(result, List.of(), List.of(), afterDryRun(keys, staged)));
         }
         if (thrown instanceof MissingPages) {
             if (++pageRounds <= MAX_PAGE_ROUNDS) {
@@ -239,7 +272,12 @@ final class StagedCall<R> {
         if (thrown != null) {
             return abort(cells, thrown);
         }
-        List<Cell> states = staged.states();
+        return succeed(keys, cells, staged, result);
+    }
+
+    private Changed<Outcome<R>> succeed(List<Key> keys, List<Cell> cells, StagedKeyspace staged, @Nullable R result) {
+        long wallMillis = staged.wallMillis();
+        List<Cell> states = staged.states(keys, cells);
         List<Key> written = new ArrayList<>();
         for (int index = 0; index < states.size(); index++) {
             if (!isUnchanged(cells.get(index), states.get(index))) {

@@ -18,6 +18,7 @@ import io.murmur.redis.session.CommandRecorder;
 import io.murmur.redis.session.StagingArea;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * An in-memory view of the keys of a transaction or script. Operations complete synchronously, and writes are buffered
  * until the commit. Not thread-safe.
  *
- * <p>A key that was not loaded appears to be absent. The attempt is then a dry run that must not be committed, but it
+ * <p>A key that was not loaded appears to be absent. The attempt is then a dry run, valid only if that is true. It
  * continues, so that one attempt can discover many {@linkplain #missingKeys missing keys}.
  */
 public final class StagedKeyspace implements Keyspace, StagingArea {
@@ -109,6 +110,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     private final List<Key> loadedKeys;
     private final List<Cell> states;
     private final boolean[] isUsed;
+    private final BitSet written = new BitSet();
     private final List<Runnable> afterCommit = new ArrayList<>();
     private final long wallMillis;
     private final long leadMillis;
@@ -153,9 +155,35 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
         this.isUsed = new boolean[keys.size()];
     }
 
-    /** Returns the cells to commit, in key order. Unchanged keys have their original cell instances. */
-    List<Cell> states() {
-        return states;
+    /**
+     * Returns the cells to commit, in key order. Unchanged keys have their instances from {@code current}.
+     *
+     * @param keys the loaded keys, or after a dry run the keys that {@link #areMissingKeysAbsent} has accepted
+     */
+    List<Cell> states(List<Key> keys, List<Cell> current) {
+        if (missing.isEmpty()) {
+            return states;
+        }
+        List<Cell> next = new ArrayList<>(current);
+        for (int position = 0; position < keys.size(); position++) {
+            int index = indexOf(keys.get(position));
+            if (written.get(index)) {
+                next.set(position, states.get(index));
+            }
+        }
+        return next;
+    }
+
+    /** Returns whether sorted keys and their cells confirm a dry run, in which all missing keys appeared absent. */
+    boolean areMissingKeysAbsent(List<Key> keys, List<Cell> current) {
+        return missing.keySet().stream()
+                .mapToInt(key -> Collections.binarySearch(keys, key))
+                .allMatch(index -> index >= 0 && current.get(index) instanceof Cell.Tombstone);
+    }
+
+    private int indexOf(Key key) {
+        Integer index = missing.get(key);
+        return index == null ? Collections.binarySearch(loadedKeys, key) : index;
     }
 
     /** Returns the time limit for a script, in nanoseconds. */
@@ -309,11 +337,13 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     }
 
     private void stageWrite(int index, byte[] value, long expiresAtMillis) {
+        written.set(index);
         states.set(index, new Cell.Live(Version.ZERO, expiresAtMillis, value));
     }
 
     private void remove(int index) {
         if (liveCell(index) != null) {
+            written.set(index);
             states.set(index, new Cell.Tombstone(Version.ZERO));
         }
     }

@@ -63,6 +63,11 @@ public final class ClusterErrors {
         return failure.effect() == Failure.Effect.UNKNOWN;
     }
 
+    /** Returns whether a reply reports a failure that may have taken effect. */
+    public static boolean isOutcomeUnknown(Reply reply) {
+        return reply instanceof Reply.Failed failed && failed.text().endsWith(UNKNOWN_OUTCOME_SUFFIX);
+    }
+
     private static String code(Failure failure) {
         return switch (failure) {
             case Failure.Unavailable ignored -> "CLUSTERDOWN";

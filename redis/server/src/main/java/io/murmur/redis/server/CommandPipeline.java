@@ -74,14 +74,18 @@ final class CommandPipeline {
         return (writes || writesInFlight > 0) && keys.conflictsWith(next.keyHashes(), writes);
     }
 
-    /** Adds a command that is starting. */
-    void start(PendingCommand command, ResolvedCommand resolved) {
+    /**
+     * Adds a command that is starting.
+     *
+     * @param isQueued whether it runs in the {@link ScriptQueue}, where later scripts may join it
+     */
+    void start(PendingCommand command, ResolvedCommand resolved, boolean isQueued) {
         pending.add(command);
         hold(command, resolved.request().bytes());
         keys.onStarted(command);
         inFlight++;
         commands++;
-        isExclusive |= resolved.isExclusive();
+        isExclusive |= !isQueued && resolved.isExclusive();
         writesInFlight += command.isWrite() ? 1 : 0;
     }
 

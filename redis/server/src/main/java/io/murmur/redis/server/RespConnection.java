@@ -67,6 +67,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     private final ConnectionAuth auth;
     private final CommandResolver resolver;
     private final CommandPipeline pipeline = new CommandPipeline();
+    private final ScriptQueue scripts;
     private final CommandTimer commandTimer;
     private @Nullable ResolvedCommand waiting;
     private @Nullable ScheduledFuture<?> deadline;
@@ -124,6 +125,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         this.routing = server.redirects().new ClientRouting(isExternal());
         this.auth = new ConnectionAuth(server, session, channel);
         this.resolver = new CommandResolver(server, session, routing);
+        this.scripts = new ScriptQueue(server.host().keyspace(), session);
         this.commandTimer = new CommandTimer(server.statistics(), session);
         this.replies = new ReplyStream(server, channel);
         this.buffers = server.buffers().register(channel, requests::backlogBytes);
@@ -306,11 +308,12 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
                     isClosing = true;
                     break;
                 }
-                if (pipeline.mustWait(next)) {
+                boolean isQueued = scripts.accepts(next);
+                if (scripts.isEmpty() ? pipeline.mustWait(next) : (!isQueued || scripts.isFull())) {
                     waiting = next;
                     break;
                 }
-                run(next);
+                run(next, isQueued);
             }
         } catch (ProtocolException e) {
             server.statistics().malformed();
@@ -405,18 +408,22 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         return null;
     }
 
-    private void run(ResolvedCommand next) {
+    private void run(ResolvedCommand next, boolean isQueued) {
         long nowNanos = commandTimer.onStarted(next);
         boolean isReplyWanted = session.shouldReplyToNext() || next.enablesReplies();
         PendingCommand pending = new PendingCommand(next, isReplyWanted, nowNanos, this::onReply);
         lastCommand = next.command().name();
         auth.onCommand(lastCommand);
-        pipeline.start(pending, next);
+        pipeline.start(pending, next, isQueued);
         server.tracking().beforeCommand(session, next);
         CommandCall call = new CommandCall(next, session, pending);
-        call.beforeHandler(nowNanos);
-        call.runStep(() -> session.transaction().run(next, call, server.transactionBudget()));
-        call.afterHandler();
+        if (isQueued) {
+            scripts.add(next, call);
+        } else {
+            call.beforeHandler(nowNanos);
+            call.runStep(() -> session.transaction().run(next, call, server.transactionBudget()));
+            call.afterHandler();
+        }
         pending.handlerReturned();
     }
 

@@ -5,6 +5,7 @@ import io.murmur.model.Limits;
 import io.murmur.redis.backend.ChangeBackend;
 import io.murmur.redis.command.CommandPermissions;
 import io.murmur.redis.command.Commands;
+import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.pubsub.Channels;
 import io.murmur.redis.pubsub.Clients;
@@ -98,6 +99,9 @@ public final class RespServer implements Clients {
 
     /** The services that the server needs from its node. All methods are thread-safe and do not block. */
     public interface Host extends CommandPermissions.CacheLookup {
+
+        /** Returns the keyspace that the commands use. */
+        Keyspace keyspace();
 
         /** Returns the pub/sub subscriptions. */
         Channels channels();

@@ -105,7 +105,7 @@ public final class ClientSession {
     private final Subscriptions subscriptions = new Subscriptions();
     private final Transaction transaction = new Transaction();
     private final TrackingState tracking = new TrackingState();
-    private final ConcurrentScripts scripts = new ConcurrentScripts();
+    private final KnownScripts scripts = new KnownScripts();
     private final HashFieldsets fieldsets = new HashFieldsets();
     private CacheSettings cache;
     private CacheSettings cacheOutsideTransaction;
@@ -185,7 +185,7 @@ public final class ClientSession {
         return transaction.end();
     }
 
-    public ConcurrentScripts scripts() {
+    public KnownScripts scripts() {
         return scripts;
     }
 

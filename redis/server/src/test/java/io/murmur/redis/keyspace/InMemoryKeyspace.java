@@ -251,7 +251,7 @@ public final class InMemoryKeyspace implements Keyspace {
             isDone = true;
             staged.afterCommit().forEach(Runnable::run);
             Iterator<Key> each = all.iterator();
-            for (Cell state : staged.states()) {
+            for (Cell state : staged.states(List.copyOf(all), found)) {
                 byte[] key = each.next().bytes();
                 if (!(state instanceof Cell.Live next)) {
                     cells.remove(name(key));

@@ -11,6 +11,8 @@ import io.murmur.redis.backend.ChangeBackend;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.Commands;
+import io.murmur.redis.keyspace.InMemoryKeyspace;
+import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.pubsub.Channels;
 import io.murmur.redis.resp.CommandException;
@@ -127,6 +129,11 @@ class RespConnectionTest {
             }
         }));
         RespServer.Host host = new RespServer.Host() {
+            @Override
+            public Keyspace keyspace() {
+                return new InMemoryKeyspace();
+            }
+
             @Override
             public Levels levels() {
                 return Levels.CACHE_DEFAULTS;
