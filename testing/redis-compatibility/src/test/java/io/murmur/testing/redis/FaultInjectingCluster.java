@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol;
+import redis.clients.jedis.exceptions.JedisException;
 import redis.clients.jedis.util.JedisClusterCRC16;
 
 /** A cluster of three node processes that tests can kill, restart and pause. */
@@ -52,6 +53,20 @@ final class FaultInjectingCluster {
         }
     }
 
+    /** Waits until each node has run a script across slots. On a busy machine, loading that code can cause a timeout. */
+    static void warmUp() {
+        for (HostAndPort node : nodes()) {
+            Await.until(node + " runs a script", Duration.ofSeconds(60), () -> {
+                try (Jedis jedis = new Jedis(node)) {
+                    return jedis.eval("for i = 1, 20 do redis.call('HSET', 'warm-up:' .. i, i, cjson.encode({i})) end")
+                            == null;
+                } catch (JedisException notYet) {
+                    return false;
+                }
+            });
+        }
+    }
+
     static void stop() {
         CLUSTER.close();
     }
@@ -62,6 +77,10 @@ final class FaultInjectingCluster {
             all.add(new HostAndPort("127.0.0.1", CLUSTER.respPort(node)));
         }
         return all;
+    }
+
+    static List<Endpoint> endpoints() {
+        return nodes().stream().map(node -> Endpoint.local(node.getPort())).toList();
     }
 
     /** Returns the master for the key according to the given node's {@code CLUSTER SLOTS}. */

@@ -6,6 +6,8 @@
  *   <li>{@link io.murmur.testing.redis.RedisClientAdapter} adapts each library for those tests.
  *   <li>{@link io.murmur.testing.redis.NonJavaClientsTest} runs the same checks for Node.js and Python clients.
  *   <li>{@link io.murmur.testing.redis.SentinelTest} tests the failover of Sentinel clients.
+ *   <li>{@link io.murmur.testing.redis.JobQueuesTest} and {@link io.murmur.testing.redis.JobBacklogTest} run job queue
+ *       libraries.
  *   <li>{@link io.murmur.testing.redis.Writers} and {@link io.murmur.testing.redis.SteadyWriter} generate load during
  *       faults.
  *   <li>{@link io.murmur.testing.redis.SharedServers} provides {@link io.murmur.testing.redis.MurmurServers}, or

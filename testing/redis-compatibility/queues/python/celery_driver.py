@@ -1,0 +1,20 @@
+import os
+
+from celery import Celery
+
+import driver
+
+app = Celery("jobs", broker=f"redis://127.0.0.1:{driver.PORTS[0]}")
+app.conf.task_acks_late = True
+app.conf.broker_transport_options = {"visibility_timeout": float(os.environ["LEASE_SECONDS"])}
+
+
+@app.task(name="job", autoretry_for=(RuntimeError,), default_retry_delay=0.1)
+def job(job_id):
+    driver.perform(job_id)
+
+
+driver.main(
+    lambda job_id, delay: job.apply_async([job_id], countdown=delay or None),
+    lambda: app.worker_main(["worker", "--concurrency", os.environ["CONCURRENCY"], "--hostname", str(os.getpid())]),
+)
