@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Supplies pages to one run of a function on an event loop. Throws {@link StagedKeyspace.WorkerNeeded} if the function
- * uses so many that it would delay other clients. Not thread-safe.
+ * uses enough pages to delay other clients. Not thread-safe.
  */
 final class EventLoopPages implements Function<Key, PageContext> {
 
