@@ -33,11 +33,11 @@ import io.murmur.client.internal.options.DefaultLoadingOptions;
 import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.client.internal.options.DefaultWriteBehindOptions;
 import io.murmur.client.internal.options.Durations;
+import io.murmur.client.internal.view.CheckedCodec;
 import io.murmur.client.internal.view.DefaultMapView;
 import io.murmur.client.internal.view.DefaultQueueView;
 import io.murmur.client.internal.view.DefaultSetView;
 import io.murmur.client.internal.view.DefaultSortedSetView;
-import io.murmur.client.internal.view.ElementCodec;
 import io.murmur.client.internal.view.ViewRequests;
 import io.murmur.client.internal.writebehind.DefaultWriteBehind;
 import io.murmur.protocol.ChangePosition;
@@ -207,25 +207,25 @@ final class DefaultCache<K, V> implements Cache<K, V> {
     public <F, T> MapView<F, T> mapView(K key, Codec<F> fieldCodec, Codec<T> valueCodec) {
         return new DefaultMapView<>(
                 viewRequests(key),
-                ElementCodec.ofNames("field", fieldCodec),
-                ElementCodec.ofValues("value", valueCodec));
+                CheckedCodec.ofNames("field", fieldCodec),
+                CheckedCodec.ofValues("value", valueCodec));
     }
 
     @Override
     public <E> SetView<E> setView(K key, Codec<E> memberCodec) {
-        return new DefaultSetView<>(viewRequests(key), ElementCodec.ofNames("member", memberCodec));
+        return new DefaultSetView<>(viewRequests(key), CheckedCodec.ofNames("member", memberCodec));
     }
 
     @Override
     public <E> SortedSetView<E> sortedSetView(K key, Codec<E> memberCodec) {
-        return new DefaultSortedSetView<>(viewRequests(key), ElementCodec.ofNames("member", memberCodec));
+        return new DefaultSortedSetView<>(viewRequests(key), CheckedCodec.ofNames("member", memberCodec));
     }
 
     @Override
     public <E> QueueView<E> queueView(K key, Codec<E> bodyCodec, Duration visibilityTimeout) {
         return new DefaultQueueView<>(
                 viewRequests(key),
-                ElementCodec.ofValues("body", bodyCodec),
+                CheckedCodec.ofValues("body", bodyCodec),
                 Durations.checkTtl("visibilityTimeout", visibilityTimeout).toMillis());
     }
 

@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** Implements {@link MapView}. */
-public record DefaultMapView<F, V>(ViewRequests requests, ElementCodec<F> fieldCodec, ElementCodec<V> valueCodec)
+public record DefaultMapView<F, V>(ViewRequests requests, CheckedCodec<F> fieldCodec, CheckedCodec<V> valueCodec)
         implements MapView<F, V> {
     @Override
     public long size() {

@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /** Implements {@link QueueView}. */
-public record DefaultQueueView<E>(ViewRequests requests, ElementCodec<E> codec, long visibilityMillis)
+public record DefaultQueueView<E>(ViewRequests requests, CheckedCodec<E> codec, long visibilityMillis)
         implements QueueView<E> {
     @Override
     public long size() {
@@ -103,7 +103,7 @@ public record DefaultQueueView<E>(ViewRequests requests, ElementCodec<E> codec, 
         return Long.toUnsignedString(id.getLong()) + "-" + Long.toUnsignedString(id.getLong());
     }
 
-    private record Delivery<E>(Key queue, ViewElement element, ElementCodec<E> codec) implements QueueMessage<E> {
+    private record Delivery<E>(Key queue, ViewElement element, CheckedCodec<E> codec) implements QueueMessage<E> {
         @Override
         public String id() {
             return idOf(element);

@@ -8,7 +8,7 @@ import java.util.Iterator;
 import java.util.List;
 
 /** Implements {@link SetView}. */
-public record DefaultSetView<E>(ViewRequests requests, ElementCodec<E> codec) implements SetView<E> {
+public record DefaultSetView<E>(ViewRequests requests, CheckedCodec<E> codec) implements SetView<E> {
     @Override
     public long size() {
         return requests.number(Opcode.SET_SIZE, List.of());

@@ -16,7 +16,7 @@ import java.util.OptionalDouble;
 import java.util.OptionalLong;
 
 /** Implements {@link SortedSetView}. */
-public record DefaultSortedSetView<E>(ViewRequests requests, ElementCodec<E> codec) implements SortedSetView<E> {
+public record DefaultSortedSetView<E>(ViewRequests requests, CheckedCodec<E> codec) implements SortedSetView<E> {
     private record Scored<E>(E member, double score) implements ScoredMember<E> {}
 
     @Override

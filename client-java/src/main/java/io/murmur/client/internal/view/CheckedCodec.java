@@ -10,23 +10,23 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes the elements of a view, and reports invalid data as a bad request. Thread-safe. */
-public final class ElementCodec<T> {
+public final class CheckedCodec<T> {
     private final String role;
     private final Codec<T> codec;
 
-    private ElementCodec(String role, Codec<T> codec) {
+    private CheckedCodec(String role, Codec<T> codec) {
         this.role = role;
         this.codec = codec;
     }
 
     /** Wraps a codec for values. Error messages refer to them as {@code role}. */
-    public static <T> ElementCodec<T> ofValues(String role, Codec<T> codec) {
-        return new ElementCodec<>(role, Objects.requireNonNull(codec, role + "Codec"));
+    public static <T> CheckedCodec<T> ofValues(String role, Codec<T> codec) {
+        return new CheckedCodec<>(role, Objects.requireNonNull(codec, role + "Codec"));
     }
 
     /** Wraps a codec for fields or members, which nodes identify by their bytes. */
-    public static <T> ElementCodec<T> ofNames(String role, Codec<T> codec) {
-        return new ElementCodec<>(
+    public static <T> CheckedCodec<T> ofNames(String role, Codec<T> codec) {
+        return new CheckedCodec<>(
                 role, Objects.requireNonNull(codec, role + "Codec").canonical());
     }
 
