@@ -170,6 +170,29 @@ class BoundedCacheTest {
     }
 
     @Test
+    void fullCacheLetsConsumersDrainStream() throws Exception {
+        try (TestCluster cluster = started(CacheOptions.defaults());
+                RespClient redis = new RespClient(cluster.node("a").respPort())) {
+            redis.run("XGROUP CREATE s g 0 MKSTREAM");
+            redis.run("XADD s 1 job first");
+            assertThat(redis.run("CONFIG SET maxmemory-policy noeviction maxmemory 10b"))
+                    .isEqualTo("OK");
+            Await.until("the cache is full", () -> {
+                try {
+                    return redis.run("XADD s * job next").startsWith("(error) OOM");
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            });
+
+            assertThat(redis.run("XREADGROUP GROUP g a COUNT 1 STREAMS s >")).contains("first");
+            assertThat(redis.run("XCLAIM s g b 0 1")).contains("first");
+            assertThat(redis.run("XACK s g 1")).isEqualTo("1");
+            assertThat(redis.run("XDEL s 1")).isEqualTo("1");
+        }
+    }
+
+    @Test
     void readEntriesOutliveNewerUnreadEntries() throws Exception {
         try (TestCluster cluster = started(CacheOptions.defaults().maxEntries(WRITTEN));
                 MurmurClient client = cluster.client()) {

@@ -152,6 +152,18 @@ class RespCrossNodeTest {
     }
 
     @Test
+    void transactionWithGeneratedIdsCommitsAfterStoringItsPages() throws Exception {
+        // More than 1 MiB of new leaves is stored first, and the transaction must then produce the same leaves again.
+        int count = 1100;
+        clientA.run("MULTI");
+        for (int i = 0; i < count; i++) {
+            clientA.run("XADD stream * field " + "x".repeat(1000));
+        }
+        assertThat(clientA.run("EXEC")).doesNotContain("error");
+        assertThat(clientB.run("XLEN stream")).isEqualTo(Integer.toString(count));
+    }
+
+    @Test
     void blockedStreamReadOutlastsChangeOfType() throws Exception {
         clientB.run("XADD stream 5 a b");
         clientA.send("XREAD BLOCK 0 STREAMS stream other $ $".split(" "));

@@ -12,6 +12,7 @@ import io.murmur.model.Level;
 import io.murmur.model.Limits;
 import io.murmur.model.TypedValue;
 import io.murmur.protocol.Failure;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -104,6 +105,10 @@ final class RootAdmission {
             return !(replaced instanceof Cell.Live live
                     && TypedValue.isCollection(live.value())
                     && !TypedValue.isPaged(live.value()));
+        }
+        if (next.kind() == TypedValue.Kind.STREAM && Arrays.equals(next.header(), previous.root.header())) {
+            // No entry was added. Consumers must be able to receive entries, or they could not free capacity.
+            return false;
         }
         return next.totalBytes() > previous.root.totalBytes() && next.entryCount() >= previous.root.entryCount();
     }

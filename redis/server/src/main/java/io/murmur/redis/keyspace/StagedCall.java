@@ -121,6 +121,7 @@ final class StagedCall<R> {
     private final Keyspace.TransactionBody<R> work;
     private final Consumer<R> callback;
     private final boolean canSpanSlots;
+    private final long startMillis;
     private final long seed = ThreadLocalRandom.current().nextLong();
     private int workerAttempts;
     private int pageRounds;
@@ -142,6 +143,7 @@ final class StagedCall<R> {
             Consumer<R> callback) {
         this.keyspace = keyspace;
         this.call = call;
+        this.startMillis = keyspace.wallMillis();
         this.operation = keyspace.newOperation(call);
         this.copies = new CollectionCopies(keyspace);
         this.declaredKeys = declaredKeys;
@@ -297,6 +299,7 @@ final class StagedCall<R> {
                 keys,
                 cells,
                 wallMillis,
+                startMillis,
                 keyspace.leadMillis(),
                 mode,
                 seed,

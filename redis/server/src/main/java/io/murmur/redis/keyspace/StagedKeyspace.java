@@ -7,6 +7,7 @@ import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.redis.pubsub.KeyChange;
@@ -105,6 +106,9 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
         }
     }
 
+    /** Each change of a paged collection decodes and encodes its root, so more of them would stall the event loop. */
+    private static final int MAX_PAGED_CHANGES_ON_SHARD = 1000;
+
     private final KeyspaceNotifier notifier;
     private final Function<Key, PageContext> pages;
     private final List<Key> loadedKeys;
@@ -112,7 +116,9 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     private final boolean[] isUsed;
     private final BitSet written = new BitSet();
     private final List<Runnable> afterCommit = new ArrayList<>();
+    private final DetachedPages detached = new DetachedPages();
     private final long wallMillis;
+    private final long startMillis;
     private final long leadMillis;
     private final Mode mode;
     private final RandomGenerator random;
@@ -126,6 +132,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     };
     private @Nullable CollectionCopies copies;
     private @Nullable CommandRecorder commands;
+    private int pagedChanges;
 
     /**
      * Creates a view of the given keys.
@@ -139,6 +146,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
             List<Key> keys,
             List<Cell> current,
             long wallMillis,
+            long startMillis,
             long leadMillis,
             Mode mode,
             long seed,
@@ -147,6 +155,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
         this.pages = pages;
         this.notifier = notifier;
         this.wallMillis = wallMillis;
+        this.startMillis = startMillis;
         this.leadMillis = leadMillis;
         this.mode = mode;
         this.random = new SplittableRandom(seed);
@@ -161,17 +170,25 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
      * @param keys the loaded keys, or after a dry run the keys that {@link #areMissingKeysAbsent} has accepted
      */
     List<Cell> states(List<Key> keys, List<Cell> current) {
-        if (missing.isEmpty()) {
+        if (missing.isEmpty() && detached.isEmpty()) {
             return states;
         }
         List<Cell> next = new ArrayList<>(current);
         for (int position = 0; position < keys.size(); position++) {
             int index = indexOf(keys.get(position));
             if (written.get(index)) {
-                next.set(position, states.get(index));
+                next.set(position, withDetachedPages(keys.get(position), states.get(index)));
             }
         }
         return next;
+    }
+
+    private Cell withDetachedPages(Key key, Cell cell) {
+        if (detached.isEmpty() || !(cell instanceof Cell.Live live) || !TypedValue.isPaged(live.value())) {
+            return cell;
+        }
+        byte[] value = detached.attach(StoredRoot.of(live.value()), pages.apply(key));
+        return value.length == live.value().length ? cell : new Cell.Live(Version.ZERO, live.expiresAtMillis(), value);
     }
 
     /** Returns whether sorted keys and their cells confirm a dry run, in which all missing keys appeared absent. */
@@ -264,7 +281,8 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     }
 
     /** Returns the root of an independent copy of a paged collection. Call it within the target's change function. */
-    public byte[] copyOf(StoredRoot root, Key source, Key target) {
+    public byte[] copyOf(StoredRoot staged, Key source, Key target) {
+        StoredRoot root = StoredRoot.of(detached.attach(staged, pages.apply(source)));
         return copies == null
                 ? CollectionCopies.inline(root, source, target, pages)
                 : copies.copy(root, source, target, pages);
@@ -292,6 +310,11 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
                 fetcher.accept(e);
             }
         }
+    }
+
+    @Override
+    public long startMillis() {
+        return startMillis;
     }
 
     @Override
@@ -364,6 +387,14 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
         }
         switch (step) {
             case ChangeFunction.Step.Keep<R> ignored -> {}
+            case ChangeFunction.Step.Put<R> put
+            when TypedValue.isPaged(put.value()) -> {
+                if (++pagedChanges > MAX_PAGED_CHANGES_ON_SHARD) {
+                    requireWorkerThread();
+                }
+                stageWrite(
+                        index, detached.detach(put.value(), pages(call, bytes).shape()), put.expiresAtMillis());
+            }
             case ChangeFunction.Step.Put<R> put -> stageWrite(index, put.value(), put.expiresAtMillis());
             case ChangeFunction.Step.Remove<R> ignored -> remove(index);
         }
@@ -395,7 +426,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
 
     @Override
     public PageContext pages(CommandCall call, byte[] key) {
-        return pages.apply(new Key(call.cache().name(), key));
+        return detached.over(pages.apply(new Key(call.cache().name(), key)));
     }
 
     @Override

@@ -17,6 +17,11 @@ public interface StagingArea {
     /** Returns a generator that repeats its sequence in each attempt, so that a retry selects the same keys. */
     RandomGenerator random();
 
+    /**
+     * Returns the wall time, in milliseconds, at which the first attempt started. Values that contain it are the same in each attempt, so a retry can use the pages that an earlier attempt has stored.
+     */
+    long startMillis();
+
     /** Returns the recorder that collects the commands of this transaction or script for statistics and monitoring. */
     CommandRecorder recorderFor(ClientSession session);
 }

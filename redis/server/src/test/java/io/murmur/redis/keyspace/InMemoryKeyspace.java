@@ -1,7 +1,6 @@
 package io.murmur.redis.keyspace;
 
 import io.murmur.cluster.atomic.ChangeFunction;
-import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.model.Cell;
@@ -231,6 +230,7 @@ public final class InMemoryKeyspace implements Keyspace {
             StagedKeyspace staged = new StagedKeyspace(
                     List.copyOf(all),
                     found,
+                    wallMillis,
                     wallMillis,
                     0,
                     StagedKeyspace.Mode.WORKER,

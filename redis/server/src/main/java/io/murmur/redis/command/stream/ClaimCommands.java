@@ -37,13 +37,13 @@ final class ClaimCommands {
     }
 
     void claim(CommandCall call) {
-        Claim claim = new Claim(call.request(), streams.nowMillis());
+        Claim claim = new Claim(call.request(), streams.nowMillis(call));
         List<StreamId> ids = claim.parseClaimArguments();
         streams.change(call, 1, stream -> claim.claimListed(stream, ids));
     }
 
     void autoClaim(CommandCall call) {
-        Claim claim = new Claim(call.request(), streams.nowMillis());
+        Claim claim = new Claim(call.request(), streams.nowMillis(call));
         StreamId start = StreamArguments.rangeStart(call.request(), 5);
         claim.parseAutoClaimOptions();
         streams.change(call, 1, stream -> claim.claimFrom(stream, start));

@@ -30,7 +30,7 @@ final class EntryCommands {
         CommandRequest request = call.request();
         TrimOptions options = new TrimOptions(request, true);
         check(options.end() < request.size(), ADD_ARITY);
-        Function<EntryStream, StreamId> newId = newId(request.truncated(options.end()));
+        Function<EntryStream, StreamId> newId = newId(call, request.truncated(options.end()));
         List<byte[]> fields = request.arguments(options.end() + 1);
         check(!fields.isEmpty() && fields.size() % 2 == 0, ADD_ARITY);
         if (StreamEntry.bytesOf(fields) > maxBytes) {
@@ -55,9 +55,9 @@ final class EntryCommands {
     }
 
     /** Parses {@code *}, {@code millis-*} or an explicit ID. */
-    private Function<EntryStream, StreamId> newId(String text) {
+    private Function<EntryStream, StreamId> newId(CommandCall call, String text) {
         if (text.equals("*")) {
-            long now = streams.nowMillis();
+            long now = streams.nowMillis(call);
             return stream -> stream.nextId(now);
         }
         if (text.endsWith("-*")) {

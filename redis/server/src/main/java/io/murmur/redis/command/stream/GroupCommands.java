@@ -78,7 +78,7 @@ final class GroupCommands {
     void createConsumer(CommandCall call) {
         CommandRequest request = call.request();
         byte[] name = StreamArguments.name(request, 4);
-        long now = streams.nowMillis();
+        long now = streams.nowMillis(call);
         changeExisting(
                 call, stream -> groupOfSubcommand(stream, request).createConsumer(name, now) ? Reply.ONE : Reply.ZERO);
     }

@@ -48,7 +48,7 @@ final class InfoCommands {
     }
 
     void consumers(CommandCall call) {
-        long now = streams.nowMillis();
+        long now = streams.nowMillis(call);
         readExisting(call, stream -> {
             ConsumerGroup group = StreamAccessor.groupOfSubcommand(stream, call.request());
             return array(group.consumers(), consumer -> summary(group, consumer, now));
@@ -66,11 +66,12 @@ final class InfoCommands {
 
     void stream(CommandCall call) {
         readExisting(call, stream -> {
+            Reply blocks = Reply.number(Math.ceilDiv(stream.length(), TrimOptions.BLOCK_ENTRIES));
             List<Map.Entry<Reply, Reply>> fields = new ArrayList<>(List.of(
                     pair("length", Reply.number(stream.length())),
                     // Murmur has no radix tree, but clients expect these fields.
-                    pair("radix-tree-keys", Reply.ZERO),
-                    pair("radix-tree-nodes", Reply.ZERO),
+                    pair("radix-tree-keys", blocks),
+                    pair("radix-tree-nodes", blocks),
                     pair("last-generated-id", id(stream.lastId())),
                     pair("max-deleted-entry-id", id(stream.history().maxDeletedId())),
                     pair("entries-added", Reply.number(stream.history().entriesAdded())),

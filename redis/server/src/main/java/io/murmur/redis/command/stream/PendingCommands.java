@@ -74,7 +74,7 @@ final class PendingCommands {
         StreamId first = StreamArguments.rangeStart(request, start);
         StreamId last = StreamArguments.rangeEnd(request, start + 1);
         byte[] consumer = request.size() > start + 3 ? request.argument(start + 3) : null;
-        long now = streams.nowMillis();
+        long now = streams.nowMillis(call);
         streams.read(call, 1, stream -> {
             Iterator<PendingEntry> pending =
                     StreamAccessor.group(stream, request).pending(first, last, consumer);

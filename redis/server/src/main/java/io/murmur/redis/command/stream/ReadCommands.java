@@ -103,7 +103,7 @@ final class ReadCommands {
 
         @Override
         protected void poll(CommandCall attempt) {
-            long now = streams.nowMillis();
+            long now = streams.nowMillis(attempt);
             keyspace.readAll(attempt, arguments.keys(), cells -> replyIfIdle(attempt, cells, now), idleReply -> {
                 if (idleReply.isPresent()) {
                     attempt.reply(idleReply.get());

@@ -11,6 +11,7 @@ import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.StagingArea;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -26,9 +27,10 @@ final class StreamAccessor {
         this.streams = new CollectionAccessor<>(keyspace, EntryStream::of);
     }
 
-    /** Returns the Unix time in milliseconds, for IDs and delivery times. */
-    long nowMillis() {
-        return keyspace.wallMillis() - keyspace.leadMillis();
+    /** Returns the Unix time in milliseconds, for IDs and delivery times. It is constant in a transaction or script. */
+    long nowMillis(CommandCall call) {
+        StagingArea staged = call.stagingArea();
+        return (staged == null ? keyspace.wallMillis() : staged.startMillis()) - keyspace.leadMillis();
     }
 
     /** Decodes a cell within a function of the keyspace. */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class TrimOptions {
 
     /** Approximate trimming removes blocks of this many entries, as Redis does by default with small entries. */
-    private static final int BLOCK_ENTRIES = 100;
+    static final int BLOCK_ENTRIES = 100;
 
     private static final long DEFAULT_LIMIT = 100L * BLOCK_ENTRIES;
 

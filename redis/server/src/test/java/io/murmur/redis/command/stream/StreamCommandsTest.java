@@ -109,6 +109,22 @@ class StreamCommandsTest {
     }
 
     @Test
+    void transactionReadsCopiesAndCommitsItsNewPages() {
+        commands.execute("MULTI");
+        fill(200);
+        commands.execute("XDEL s 50");
+        commands.execute("COPY s copy");
+        commands.execute("RENAME s renamed");
+        commands.execute("XRANGE renamed - +");
+        String replies = commands.execute("EXEC");
+
+        String entries = commands.execute("XRANGE renamed - +");
+        assertThat(entries.split("-0", -1)).hasSize(200);
+        assertThat(replies).endsWith(entries + "]");
+        assertThat(commands.execute("XRANGE copy - +")).isEqualTo(entries);
+    }
+
+    @Test
     void rejectsOversizedEntriesAndNames() {
         String half = "x".repeat(CommandLine.MAX_BYTES / 2);
         assertThat(commands.execute("XADD s * a " + half + " b " + half)).contains("entry exceeds");

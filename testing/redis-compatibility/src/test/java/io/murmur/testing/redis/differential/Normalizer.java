@@ -49,7 +49,7 @@ final class Normalizer {
                         : reply.withItems(reply.items().stream()
                                 .map(Normalizer::pendingRow)
                                 .toList());
-            case "XINFO" -> streamInfo(reply);
+            case "XINFO" -> streamInfo(reply, command.size() != request.size());
             case "DUMP" -> map(reply, "$", this::decode);
             default -> reply;
         };
@@ -66,9 +66,11 @@ final class Normalizer {
         return millis.equals("-1") ? millis : Math.round(Long.parseLong(millis) / DAY_MILLIS) + " days";
     }
 
-    /** Rounds times, sorts maps, and removes the fields that describe internals or that only Redis 8 has. */
-    private Resp streamInfo(Resp reply) {
-        List<Resp> items = reply.items().stream().map(this::streamInfo).toList();
+    /** Rounds times, sorts the maps that passed through Lua, and removes the fields that describe internals or that only Redis 8 has. */
+    private Resp streamInfo(Resp reply, boolean isFromScript) {
+        List<Resp> items = reply.items().stream()
+                .map(item -> streamInfo(item, isFromScript))
+                .toList();
         if (items.isEmpty()) {
             return map(reply, ":", text -> text.length() == 13 ? time(Long.parseLong(text), 1) : text);
         }
@@ -86,7 +88,7 @@ final class Normalizer {
                                 : items.get(i + 1));
             }
         }
-        return reply.withItems(reply.type() == '%' ? sorted(fields, 2) : fields);
+        return reply.withItems(isFromScript ? sorted(fields, 2) : fields);
     }
 
     /** The number of digits that ZSCAN prints in Redis depends on the encoding of the sorted set. */
