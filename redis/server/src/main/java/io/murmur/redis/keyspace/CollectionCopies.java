@@ -33,8 +33,11 @@ final class CollectionCopies {
     private static final long MAX_INLINE_BYTES = 2 << 20;
     private static final int BATCH_PAGES = 256;
 
-    /** How long the source's pages are kept after each batch, even if the source changes. */
+    /** How long the source's pages are kept after each renewal of the lease, even if the source changes. */
     private static final Duration RETENTION = Duration.ofMinutes(1);
+
+    /** A shorter copy relies on the grace period. With a lease, frequent copies would keep the source's garbage forever. */
+    private static final Duration RETAIN_INTERVAL = Duration.ofSeconds(5);
 
     private record Copy(CollectionId source, Key target) {}
 
@@ -88,6 +91,7 @@ final class CollectionCopies {
         private final Runnable callback;
         private final List<PageName> batch = new ArrayList<>();
         private final Set<PageName> copied = new HashSet<>();
+        private long retainedNanos = System.nanoTime();
 
         Upload(CommandCall call, Key source, Copy copy, CollectionId id, PageWalk walk, Runnable callback) {
             this.call = call;
@@ -104,7 +108,10 @@ final class CollectionCopies {
             batch.addAll(walk.next(BATCH_PAGES - batch.size()));
             if (batch.isEmpty()) {
                 callback.run();
+            } else if (System.nanoTime() - retainedNanos < RETAIN_INTERVAL.toNanos()) {
+                read();
             } else {
+                retainedNanos = System.nanoTime();
                 operation.retain(
                         source,
                         call.levels().atomic(),
