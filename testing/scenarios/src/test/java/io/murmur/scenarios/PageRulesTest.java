@@ -9,9 +9,12 @@ import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
 import io.murmur.datatypes.store.OwnerRecord;
 import io.murmur.datatypes.store.PageCounter;
+import io.murmur.datatypes.store.PageKeys;
 import io.murmur.datatypes.store.RootSteps;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.MemoryPages;
+import io.murmur.datatypes.tree.MissingPages;
+import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.model.CacheSettings;
@@ -26,6 +29,7 @@ import io.murmur.protocol.Message;
 import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.register.RegisterAction;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -187,6 +191,46 @@ class PageRulesTest {
                 .forEach(index -> cluster.apply(writer, key("{a}" + index), new RegisterAction.Delete(false)));
         cluster.run(60);
         assertThat(cluster.audit()).isEmpty();
+    }
+
+    @Test
+    void busyCollectionsDoNotKeepOthersFromBeingSwept() {
+        start(Mutant.NONE);
+        Runnable changeOthers =
+                () -> IntStream.range(0, 9).forEach(index -> cluster.append(writer, key("{a}" + index), 8));
+        changeOthers.run();
+        cluster.append(writer, A, 30);
+        Key owner = PageKeys.owner(
+                A.cache(), StoredRoot.of(cluster.root(writer, A).value()).id());
+        cluster.run(1);
+        cluster.apply(writer, A, new RegisterAction.Delete(false));
+        assertThat(cluster.pages()).containsKey(owner);
+
+        for (int second = 0; second < 60 && cluster.pages().containsKey(owner); second++) {
+            changeOthers.run();
+            cluster.run(1);
+        }
+
+        assertThat(cluster.pages().get(owner)).isNull();
+    }
+
+    @Test
+    void changeRunsOncePerFetch() {
+        startWithList(Mutant.NONE);
+        // The loss makes Paxos repeat its round.
+        cluster.drop((to, message) -> message instanceof PeerRequest.ReadDigest);
+        List<List<PageName>> requested = new ArrayList<>();
+
+        resultOf(cluster.edit(reader, A, list -> {
+            try {
+                list.remove(0, 29);
+            } catch (MissingPages missing) {
+                requested.add(missing.names());
+                throw missing;
+            }
+        }));
+
+        assertThat(requested).isNotEmpty().doesNotHaveDuplicates();
     }
 
     @Test

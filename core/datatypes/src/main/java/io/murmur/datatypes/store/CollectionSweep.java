@@ -47,11 +47,12 @@ final class CollectionSweep {
     /** Pages below this number are not scanned again, unless one arrives late. */
     private long scannedNumber;
 
+    private long sweptBytes = Long.MAX_VALUE;
     private boolean hasLatePage;
     private boolean isWrittenDuringRound;
 
     /** Describes the root of a collection that has no garbage. */
-    record Clean(Key key, Version lastChange, long expiresAtMillis, long totalBytes) {}
+    record Clean(Key key, Version lastChange, long expiresAtMillis) {}
 
     CollectionSweep(PageStore store, Storage storage, Key ownerKey, CollectionId id) {
         this.store = store;
@@ -72,6 +73,11 @@ final class CollectionSweep {
     @Nullable
     Clean clean() {
         return isWrittenDuringRound ? null : clean;
+    }
+
+    /** Returns whether the last round has deleted the known garbage of a live collection smaller than {@code bytes}. */
+    boolean isSweptAndSmallerThan(long bytes) {
+        return sweptBytes < bytes;
     }
 
     /** Returns whether nothing is left of the collection. */
@@ -95,6 +101,7 @@ final class CollectionSweep {
     private CompletableFuture<Void> sweep() {
         clean = null;
         isDeleted = false;
+        sweptBytes = Long.MAX_VALUE;
         isWrittenDuringRound = false;
         return read(ownerKey, false)
                 .thenCompose(cell -> cell.isPresent()
@@ -145,6 +152,9 @@ final class CollectionSweep {
                 before == null || hasLatePage ? Reachability.of(root, reader) : before.advanceTo(root, reader);
         return marking.thenCompose(now -> deleteGarbage(before, now).thenCompose(done -> {
             previous = now;
+            if (before != null) {
+                sweptBytes = root.totalBytes();
+            }
             if (now.firstNumber() == 0) {
                 scannedNumber = 0;
                 hasLatePage = false;
@@ -176,7 +186,7 @@ final class CollectionSweep {
                             .step(key, LEVEL, new RootSteps.SkipNumbers(names.getLast()))
                             .thenRun(() -> {});
                 })
-                .thenRun(() -> clean = new Clean(key, cell.lastChange(), cell.expiresAtMillis(), root.totalBytes()));
+                .thenRun(() -> clean = new Clean(key, cell.lastChange(), cell.expiresAtMillis()));
     }
 
     /** Runs an action on batches of the local replica's pages whose numbers are in {@code [from, to)}. */

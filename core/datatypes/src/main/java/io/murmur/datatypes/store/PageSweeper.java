@@ -42,6 +42,9 @@ public final class PageSweeper implements CellObserver {
 
     private static final int MIN_TRACKED = 8;
 
+    /** Reserves part of the memory for the census, because no write announces a deleted collection. */
+    private static final int CENSUS_RESERVE_DIVISOR = 8;
+
     /** Collections of this size are the last to be left to the census, because their first round is expensive. */
     private static final long LARGE_BYTES = 1 << 20;
 
@@ -134,13 +137,13 @@ public final class PageSweeper implements CellObserver {
             return false;
         }
         int before = trackedCount;
-        track(key);
+        track(key, maxTracked);
         censusBudget -= trackedCount - before;
         return true;
     }
 
     /** Returns the collection of a page or an owner record, or null if this shard cannot sweep it now. */
-    private @Nullable Tracked track(Key key) {
+    private @Nullable Tracked track(Key key, long limit) {
         CollectionId id = PageKeys.collectionOf(key);
         Map<Key, Tracked> collections = id == null ? null : partitions.get(partitionOf(key));
         if (id == null || collections == null) {
@@ -148,7 +151,7 @@ public final class PageSweeper implements CellObserver {
         }
         Key ownerKey = PageKeys.owner(key.cache(), id);
         Tracked tracked = collections.get(ownerKey);
-        if (tracked == null && trackedCount >= maxTracked) {
+        if (tracked == null && trackedCount >= limit) {
             census.add(partitionOf(key));
         } else if (tracked == null) {
             tracked = new Tracked(collections, ownerKey, id);
@@ -169,7 +172,9 @@ public final class PageSweeper implements CellObserver {
 
     @Override
     public void overwritten(Key key, Cell written, boolean isVisible) {
-        Tracked tracked = written instanceof Cell.Live && !partitions.isEmpty() ? track(key) : null;
+        Tracked tracked = written instanceof Cell.Live && !partitions.isEmpty()
+                ? track(key, maxTracked - maxTracked / CENSUS_RESERVE_DIVISOR)
+                : null;
         if (tracked != null) {
             tracked.sweep.onWrite(PageKeys.nameOf(key));
             tracked.wake();
@@ -254,13 +259,19 @@ public final class PageSweeper implements CellObserver {
                 // The census speeds up while there is garbage.
                 censusBudget = (int) Math.min(maxTracked, censusBudget + 2L);
                 forget();
-            } else if (root != null && trackedCount > maxTracked * (root.totalBytes() < LARGE_BYTES ? 0.5 : 0.75)) {
+            } else if (shouldMakeRoom(root != null)) {
                 census.add(partitionOf(ownerKey));
                 forget();
             } else if (root != null && collections.containsKey(ownerKey)) {
                 watch(root);
             }
             startDue();
+        }
+
+        /** Busy collections take turns too. They never become clean, and could keep all others from being swept. */
+        private boolean shouldMakeRoom(boolean isClean) {
+            boolean isSmall = sweep.isSweptAndSmallerThan(LARGE_BYTES);
+            return (isClean || isSmall) && trackedCount > maxTracked * (isClean && isSmall ? 0.5 : 0.75);
         }
 
         /** Waits for a local write of the root. Also polls, because a renamed root may be on another shard or node. */

@@ -16,6 +16,7 @@ import io.murmur.model.TagGeneration;
 import io.murmur.model.TypedValue;
 import io.murmur.protocol.Failure;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -214,6 +215,12 @@ abstract class PagedChange<R> implements Consumer<CasOutcome<Object>> {
         private final Key key;
         private final ChangeFunction<Object> function;
 
+        /** Paxos may apply a function several times to one value. A run that was postponed would get no further. */
+        private @Nullable PostponedRun postponed;
+
+        @SuppressWarnings("ArrayRecordComponent")
+        private record PostponedRun(byte[] input, Step<Object> step) {}
+
         SingleKey(Key key, ChangeFunction<Object> function) {
             this.key = key;
             this.function = function;
@@ -221,6 +228,11 @@ abstract class PagedChange<R> implements Consumer<CasOutcome<Object>> {
 
         @Override
         public Step<Object> applyToCell(Cell current, long wallMillis) {
+            if (postponed != null
+                    && current instanceof Cell.Live live
+                    && Arrays.equals(live.value(), postponed.input())) {
+                return postponed.step();
+            }
             startRun();
             try {
                 Step<Object> step = function.applyToCell(current, wallMillis);
@@ -233,7 +245,11 @@ abstract class PagedChange<R> implements Consumer<CasOutcome<Object>> {
                 byte[] value = admission().admit(new Placed(key, root), put.value(), current, previous, unflushed);
                 return new Step.Put<>(value, put.expiresAtMillis(), new WithPages(put.result(), unflushed));
             } catch (RuntimeException e) {
-                return new Step.Keep<>(postpone(e));
+                Step<Object> step = new Step.Keep<>(postpone(e));
+                if (current instanceof Cell.Live live) {
+                    postponed = new PostponedRun(live.value(), step);
+                }
+                return step;
             }
         }
 

@@ -23,7 +23,7 @@ final class Reachability {
     private final long firstNumber;
 
     /** The reachable pages from {@link #firstNumber} on. */
-    private final Set<PageName> marked = new HashSet<>();
+    private final PageMarks marked = new PageMarks();
 
     private final List<PageName> replaced = new ArrayList<>();
 
@@ -52,9 +52,11 @@ final class Reachability {
         Reachability next = new Reachability(later, root.nextPageNumber());
         Set<PageName> shared = new HashSet<>();
         Predicate<PageName> mark = name -> {
-            boolean isNew = name.number() >= next.firstNumber;
-            (isNew ? next.marked : shared).add(name);
-            return isNew;
+            if (name.number() >= next.firstNumber) {
+                return next.marked.add(name);
+            }
+            shared.add(name);
+            return false;
         };
         return walk(later, reader, mark)
                 .thenCompose(done -> walk(root, reader, name -> !shared.remove(name) && next.replaced.add(name)))
