@@ -73,7 +73,7 @@ final class Balancer {
             flush(child);
         }
         child.markBalanced();
-        Node node = child.dirtyNode();
+        TreeNode node = child.dirtyNode();
         if (node == null) {
             return index;
         }

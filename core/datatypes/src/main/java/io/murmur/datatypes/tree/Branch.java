@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /** A node that contains non-empty subtrees. They have equal heights, except in the {@link TopLevel}. */
-final class Branch implements Node {
+final class Branch implements TreeNode {
 
     private final int height;
     private final List<Subtree> children;
@@ -153,7 +153,7 @@ final class Branch implements Node {
     }
 
     @Override
-    public void merge(Node next, byte[] separator) {
+    public void merge(TreeNode next, byte[] separator) {
         Branch sibling = (Branch) next;
         sibling.setFirstSeparator(separator);
         children.addAll(sibling.children);

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /** A node that contains elements. */
-final class Leaf implements Node {
+final class Leaf implements TreeNode {
 
     private final List<Element> elements;
     private boolean hasShrunk;
@@ -97,7 +97,7 @@ final class Leaf implements Node {
     }
 
     @Override
-    public void merge(Node next, byte[] separator) {
+    public void merge(TreeNode next, byte[] separator) {
         elements.addAll(((Leaf) next).elements);
     }
 

@@ -28,7 +28,7 @@ public record Page(PageName name, byte[] content) {
             return List.of();
         }
         PageReader in = new PageReader(name.collection(), content, 0, content.length);
-        in.readAll(Node::read);
+        in.readAll(TreeNode::read);
         return in.references();
     }
 
@@ -37,9 +37,9 @@ public record Page(PageName name, byte[] content) {
         return content[0] == LEAF ? new WireReader(content, 1, content.length).readVarint() : 0;
     }
 
-    Node node() {
+    TreeNode node() {
         verify();
-        return new PageReader(name.collection(), content, 0, content.length).readAll(Node::read);
+        return new PageReader(name.collection(), content, 0, content.length).readAll(TreeNode::read);
     }
 
     byte[] value() {

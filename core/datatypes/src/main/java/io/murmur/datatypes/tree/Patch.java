@@ -148,7 +148,7 @@ final class Patch {
     }
 
     /** Applies the changes to the stored node. Removals come first, so that the keys are in order at each insertion. */
-    void applyTo(Node node) {
+    void applyTo(TreeNode node) {
         long end = storedCount;
         for (Piece piece : pieces.reversed()) {
             if (piece instanceof Slice slice) {

@@ -32,12 +32,12 @@ final class Subtree {
     private @Nullable Stored stored;
 
     /** The current content, or null if the subtree has not been opened. */
-    private @Nullable Node node;
+    private @Nullable TreeNode node;
 
     private boolean isBalanced;
 
     /** Creates a dirty subtree. */
-    Subtree(byte[] separator, Node node) {
+    Subtree(byte[] separator, TreeNode node) {
         this.separator = separator;
         this.node = node;
         this.height = node.height();
@@ -109,10 +109,10 @@ final class Subtree {
     }
 
     /** Returns the current content, or throws {@link MissingPages}. */
-    Node open(PageTable pages) {
+    TreeNode open(PageTable pages) {
         if (node == null) {
             Stored source = Objects.requireNonNull(stored);
-            Node decoded = pages.get(source.page()).node();
+            TreeNode decoded = pages.get(source.page()).node();
             if (decoded.height() != height || decoded.count() != source.patch().storedCount()) {
                 throw new DamagedCollectionException(source.page() + " does not match its parent");
             }
@@ -134,8 +134,8 @@ final class Subtree {
     }
 
     /** Detaches the subtree from its page, and returns its content. */
-    Node makeDirty(PageTable pages) {
-        Node content = open(pages);
+    TreeNode makeDirty(PageTable pages) {
+        TreeNode content = open(pages);
         stored = null;
         isBalanced = false;
         return content;
@@ -143,7 +143,7 @@ final class Subtree {
 
     /** Returns the content of a dirty subtree, or null for a stored one. */
     @Nullable
-    Node dirtyNode() {
+    TreeNode dirtyNode() {
         return stored == null ? node : null;
     }
 

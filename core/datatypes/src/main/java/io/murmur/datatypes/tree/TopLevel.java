@@ -26,7 +26,7 @@ final class TopLevel {
     }
 
     /** Returns the content, for reading. */
-    Node node() {
+    TreeNode node() {
         return branch;
     }
 

@@ -9,9 +9,9 @@ import java.util.function.Consumer;
  * A decoded tree node. Ranks are relative to the node, and ranges exclude their end. Changes read no pages, and may
  * leave the node with any size until the {@link Balancer} runs.
  */
-sealed interface Node permits Leaf, Branch {
+sealed interface TreeNode permits Leaf, Branch {
 
-    static Node read(PageReader in) {
+    static TreeNode read(PageReader in) {
         long type = in.readNumber();
         if (type == Page.LEAF) {
             return new Leaf(in.readList(Element::new));
@@ -49,7 +49,7 @@ sealed interface Node permits Leaf, Branch {
     boolean isOverfull(TreeShape shape);
 
     /** Appends the content of the next sibling, which has the given separator. */
-    void merge(Node next, byte[] separator);
+    void merge(TreeNode next, byte[] separator);
 
     /** Distributes the content over nodes that are not overfull. The first gets the given separator. */
     List<Subtree> split(byte[] separator, TreeShape shape);
