@@ -96,6 +96,17 @@ class RespLargeCollectionsTest {
     }
 
     @Test
+    void pipelinedLargeReadsFetchTheirPagesOnWorkers() throws Exception {
+        fill("RPUSH", "list", 600, 2000);
+        for (int index = 590; index < 600; index++) {
+            client.send("LPOS", "list", element(index, 2000));
+        }
+        for (int index = 590; index < 600; index++) {
+            assertThat(client.receive()).isEqualTo(Integer.toString(index));
+        }
+    }
+
+    @Test
     void scriptThatNeedsManyPagesTakesEffectOnce() throws Exception {
         fill("RPUSH", "list", 2000, 600);
         String script = """

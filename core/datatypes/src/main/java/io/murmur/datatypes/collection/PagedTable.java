@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,6 +39,10 @@ final class PagedTable<P> implements TableLayout<P> {
     private final ElementCodec<P> codec;
     private final long nowMillis;
     private final List<BinaryString> overwrittenExpired = new ArrayList<>();
+
+    /** The results of {@link #get}. A request may repeat a name, which must not copy a large value each time. */
+    private final Map<BinaryString, P> found = new HashMap<>();
+
     private long changeCount;
 
     PagedTable(Root root, ElementCodec<P> codec, long nowMillis) {
@@ -112,6 +117,10 @@ final class PagedTable<P> implements TableLayout<P> {
 
     @Override
     public @Nullable P get(BinaryString name) {
+        return found.computeIfAbsent(name, this::read);
+    }
+
+    private @Nullable P read(BinaryString name) {
         byte[] key = NameKey.of(name);
         byte[] value = persistent.get(key);
         if (value != null) {
@@ -230,6 +239,7 @@ final class PagedTable<P> implements TableLayout<P> {
     @Override
     public boolean put(BinaryString name, P element) {
         changeCount++;
+        found.replace(name, element);
         byte[] key = NameKey.of(name);
         boolean existed = removeExpiring(name, key);
         if (codec.expiry(element) == Cell.NEVER) {
@@ -245,6 +255,7 @@ final class PagedTable<P> implements TableLayout<P> {
     @Override
     public boolean remove(BinaryString name) {
         changeCount++;
+        found.remove(name);
         byte[] key = NameKey.of(name);
         return persistent.remove(key) || removeExpiring(name, key);
     }

@@ -107,6 +107,11 @@ public final class ConsumerGroup {
         return stream.lastId().isAfter(lastDelivered) && stream.newestId().isAfter(lastDelivered);
     }
 
+    /** Returns the exact number of entries after {@link #lastDelivered}. */
+    public long undeliveredCount() {
+        return stream.lastId().isAfter(lastDelivered) ? stream.length() - stream.countBefore(lastDelivered.next()) : 0;
+    }
+
     /**
      * Delivers the next entries to a consumer, which is created if necessary.
      *

@@ -13,12 +13,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies a function to cells that have been read, and fetches pages until it completes. The function sees a snapshot,
- * because pages are immutable. It moves to a worker thread if it uses many pages.
+ * because pages are immutable. If it uses many pages, it moves to a worker thread and waits for them there. The number
+ * of workers thus limits how many large reads occupy memory concurrently.
  *
  * @param <T> the type that holds the cells
  * @param <R> the result type
  */
 final class PagedRead<T extends @Nullable Object, R> {
+
+    /** Maximum number of pages in one fetch of a read that stays on the event loop. */
+    private static final int MAX_FETCH_ON_LOOP = 128;
 
     /** Reads the cells at the read level of a command. */
     interface Source<T extends @Nullable Object> {
@@ -49,41 +53,59 @@ final class PagedRead<T extends @Nullable Object, R> {
 
     private void runOnLoop(T cells) {
         call.usePages(new EventLoopPages(operation));
-        attempt(cells, this::runOnLoop).run();
-    }
-
-    private void runOnWorker(T cells) {
-        call.usePages(operation::pages);
-        CommandWorkerPool.submit(call, () -> attempt(cells, this::runOnWorker), Runnable::run);
-    }
-
-    /** Runs the function, and returns the next step for the event loop. */
-    private Runnable attempt(T cells, Consumer<T> rerun) {
+        R result;
         try {
-            R result = reader.apply(cells);
-            return () -> callback.accept(result);
+            result = reader.apply(cells);
         } catch (StagedKeyspace.WorkerNeeded e) {
-            return () -> runOnWorker(cells);
+            moveToWorker(cells);
+            return;
         } catch (MissingPages missing) {
-            return () -> fetch(missing, cells, rerun);
+            fetch(missing, cells);
+            return;
         }
+        callback.accept(result);
     }
 
-    private void fetch(MissingPages missing, T cells, Consumer<T> rerun) {
+    private void fetch(MissingPages missing, T cells) {
+        if (missing.names().size() > MAX_FETCH_ON_LOOP) {
+            moveToWorker(cells);
+            return;
+        }
         operation.fetch(
                 missing,
                 keyspace.fetchDeadline(),
-                failure -> call.runStep(() -> {
-                    if (failure == null) {
-                        rerun.accept(cells);
-                    } else if (failure instanceof Failure.StorageFailed && !hasReread) {
-                        // A lagging replica may have returned a root whose pages have been deleted since.
-                        hasReread = true;
-                        operation.unpin();
-                        source.read(call.child(call.cache(), new Levels(Level.QUORUM, null, null), call::reply), rerun);
-                    } else {
-                        ClusterKeyspace.fail(call, failure);
-                    }
-                }));
+                failure -> call.runStep(failure == null ? () -> runOnLoop(cells) : () -> onFetchFailed(failure)));
+    }
+
+    private void moveToWorker(T cells) {
+        operation.unpin();
+        call.usePages(operation::pages);
+        CommandWorkerPool.submit(call, () -> runOnWorker(cells), Runnable::run);
+    }
+
+    /** Runs the function until it has all its pages, and returns the next step for the event loop. */
+    private Runnable runOnWorker(T cells) {
+        while (true) {
+            try {
+                R result = reader.apply(cells);
+                return () -> callback.accept(result);
+            } catch (MissingPages missing) {
+                Failure failure = keyspace.awaitPages(call, operation, missing);
+                if (failure != null) {
+                    return () -> onFetchFailed(failure);
+                }
+            }
+        }
+    }
+
+    private void onFetchFailed(Failure failure) {
+        if (failure instanceof Failure.StorageFailed && !hasReread) {
+            // A lagging replica may have returned a root whose pages have been deleted since.
+            hasReread = true;
+            operation.unpin();
+            source.read(call.child(call.cache(), new Levels(Level.QUORUM, null, null), call::reply), this::runOnLoop);
+        } else {
+            ClusterKeyspace.fail(call, failure);
+        }
     }
 }

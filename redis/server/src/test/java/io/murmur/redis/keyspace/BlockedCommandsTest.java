@@ -2,11 +2,26 @@ package io.murmur.redis.keyspace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.model.Key;
+import io.murmur.redis.command.data.CommandLine;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class BlockedCommandsTest {
+
+    @Test
+    void consumerDoesNotQueueIfStreamHasEntriesForAllWaiters() {
+        CommandLine redis = new CommandLine();
+        redis.execute("XGROUP CREATE s g 0 MKSTREAM");
+        redis.execute("XGROUP CREATECONSUMER s g late");
+        redis.waiters.add(new BinaryString(new byte[] {'g'}), List.of(new Key("test", new byte[] {'s'})), () -> {}, 1);
+        redis.execute("XADD s 1 f v");
+        redis.execute("XADD s 2 f v");
+
+        assertThat(redis.execute("XREADGROUP GROUP g late COUNT 1 BLOCK 1000 STREAMS s >"))
+                .contains("1-0");
+    }
 
     @Test
     void newCommandSkipsTheQueueOnlyIfAllWaitersCanBeServed() {

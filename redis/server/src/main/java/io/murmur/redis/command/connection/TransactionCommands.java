@@ -13,6 +13,7 @@ import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.StagedKeyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.Reply;
+import io.murmur.redis.resp.ReplyWriter;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
@@ -40,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  * transactions. Before cluster version 3, each slot and database also has its own transaction.
  */
 public final class TransactionCommands implements CommandGroup {
+
+    /** A transaction is aborted if its replies occupy more memory than this before its last command. */
+    private static final long MAX_REPLY_BYTES = 2 * Keyspace.MAX_VALUE_BYTES;
 
     /** The commands without keys that affect, or are affected by, commands with keys. */
     private static final Pattern BARRIERS = Pattern.compile(
@@ -335,9 +339,17 @@ public final class TransactionCommands implements CommandGroup {
             if (!isUnchanged) {
                 return Optional.empty();
             }
-            return Optional.of(commands.stream()
-                    .map(command -> command.runOn(staged, session, false))
-                    .toList());
+            List<Reply> replies = new ArrayList<>(commands.size());
+            long bytes = 0;
+            for (ResolvedCommand command : commands) {
+                if (bytes > MAX_REPLY_BYTES) {
+                    throw new CommandException("ERR the replies of the transaction exceed " + (MAX_REPLY_BYTES >> 20)
+                            + " MiB; it had no effect, so split it into smaller steps");
+                }
+                replies.add(command.runOn(staged, session, false));
+                bytes += ReplyWriter.bytesOf(replies.getLast());
+            }
+            return Optional.of(replies);
         }
     }
 }

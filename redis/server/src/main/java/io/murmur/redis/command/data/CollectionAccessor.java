@@ -2,6 +2,7 @@ package io.murmur.redis.command.data;
 
 import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.ChangeFunction.Step;
+import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.FieldChange;
 import io.murmur.datatypes.collection.StoredCollection;
 import io.murmur.datatypes.collection.WrongTypeException;
@@ -13,10 +14,13 @@ import io.murmur.redis.pubsub.ReplyWithFieldChanges;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.CommandCall;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,13 +62,19 @@ public final class CollectionAccessor<C extends StoredCollection> {
                 call,
                 keys,
                 found -> {
-                    List<C> all = new ArrayList<>();
-                    for (int i = 0; i < keys.size(); i++) {
-                        all.add(decode(found.get(i), keyspace.wallMillis(), keyspace.pages(call, keys.get(i))));
-                    }
-                    return toReply.apply(all);
+                    long now = keyspace.wallMillis();
+                    return toReply.apply(decodeDistinct(
+                            keys, i -> decode(found.get(i), now, keyspace.pages(call, keys.get(i)))));
                 },
                 call::reply);
+    }
+
+    /** Returns a collection for each key. Repeated keys share one, because it retains the pages that it has decoded. */
+    private List<C> decodeDistinct(List<byte[]> keys, IntFunction<C> decodeAt) {
+        Map<BinaryString, C> byKey = new HashMap<>();
+        return IntStream.range(0, keys.size())
+                .mapToObj(i -> byKey.computeIfAbsent(new BinaryString(keys.get(i)), key -> decodeAt.apply(i)))
+                .toList();
     }
 
     private C decode(Cell.@Nullable Live cell, long nowMillis, PageContext pages) {
@@ -138,6 +148,11 @@ public final class CollectionAccessor<C extends StoredCollection> {
         Cell.@Nullable Live[] found = {null};
         staged.get(call, key, cell -> found[0] = cell);
         return decode(found[0], staged.wallMillis(), staged.pages(call, key));
+    }
+
+    /** Reads several keys within a transaction. The collections must not be modified. */
+    List<C> readAllStaged(StagedKeyspace staged, CommandCall call, List<byte[]> keys) {
+        return decodeDistinct(keys, i -> readStaged(staged, call, keys.get(i)));
     }
 
     /** Writes a collection back to its key within a transaction, if it has changed. The key keeps its expiry. */

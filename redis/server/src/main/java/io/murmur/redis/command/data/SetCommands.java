@@ -251,9 +251,7 @@ public final class SetCommands implements CommandGroup {
                 call,
                 keys,
                 staged -> {
-                    List<MemberSet> sources = keys.subList(1, keys.size()).stream()
-                            .map(key -> sets.readStaged(staged, call, key))
-                            .toList();
+                    List<MemberSet> sources = sets.readAllStaged(staged, call, keys.subList(1, keys.size()));
                     MemberSet result = MemberSet.empty(staged.pages(call, keys.get(0)));
                     Collection<BinaryString> members = operation.members(sources);
                     sources.forEach(source -> source.prefetchNames(members));

@@ -205,7 +205,7 @@ public final class SortCommands implements CommandGroup {
                         callback));
     }
 
-    /** The value of a pattern for one element, which is extracted later from a cell of the given size. */
+    /** The value of a pattern for one element, and the size of the cell or field that it comes from. */
     private record Lookup(long bytes, Supplier<byte @Nullable []> value) {}
 
     /** Prepares the lookups. Those in paged hashes run now, so that all missing pages are requested together. */
@@ -216,12 +216,18 @@ public final class SortCommands implements CommandGroup {
             Iterator<Cell.@Nullable Live> found) {
         List<Lookup> lookups = new ArrayList<>();
         List<PageName> missing = new ArrayList<>();
+        long bytes = 0;
         for (BinaryString element : elements) {
             for (SortPattern pattern : patterns) {
                 try {
                     lookups.add(lookup(call, pattern, element, pattern.hasKey(element) ? found.next() : null));
+                    bytes += lookups.getLast().bytes;
                 } catch (MissingPages e) {
                     missing.addAll(e.names());
+                }
+                if (bytes > Keyspace.MAX_VALUE_BYTES) {
+                    throw new CommandException("ERR the values of the BY or GET patterns exceed "
+                            + Keyspace.MAX_VALUE_BYTES + " bytes in total; sort a shorter list or use LIMIT");
                 }
             }
         }
@@ -241,7 +247,7 @@ public final class SortCommands implements CommandGroup {
             return new Lookup(cell.value().length, () -> pattern.value(cell, now, pages));
         }
         byte[] value = pattern.value(cell, now, pages);
-        return new Lookup(0, () -> value);
+        return new Lookup(value == null ? 0 : value.length, () -> value);
     }
 
     private static List<byte @Nullable []> values(List<Lookup> lookups) {

@@ -196,10 +196,7 @@ public final class SortedSetAlgebra implements CommandGroup {
                 keys,
                 staged -> {
                     ScoredMembers result = combination.of(
-                            combination.keys.keys().stream()
-                                    .map(key -> sets.readStaged(staged, call, key))
-                                    .toList(),
-                            staged.pages(call, target));
+                            sets.readAllStaged(staged, call, combination.keys.keys()), staged.pages(call, target));
                     sets.replace(staged, call, target, result);
                     return Reply.number(result.size());
                 },

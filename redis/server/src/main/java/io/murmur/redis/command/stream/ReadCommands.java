@@ -123,7 +123,8 @@ final class ReadCommands {
                 EntryStream copy = streams.decode(attempt, arguments.key(index), cells.get(index));
                 ConsumerGroup group = group(copy, index);
                 if (isForNewEntries(index)) {
-                    isIdle &= !group.hasUndelivered() || !mayTake(index, 1);
+                    long batches = Math.ceilDiv(group.undeliveredCount(), arguments.limit());
+                    isIdle &= batches == 0 || !mayTake(index, batches);
                 } else {
                     isIdle &= group.pendingCount(consumer) == 0;
                     results.add(arguments.key(index), Reply.EMPTY_ARRAY);

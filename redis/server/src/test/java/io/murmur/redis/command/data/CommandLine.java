@@ -40,6 +40,7 @@ public final class CommandLine {
     public static final int MAX_BYTES = 1 << 20;
 
     public final InMemoryKeyspace keyspace;
+    public final BlockedCommands waiters = new BlockedCommands();
     public BooleanSupplier hasGivenUp = () -> false;
     private final Commands commands;
     private final ClientSession session;
@@ -68,8 +69,8 @@ public final class CommandLine {
         Keyspace keys = new CallKeyspace(keyspace, databases);
         List<CommandGroup> groups =
                 new ArrayList<>(List.of(new TransactionCommands(keys), ScriptCommands.withoutLibraryCache(keys)));
-        groups.addAll(DataCommands.of(keys, databases, MAX_BYTES, new BlockedCommands(), key -> -1, new Random(3)));
-        groups.add(new StreamCommands(keys, new BlockedCommands(), MAX_BYTES));
+        groups.addAll(DataCommands.of(keys, databases, MAX_BYTES, waiters, key -> -1, new Random(3)));
+        groups.add(new StreamCommands(keys, waiters, MAX_BYTES));
         commands = new Commands(groups);
         session = new ClientSession(1, new DefaultEventLoop(), cache, new StubConnection() {
             @Override
