@@ -1,7 +1,6 @@
 package io.murmur.node.backup;
 
 import io.murmur.client.MurmurClient;
-import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.StoredRoot;
@@ -9,19 +8,15 @@ import io.murmur.model.Key;
 import io.murmur.node.transfer.TransferClient;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 
 /**
- * Downloads the pages that collections have gained since their previous download. Page numbers only grow, and a page's
- * number exceeds those of its children, so one number per collection separates old subtrees from new ones. Not
- * thread-safe. All methods block.
+ * Downloads the pages that collections have gained since their previous download. Not thread-safe. All methods block.
  */
 final class PageDownloader {
 
-    /** A collection that is forgotten is downloaded in full after its next change. */
-    private static final int MAX_COLLECTIONS = 1 << 18;
+    private static final int MAX_RECENT_PAGES = 1 << 16;
 
     /**
      * How often a long download asks the cluster to keep the pages. A short one relies on the grace period of deleted
@@ -31,7 +26,7 @@ final class PageDownloader {
 
     private final MurmurClient client;
     private final Sink sink;
-    private final LinkedHashMap<CollectionId, Long> firstNewNumbers = new LinkedHashMap<>();
+    private final DownloadHistory history = new DownloadHistory(MAX_RECENT_PAGES);
     private long retainedNanos;
 
     /** Receives pages, children before their parents. */
@@ -46,31 +41,27 @@ final class PageDownloader {
 
     /** Forgets all earlier downloads. */
     void reset() {
-        firstNewNumbers.clear();
+        history.clear();
     }
 
     /** Downloads the new pages of a root that are not inline, and returns false if one is missing. */
     boolean download(Key key, StoredRoot root) throws IOException {
         retainedNanos = System.nanoTime();
-        long firstNew = firstNewNumbers.getOrDefault(root.id(), 0L);
-        if (!download(new TransferClient(client, key), root.walk().next(Integer.MAX_VALUE), firstNew)) {
+        if (!download(new TransferClient(client, key), root.walk().next(Integer.MAX_VALUE))) {
             return false;
         }
-        firstNewNumbers.putLast(
+        history.completeBelow(
                 root.id(),
                 root.inlinePages().stream()
                         .mapToLong(page -> page.name().number())
                         .min()
                         .orElse(root.nextPageNumber()));
-        if (firstNewNumbers.size() > MAX_COLLECTIONS) {
-            firstNewNumbers.pollFirstEntry();
-        }
         return true;
     }
 
-    private boolean download(TransferClient source, List<PageName> subtrees, long firstNew) throws IOException {
+    private boolean download(TransferClient source, List<PageName> subtrees) throws IOException {
         LinkedHashSet<PageName> remaining = new LinkedHashSet<>(subtrees);
-        remaining.removeIf(name -> name.number() < firstNew);
+        remaining.removeIf(history::contains);
         int batchSize = TransferClient.MAX_READ_PAGES;
         while (!remaining.isEmpty()) {
             if (System.nanoTime() - retainedNanos > RETAIN_INTERVAL.toNanos()) {
@@ -80,11 +71,12 @@ final class PageDownloader {
             List<Page> pages = source.read(remaining.stream().limit(batchSize).toList());
             List<PageName> children =
                     pages.stream().flatMap(page -> page.references().stream()).toList();
-            if (pages.isEmpty() || !download(source, children, firstNew)) {
+            if (pages.isEmpty() || !download(source, children)) {
                 return false;
             }
             for (Page page : pages) {
                 sink.add(page);
+                history.add(page.name());
                 remaining.remove(page.name());
             }
             batchSize = Math.min(TransferClient.MAX_READ_PAGES, 2 * pages.size());
