@@ -857,18 +857,25 @@ final class MurmurProcess implements SimulatedProcess {
 
     private void serve(NodeId from, PeerRequest request) {
         if (!mutant.intercepts(request, engine.store().shard(0))) {
-            pendingRequests.put(new RequestId(from, request.id()), request);
-            engine.receive(from, mutant.mutatePeerRequest(request, new Rings()));
+            engine.receive(from, admit(from, request));
         }
     }
 
     private void serve(NodeId from, StoreWrites batch) {
         List<PeerRequest.Write> writes = new ArrayList<>();
         for (PeerRequest.Write write : batch.writes()) {
-            pendingRequests.put(new RequestId(from, write.id()), write);
-            writes.add((PeerRequest.Write) mutant.mutatePeerRequest(write, new Rings()));
+            writes.add((PeerRequest.Write) admit(from, write));
         }
         engine.receive(from, new StoreWrites(batch.id(), batch.epoch(), batch.deadlineNanos(), writes));
+    }
+
+    /** Records a request as pending, and applies the mutant to it. */
+    private PeerRequest admit(NodeId from, PeerRequest request) {
+        pendingRequests.put(new RequestId(from, request.id()), request);
+        if (mutant.endsBackupPause(request)) {
+            engine.shardOf(request.key()).quorum().decisionPause().end();
+        }
+        return mutant.mutatePeerRequest(request, new Rings());
     }
 
     private void deliverReport(NodeId from, TrackingMessage.Changes report) {

@@ -999,6 +999,14 @@ enum Mutant {
         }
     },
 
+    /** A replica stores and acknowledges pages while a backup takes its snapshots. */
+    WRITE_PAGES_DURING_BACKUP(Scenario.COLLECTIONS) {
+        @Override
+        boolean endsBackupPause(PeerRequest request) {
+            return request instanceof PeerRequest.Write && PageKeys.nameOf(request.key()) != null;
+        }
+    },
+
     /** A page counts as missing if the nearest replica lacks it. */
     READ_PAGES_AT_ONE(Scenario.COLLECTIONS) {
         @Override
@@ -2353,6 +2361,11 @@ enum Mutant {
     /** Returns the storage that the shard uses, for mutants that need the purge boundary of each slot. */
     Storage mutateStorage(Storage storage, IntToLongFunction purgeBoundaries) {
         return mutateStorage(storage);
+    }
+
+    /** Returns whether a peer's request ends the pause of a backup, instead of waiting for it. */
+    boolean endsBackupPause(PeerRequest request) {
+        return false;
     }
 
     /** Returns whether the mutant has handled a peer's request, so that the replica must not receive it. */

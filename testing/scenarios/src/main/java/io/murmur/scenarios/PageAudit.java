@@ -31,10 +31,10 @@ record PageAudit(World world, List<NodeId> nodes) {
     /** Runs the simulation until no page is missing or orphaned, and returns the violations left at the timeout. */
     List<Violation> await(Duration timeout) {
         long endNanos = world.nowNanos() + timeout.toNanos();
-        List<Violation> violations = check();
+        List<Violation> violations = check(values());
         while (!violations.isEmpty() && world.nowNanos() < endNanos) {
             world.run(POLL_INTERVAL);
-            violations = check();
+            violations = check(values());
         }
         return violations;
     }
@@ -70,8 +70,8 @@ record PageAudit(World world, List<NodeId> nodes) {
         return values;
     }
 
-    private List<Violation> check() {
-        Map<Key, byte[]> values = values();
+    /** Returns the missing and orphaned pages among some values. */
+    static List<Violation> check(Map<Key, byte[]> values) {
         Set<Key> unused = new TreeSet<>(values.keySet());
         unused.removeIf(key -> PageKeys.collectionOf(key) == null);
         List<Violation> violations = new ArrayList<>();

@@ -93,6 +93,7 @@ class MutantsTest {
                 Mutant.HIDE_GUESSED_KEYS,
                 // Killed by PageRulesTest.
                 Mutant.WRITE_PAGES_AT_ONE,
+                Mutant.WRITE_PAGES_DURING_BACKUP,
                 Mutant.READ_PAGES_AT_ONE,
                 Mutant.DROP_UNWRITTEN_PAGES,
                 Mutant.SKIP_OWNER_RECORD,

@@ -27,11 +27,13 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Message;
 import io.murmur.simulation.ClusterScenario;
+import io.murmur.simulation.Violation;
 import io.murmur.simulation.register.RegisterAction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -75,10 +77,14 @@ class PageRulesTest {
     }
 
     private void assertOnlyMutantViolates(String invariant) {
+        assertOnlyMutantViolates(invariant, cluster.audit());
+    }
+
+    private void assertOnlyMutantViolates(String invariant, List<Violation> violations) {
         if (mutant == Mutant.NONE) {
-            assertThat(cluster.audit()).isEmpty();
+            assertThat(violations).isEmpty();
         } else {
-            assertThat(cluster.audit().toString()).contains(invariant);
+            assertThat(violations.toString()).contains(invariant);
         }
     }
 
@@ -103,6 +109,23 @@ class PageRulesTest {
         cluster.release();
         assertOnlyMutantViolates(MISSING);
         assertThat(StoredRoot.of(cluster.root(reader, A).value()).inlinePages()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "WRITE_PAGES_DURING_BACKUP"})
+    void backupOfAMajorityHasAllPagesOfItsNewestRoot(Mutant given) {
+        start(given);
+        cluster.pauseForBackup(sweeper, A);
+        cluster.pauseForBackup(reader, A);
+        Map<Key, byte[]> backup = cluster.snapshot(sweeper);
+        // The node with the later snapshot receives the root, but not its pages.
+        cluster.drop((to, message) -> to.equals(reader) && isPlainWrite(message));
+        cluster.append(writer, A, 30);
+        cluster.run(2);
+        backup.putAll(cluster.snapshot(reader));
+
+        assertThat(backup).containsKey(A);
+        assertOnlyMutantViolates(MISSING, PageAudit.check(backup));
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.murmur.datatypes.store.PageKeys;
 import io.murmur.datatypes.store.PageOperation;
 import io.murmur.datatypes.store.RootSteps;
 import io.murmur.datatypes.tree.PageContext;
+import io.murmur.engine.EngineShard;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
@@ -239,6 +240,19 @@ final class PagedCluster {
 
     CasOutcome<Integer> read(NodeId node, Key key) {
         return read(node, key, root(node, key));
+    }
+
+    /** Starts the pause of a backup on the shard of a key. */
+    void pauseForBackup(NodeId node, Key key) {
+        inProcess(node, (process, callback) -> {
+            EngineShard shard = process.engine().shardOf(key);
+            shard.loop().execute(() -> shard.quorum().decisionPause().start(Duration.ofSeconds(5), () -> callback.accept(true)));
+        });
+    }
+
+    /** Returns the values that one node stores. */
+    Map<Key, byte[]> snapshot(NodeId node) {
+        return new PageAudit(world, List.of(node)).values();
     }
 
     /** Returns the stored pages and owner records. */
