@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MerkleDiff {
 
-    /** Limits the local keys that are compared at once, if the source lacks a long run of them. */
+    /** Limits the local keys that are compared in one step, if the source lacks a long run of them. */
     static final int MAX_COMPARED_KEYS = 1 << 14;
 
     private final SyncContext context;

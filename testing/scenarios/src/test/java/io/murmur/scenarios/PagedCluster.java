@@ -246,7 +246,9 @@ final class PagedCluster {
     void pauseForBackup(NodeId node, Key key) {
         inProcess(node, (process, callback) -> {
             EngineShard shard = process.engine().shardOf(key);
-            shard.loop().execute(() -> shard.quorum().decisionPause().start(Duration.ofSeconds(5), () -> callback.accept(true)));
+            shard.loop()
+                    .execute(() ->
+                            shard.quorum().decisionPause().start(Duration.ofSeconds(5), () -> callback.accept(true)));
         });
     }
 
