@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.ChangeFunction.Step;
+import java.time.Duration;
+import io.murmur.datatypes.store.PageCounter;
+import io.murmur.datatypes.store.PageStore;
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.ElementList;
 import io.murmur.datatypes.tree.CollectionId;
@@ -93,6 +96,18 @@ class RespLargeCollectionsTest {
             assertThat(client.receive()).isEqualTo(Integer.toString(1999 - index));
         }
         assertThat(run("BLMOVE list other RIGHT LEFT 0")).isEqualTo(reply(1999, 600));
+    }
+
+    @Test
+    void popsReadAhead() throws Exception {
+        // More than 1 MiB, so that no page is inline.
+        fill("RPUSH", "list", 600, 2000);
+        PageStore pages = CLUSTER.get().node("b").engine().pages();
+        for (String pop : List.of("LPOP", "RPOP")) {
+            long before = pages.count(PageCounter.FETCHED);
+            assertThat(run(pop + " list")).isEqualTo(reply(pop.equals("LPOP") ? 0 : 599, 2000));
+            Await.until(pop + " reads ahead", Duration.ofSeconds(10), () -> pages.count(PageCounter.FETCHED) > before + 20);
+        }
     }
 
     @Test

@@ -116,7 +116,7 @@ public final class ElementList extends ElementCollection {
     public List<BinaryString> pop(boolean isLeft, long count) {
         int length = (int) Math.min(count, size());
         int from = isLeft ? 0 : size() - length;
-        List<BinaryString> popped = range(from, from + length);
+        List<BinaryString> popped = layout.rangeToPop(from, from + length);
         removeRange(from, from + length);
         return isLeft ? popped : popped.reversed();
     }

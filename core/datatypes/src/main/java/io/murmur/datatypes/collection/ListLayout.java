@@ -10,6 +10,11 @@ interface ListLayout {
     /** Returns a copy of a range. */
     List<BinaryString> range(int from, int to);
 
+    /** Like {@link #range}, for elements that are about to be popped. */
+    default List<BinaryString> rangeToPop(int from, int to) {
+        return range(from, to);
+    }
+
     void set(int index, BinaryString element);
 
     void insertAll(int index, List<BinaryString> added);

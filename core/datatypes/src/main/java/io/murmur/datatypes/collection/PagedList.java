@@ -1,6 +1,7 @@
 package io.murmur.datatypes.collection;
 
 import io.murmur.datatypes.tree.Cursor;
+import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.datatypes.tree.PagedTree;
 import io.murmur.datatypes.tree.Root;
 import java.util.Arrays;
@@ -10,6 +11,9 @@ import java.util.List;
 final class PagedList implements ListLayout {
 
     static final int TREES = 1;
+
+    private static final int READ_AHEAD_ELEMENTS = 128;
+    private static final int MAX_READ_AHEAD_ELEMENT_BYTES = 16 << 10;
 
     private final PagedTree tree;
 
@@ -27,6 +31,18 @@ final class PagedList implements ListLayout {
         return tree.range(from, to).stream()
                 .map(entry -> new BinaryString(entry.value()))
                 .toList();
+    }
+
+    /** Reads ahead, because concurrent pops all miss the same page, and would advance by only one page per commit. */
+    @Override
+    public List<BinaryString> rangeToPop(int from, int to) {
+        try {
+            return range(from, to);
+        } catch (MissingPages e) {
+            long start = from == 0 ? to : Math.max(0, from - READ_AHEAD_ELEMENTS);
+            long end = Math.min(tree.size(), start + READ_AHEAD_ELEMENTS);
+            throw tree.withUpcoming(e, start, end, MAX_READ_AHEAD_ELEMENT_BYTES);
+        }
     }
 
     @Override

@@ -144,7 +144,7 @@ public final class PageOperation {
         } catch (MissingPages missing) {
             PageRequests requests = requests(deadlineNanos);
             requests.whenDone(
-                    pinned().fetch(missing.names(), requests)
+                    pinned().fetch(missing, requests)
                             .thenCompose(areFound -> areFound
                                     ? CompletableFuture.completedFuture(Optional.ofNullable(cell))
                                     : requests.step(key, Level.EACH_QUORUM, new RootSteps.Read(false))),
@@ -162,7 +162,7 @@ public final class PageOperation {
      */
     public void fetch(MissingPages missing, long deadlineNanos, Consumer<@Nullable Failure> callback) {
         PageRequests requests = requests(deadlineNanos);
-        report(requests, pinned().fetch(missing.names(), requests), callback);
+        report(requests, pinned().fetch(missing, requests), callback);
     }
 
     /** Releases the pages used so far, which then no longer count towards {@link #MAX_BYTES}. */

@@ -7,6 +7,10 @@ import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.datatypes.tree.PageName;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -20,6 +24,7 @@ public final class PageStore {
     private final long processId;
     private final AtomicLong lastId = new AtomicLong();
     private final AtomicLongMap<PageCounter> counters = AtomicLongMap.create();
+    private final Set<PageName> readingAhead = ConcurrentHashMap.newKeySet();
 
     /** Creates the store of the node {@code self}. */
     public PageStore(PageSettings settings, PageCluster cluster, Clock clock, NodeId self) {
@@ -54,6 +59,15 @@ public final class PageStore {
 
     void add(PageCounter counter, int events) {
         counters.addAndGet(counter, events);
+    }
+
+    /** Starts caching pages of one collection, unless that is already in progress. Ignores failures. */
+    void readAhead(String cacheName, List<PageName> names, PageRequests requests) {
+        List<PageName> claimed = names.stream()
+                .filter(name -> cache.get(name) == null && readingAhead.add(name))
+                .toList();
+        var unused = requests.read(cacheName, claimed, page -> cache.put(page.name(), page.content()), () -> false)
+                .whenComplete((done, thrown) -> claimed.forEach(readingAhead::remove));
     }
 
     CollectionId newId(Key key) {

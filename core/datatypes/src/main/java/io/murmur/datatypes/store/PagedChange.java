@@ -114,7 +114,7 @@ abstract class PagedChange<R> implements Consumer<CasOutcome<Object>> {
     private Postponed postpone(RuntimeException thrown) {
         return switch (thrown) {
             case Postponed postponed -> postponed;
-            case MissingPages missing -> new Postponed(() -> operation.pinned().fetch(missing.names(), requests()));
+            case MissingPages missing -> new Postponed(() -> operation.pinned().fetch(missing, requests()));
             default -> new Postponed(() -> CompletableFuture.failedFuture(thrown));
         };
     }

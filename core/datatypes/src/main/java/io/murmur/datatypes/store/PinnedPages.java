@@ -1,6 +1,7 @@
 package io.murmur.datatypes.store;
 
 import io.murmur.datatypes.tree.CollectionId;
+import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.model.Key;
@@ -59,10 +60,14 @@ final class PinnedPages {
      * Fetches and pins pages, and returns whether all were found. A page that is not found fails only the next fetch,
      * because the root may have been stale.
      */
-    CompletableFuture<Boolean> fetch(List<PageName> names, PageRequests requests) {
+    CompletableFuture<Boolean> fetch(MissingPages missing, PageRequests requests) {
+        List<PageName> names = missing.names();
         if (notFound.containsAll(names)) {
             store.add(PageCounter.MISSING, 1);
             return CompletableFuture.failedFuture(PageException.missing(keyOf(names.getFirst()), names.getFirst()));
+        }
+        if (!missing.upcoming().isEmpty()) {
+            store.readAhead(keyOf(missing.upcoming().getFirst()).cache(), missing.upcoming(), requests);
         }
         Map<CollectionId, List<PageName>> byCollection = names.stream()
                 .distinct()

@@ -12,15 +12,26 @@ public final class MissingPages extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final transient List<PageName> names;
+    private final transient List<PageName> upcoming;
 
     public MissingPages(Collection<PageName> names) {
+        this(names, List.of());
+    }
+
+    MissingPages(Collection<PageName> names, Collection<PageName> upcoming) {
         super("pages of a collection are not in memory", null, false, false);
         this.names = List.copyOf(names);
+        this.upcoming = List.copyOf(upcoming);
     }
 
     /** Returns the pages to fetch. The next attempt may need pages that these refer to. */
     public List<PageName> names() {
         return names;
+    }
+
+    /** Returns further pages of one collection, which the next operations will probably need. */
+    public List<PageName> upcoming() {
+        return upcoming;
     }
 
     static void throwIfAny(Collection<PageName> names) {

@@ -193,6 +193,21 @@ public final class PagedTree {
         elements(from, to, withValues);
     }
 
+    /**
+     * Returns a copy of an exception, with the missing pages of a range as its {@linkplain MissingPages#upcoming upcoming}
+     * pages. Omits the pages of values above {@code maxValueBytes}.
+     */
+    public MissingPages withUpcoming(MissingPages needed, long from, long to, int maxValueBytes) {
+        Set<PageName> upcoming = new LinkedHashSet<>();
+        top.node().forEach(from, to, pages, upcoming, element -> {
+            if (element.valueLength() <= maxValueBytes) {
+                element.probeValue(pages, upcoming);
+            }
+        });
+        needed.names().forEach(upcoming::remove);
+        return new MissingPages(needed.names(), upcoming);
+    }
+
     private List<Element> elements(long from, long to, boolean withValues) {
         Objects.checkFromToIndex(from, to, size());
         List<Element> elements = new ArrayList<>();
