@@ -30,6 +30,9 @@ final class ScriptQueue {
     /** Time after which a batch starts no further script, because it blocks a shard's event loop. */
     private static final long MAX_BATCH_NANOS = Duration.ofMillis(20).toNanos();
 
+    /** The limit for later runs of a batch. Dropping a script then wastes its earlier runs and the reads of its keys. */
+    private static final long MAX_RERUN_NANOS = Duration.ofMillis(50).toNanos();
+
     private record Script(ResolvedCommand command, CommandCall call) {
         boolean canShareTransactionWith(Script other) {
             return call.cache().name().equals(other.call().cache().name())
@@ -120,6 +123,8 @@ final class ScriptQueue {
         /** The number of scripts that fit in the time limit. It never grows, because more scripts need more keys. */
         private volatile int size;
 
+        private volatile long limitNanos = MAX_BATCH_NANOS;
+
         Batch(List<Script> members) {
             this.members = members;
             this.size = members.size();
@@ -141,11 +146,12 @@ final class ScriptQueue {
             for (Script script : members.subList(0, size)) {
                 replies.add(script.call()
                         .runStaged(staged, script.command().command().handler()));
-                if (System.nanoTime() - startNanos > MAX_BATCH_NANOS) {
+                if (System.nanoTime() - startNanos > limitNanos) {
                     break;
                 }
             }
             size = replies.size();
+            limitNanos = MAX_RERUN_NANOS;
             return replies;
         }
 
