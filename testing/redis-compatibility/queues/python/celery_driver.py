@@ -14,7 +14,16 @@ def job(job_id):
     driver.perform(job_id)
 
 
+def work():
+    processes = os.environ["CONCURRENCY"]
+    options = ["--concurrency", processes]
+    if processes == "0":
+        # Gossip and mingle take CPU time in proportion to the square of the number of workers.
+        options = ["--pool", "solo", "--concurrency", "1", "--without-gossip", "--without-mingle"]
+    app.worker_main(["worker", "--hostname", str(os.getpid()), *options])
+
+
 driver.main(
     lambda job_id, delay: job.apply_async([job_id], countdown=delay or None),
-    lambda: app.worker_main(["worker", "--concurrency", os.environ["CONCURRENCY"], "--hostname", str(os.getpid())]),
+    work,
 )

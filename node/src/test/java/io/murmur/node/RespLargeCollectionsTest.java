@@ -5,11 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.ChangeFunction.Step;
-import java.time.Duration;
-import io.murmur.datatypes.store.PageCounter;
-import io.murmur.datatypes.store.PageStore;
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.ElementList;
+import io.murmur.datatypes.store.PageCounter;
+import io.murmur.datatypes.store.PageStore;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.MemoryPages;
 import io.murmur.datatypes.tree.StoredRoot;
@@ -20,6 +19,7 @@ import io.murmur.model.Key;
 import io.murmur.model.Level;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -106,7 +106,8 @@ class RespLargeCollectionsTest {
         for (String pop : List.of("LPOP", "RPOP")) {
             long before = pages.count(PageCounter.FETCHED);
             assertThat(run(pop + " list")).isEqualTo(reply(pop.equals("LPOP") ? 0 : 599, 2000));
-            Await.until(pop + " reads ahead", Duration.ofSeconds(10), () -> pages.count(PageCounter.FETCHED) > before + 20);
+            Await.until(
+                    pop + " reads ahead", Duration.ofSeconds(10), () -> pages.count(PageCounter.FETCHED) > before + 20);
         }
     }
 

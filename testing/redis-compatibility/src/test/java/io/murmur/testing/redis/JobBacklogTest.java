@@ -34,6 +34,7 @@ class JobBacklogTest {
 
     private static final int JOBS = Integer.getInteger("queues.jobs", 100_000);
     private static final int JOBS_PER_BULK = 250;
+    private static final int SOLO_POOL = 0;
     private static final Duration LEASE = Duration.ofSeconds(15);
     private static final List<Endpoint> NODES = FaultInjectingCluster.endpoints();
 
@@ -55,7 +56,8 @@ class JobBacklogTest {
 
     @Test
     void celeryLosesNoJob() throws Exception {
-        drain(JobLibrary.CELERY, 8, 2, List.of(NODES.get(2)), () -> 0, () -> 1);
+        // A worker sends one request at a time, whatever its pool size, so only more workers can share a commit.
+        drain(JobLibrary.CELERY, 32, SOLO_POOL, List.of(NODES.get(2)), () -> 0, () -> 1);
     }
 
     @Test
