@@ -223,7 +223,7 @@ class RespSecurityTest {
         assertThat(client.run("ACL USERS")).isEqualTo("[\"alice\", \"rita\", \"robot\", \"root\", \"walter\"]");
         assertThat(client.run("ACL LIST"))
                 .contains("\"user root on ~* &* +@all\"")
-                .contains("\"user alice on ~* &* " + nonAdminRules + "\"")
+                .contains("\"user alice on ~* &* " + nonAdminRules.replace("+role", "+pfdebug +role") + "\"")
                 .contains("\"user rita on resetkeys &* " + nonAdminRules
                         + " -client|tracking -clusterscan -cluster|countkeysinslot ")
                 .contains(" (cache=default %R~* &* " + nonAdminRules + " -flushall -flushdb -function|delete ")

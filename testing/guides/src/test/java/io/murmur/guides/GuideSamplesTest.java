@@ -198,7 +198,8 @@ class GuideSamplesTest {
     @Test
     void noJavaSampleIsLabelledAsAnotherLanguage() throws IOException {
         assertThat(Sample.all())
-                .filteredOn(sample -> !sample.isJava() && !Set.of("sh", "sql").contains(sample.language()))
+                .filteredOn(
+                        sample -> !sample.isJava() && !Set.of("sh", "sql", "js").contains(sample.language()))
                 .noneMatch(sample -> sample.code().contains(");"));
     }
 
