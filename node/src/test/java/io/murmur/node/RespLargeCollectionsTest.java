@@ -53,9 +53,10 @@ class RespLargeCollectionsTest {
     }
 
     @AfterEach
-    void close() throws IOException {
+    void close() throws Exception {
         writer.close();
         client.close();
+        assertThat(CLUSTER.get().node("b").engine().pages().reservedBytes()).isZero();
     }
 
     /** Adds distinct elements of the given length with one command. */
@@ -82,6 +83,16 @@ class RespLargeCollectionsTest {
             reply = client.run(command);
         }
         return reply;
+    }
+
+    @Test
+    void searchesPolygonThatIsTooLargeForTheEventLoop() throws Exception {
+        String area = " places BYPOLYGON 300 0 0 2 0 2 2" + " 0 2".repeat(297);
+        run("GEOADD places 1 1 inside 3 1 outside");
+
+        assertThat(run("GEOSEARCH" + area)).contains("inside").doesNotContain("outside");
+        assertThat(run("MULTI; GEOSEARCH" + area + "; EXEC")).contains("inside");
+        assertThat(run("GEOSEARCHSTORE found" + area)).isEqualTo("1");
     }
 
     @Test

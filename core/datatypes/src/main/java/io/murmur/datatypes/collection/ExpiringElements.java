@@ -78,7 +78,11 @@ public abstract class ExpiringElements<P> extends NamedElements {
 
     /** Sets the expiry time of an existing element. {@link Cell#NEVER} makes it persistent. */
     public final void expireAt(BinaryString name, long millis) {
-        layout.put(name, codec().element(codec().value(Objects.requireNonNull(get(name))), millis));
+        P element = Objects.requireNonNull(get(name));
+        // A request may repeat a name, which must not copy a large value each time.
+        if (codec().expiry(element) != millis) {
+            layout.put(name, codec().element(codec().value(element), millis));
+        }
         onChanged(millis == Cell.NEVER ? FieldChange.Kind.PERSISTED : FieldChange.Kind.EXPIRY_SET, name);
     }
 

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -136,8 +137,8 @@ final class PagedTable<P> implements TableLayout<P> {
         if (persistent.contains(key)) {
             return Cell.NEVER;
         }
-        byte[] stored = unexpired(key);
-        return stored == null ? null : (Long) expiry(stored);
+        P element = hasExpiringElements() ? get(name) : null;
+        return element == null || codec.expiry(element) <= nowMillis ? null : (Long) codec.expiry(element);
     }
 
     @Override
@@ -215,7 +216,7 @@ final class PagedTable<P> implements TableLayout<P> {
         prefetch(names, false);
         if (hasExpiringElements()) {
             List<byte[]> indexKeys = new ArrayList<>();
-            for (BinaryString name : names) {
+            for (BinaryString name : new LinkedHashSet<>(names)) {
                 byte[] stored = expiring.get(NameKey.of(name));
                 if (stored != null) {
                     indexKeys.add(NumberKey.of(expiry(stored), name));

@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -34,8 +33,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Not thread-safe: start one request at a time, on the caller's event loop. Callbacks run there too. Times are on the
  * monotonic clock. A missing or damaged page is reported as {@link Failure.StorageFailed}.
+ *
+ * <p>The pages in use count against a budget of the node, and {@link Failure.Overloaded} reports that it is exhausted.
+ * {@link #change}, {@link #changeAll} and {@link #read} release them. A caller that runs a function itself must call
+ * {@link #unpin} afterwards.
  */
-public final class PageOperation {
+public final class PageOperation implements PageSource {
     /** Maximum size of the pages that one command reads, and of those that it adds to a collection. */
     public static final int MAX_BYTES = 64 << 20;
 
@@ -43,9 +46,15 @@ public final class PageOperation {
 
     private final PageStore store;
     private final Executor loop;
-    private BooleanSupplier isClientWaiting = () -> false;
+    private Caller caller = () -> false;
     private @Nullable PinnedPages pinned;
     private @Nullable FreshIds ids;
+
+    /** The command that uses an operation. */
+    public interface Caller {
+        /** Returns whether the client is still waiting for the reply. */
+        boolean isClientWaiting();
+    }
 
     PageOperation(PageStore store, Executor loop) {
         this.store = store;
@@ -56,11 +65,12 @@ public final class PageOperation {
      * Lets reruns start until the deadline, as long as the client is waiting. By default, a change without an
      * {@link Origin} must start its last run soon after its arrival, because its client may have retried it elsewhere.
      */
-    public void extendWhile(BooleanSupplier clientCheck) {
-        isClientWaiting = clientCheck;
+    public void extendFor(Caller command) {
+        caller = command;
     }
 
     /** Returns the context in which this operation's functions decode or create the collection at a key. */
+    @Override
     public PageContext pages(Key key) {
         return new PageContext() {
             @Override
@@ -98,10 +108,10 @@ public final class PageOperation {
             @Nullable Origin origin,
             ChangeFunction<R> function,
             Consumer<CasOutcome<R>> callback) {
-        new PagedChange<R>(this, level, deadlineNanos, callback) {
+        new PagedChange.SingleKey<R>(this, key, level, deadlineNanos, function, callback) {
             @Override
             void submit(long startNanos) {
-                store.cluster().change(key, level, startNanos, deadlineNanos, origin, wrap(key, function), loop, this);
+                store.cluster().change(key, level, startNanos, deadlineNanos, origin, this, loop, this);
             }
         }.start(sinceNanos);
     }
@@ -149,9 +159,16 @@ public final class PageOperation {
                                     ? CompletableFuture.completedFuture(Optional.ofNullable(cell))
                                     : requests.step(key, Level.EACH_QUORUM, new RootSteps.Read(false))),
                     current -> read(key, current.orElse(null), deadlineNanos, reader, callback),
-                    failure -> callback.accept(new CasOutcome.Failed<>(failure)));
+                    failure -> {
+                        unpin();
+                        callback.accept(new CasOutcome.Failed<>(failure));
+                    });
             return;
+        } catch (RuntimeException e) {
+            unpin();
+            throw e;
         }
+        unpin();
         callback.accept(outcome);
     }
 
@@ -165,9 +182,12 @@ public final class PageOperation {
         report(requests, pinned().fetch(missing, requests), callback);
     }
 
-    /** Releases the pages used so far, which then no longer count towards {@link #MAX_BYTES}. */
+    /** Releases the pages used so far, which then no longer count towards {@link #MAX_BYTES} or the node's budget. */
     public void unpin() {
-        pinned = null;
+        if (pinned != null) {
+            pinned.close();
+            pinned = null;
+        }
     }
 
     /**
@@ -268,7 +288,7 @@ public final class PageOperation {
     /** Returns the arrival time for a rerun, given that of the previous run. */
     long rerunNanos(long sinceNanos) {
         long now = store.clock().monotonicNanos();
-        return now - sinceNanos > CLIENT_CHECK_NANOS && isClientWaiting.getAsBoolean() ? now : sinceNanos;
+        return now - sinceNanos > CLIENT_CHECK_NANOS && caller.isClientWaiting() ? now : sinceNanos;
     }
 
     PageRequests requests(long deadlineNanos) {

@@ -37,6 +37,9 @@ record PageRequests(PageStore store, Executor loop, long deadlineNanos) {
     /** Maximum number of pages in one request. */
     static final int MAX_BATCH = 256;
 
+    /** Maximum number of pages in a fetch that bypasses the {@link FetchQueue}. */
+    private static final int MAX_SMALL_FETCH = 4;
+
     private static final int MAX_BATCH_BYTES = 1 << 20;
     private static final Duration BACKGROUND_TIMEOUT = Duration.ofSeconds(4);
 
@@ -119,7 +122,17 @@ record PageRequests(PageStore store, Executor loop, long deadlineNanos) {
     }
 
     private CompletableFuture<List<ClientReply.Result>> get(List<Key> keys, Level level) {
-        return call(keys.getFirst(), new ClientRequest.GetAll(0, 0, deadlineNanos, keys, level, false));
+        ClientRequest request = new ClientRequest.GetAll(0, 0, deadlineNanos, keys, level, false);
+        if (keys.size() <= MAX_SMALL_FETCH) {
+            return call(keys.getFirst(), request);
+        }
+        CompletableFuture<List<ClientReply.Result>> results = new CompletableFuture<>();
+        Consumer<ClientReply> onReply = reply -> loop.execute(() -> {
+            store.largeFetches().onFinished();
+            results.complete(((ClientReply.Many) reply).results());
+        });
+        store.largeFetches().submit(() -> store.cluster().call(keys.getFirst(), request, onReply));
+        return results;
     }
 
     /** Writes pages to at least the majority of a serial level. Their owner record must exist. */

@@ -1,6 +1,7 @@
 package io.murmur.datatypes.store;
 
 import io.murmur.datatypes.tree.TreeShape;
+import io.murmur.model.Limits;
 import java.time.Duration;
 
 /**
@@ -20,6 +21,16 @@ public record PageSettings(TreeShape shape, long cacheBytes, int maxInlineBytes,
     /** Returns how many elements one command may read. Once decoded, small elements need far more heap than their pages. */
     long maxElementsRead() {
         return Math.max(1 << 20, cacheBytes / 64);
+    }
+
+    /** Returns the memory for the pages that all running commands hold. */
+    long budgetBytes() {
+        return Math.max(PageOperation.MAX_BYTES, cacheBytes);
+    }
+
+    /** Returns how many large fetches may be in flight. Their replies need at most about {@link #budgetBytes}. */
+    int maxLargeFetches() {
+        return (int) (budgetBytes() / Limits.VALUE_CEILING_BYTES);
     }
 
     /** Returns the limit on inline pages for a change that did not reproduce the pages that it had stored ahead. */

@@ -20,6 +20,8 @@ public final class PageStore {
     private final PageCluster cluster;
     private final Clock clock;
     private final PageCache cache;
+    private final PageBudget budget;
+    private final FetchQueue largeFetches;
     private final PageFlusher flusher = new PageFlusher(this);
     private final long processId;
     private final AtomicLong lastId = new AtomicLong();
@@ -32,6 +34,8 @@ public final class PageStore {
         this.cluster = cluster;
         this.clock = clock;
         this.cache = new PageCache(settings.cacheBytes());
+        this.budget = new PageBudget(settings.budgetBytes());
+        this.largeFetches = new FetchQueue(settings.maxLargeFetches());
         this.processId = Hashing.sha256()
                 .newHasher()
                 .putLong(self.high())
@@ -55,6 +59,11 @@ public final class PageStore {
     /** Returns the number of events since this node started. */
     public long count(PageCounter counter) {
         return counters.get(counter);
+    }
+
+    /** Returns how many bytes of the budget for pages the running commands hold. */
+    public long reservedBytes() {
+        return budget.reservedBytes();
     }
 
     void add(PageCounter counter, int events) {
@@ -88,6 +97,14 @@ public final class PageStore {
 
     PageCache cache() {
         return cache;
+    }
+
+    PageBudget budget() {
+        return budget;
+    }
+
+    FetchQueue largeFetches() {
+        return largeFetches;
     }
 
     PageFlusher flusher() {

@@ -91,6 +91,7 @@ abstract class PagedChange<R> implements Consumer<CasOutcome<Object>> {
 
     private void complete(CasOutcome<R> outcome) {
         operation.startRun(false);
+        operation.unpin();
         callback.accept(outcome);
     }
 
@@ -98,29 +99,25 @@ abstract class PagedChange<R> implements Consumer<CasOutcome<Object>> {
         return operation.requests(deadlineNanos);
     }
 
-    private RootAdmission admission() {
+    final RootAdmission admission() {
         if (admission == null) {
             admission = new RootAdmission(operation, requests(), level);
         }
         return admission;
     }
 
-    private void startRun() {
+    final void startRun() {
         operation.startRun(hasRun);
         hasRun = true;
     }
 
     /** Converts an exception into a result. Even a failure waits for the commit, because the input may be stale. */
-    private Postponed postpone(RuntimeException thrown) {
+    final Postponed postpone(RuntimeException thrown) {
         return switch (thrown) {
             case Postponed postponed -> postponed;
             case MissingPages missing -> new Postponed(() -> operation.pinned().fetch(missing, requests()));
             default -> new Postponed(() -> CompletableFuture.failedFuture(thrown));
         };
-    }
-
-    ChangeFunction<Object> wrap(Key key, ChangeFunction<R> function) {
-        return new SingleKey(key, (ChangeFunction<Object>) function);
     }
 
     TransactionFunction<Object> wrap(List<Key> keys, TransactionFunction<R> function) {
@@ -210,8 +207,8 @@ abstract class PagedChange<R> implements Consumer<CasOutcome<Object>> {
         return roots;
     }
 
-    /** Wraps the function of an atomic operation. */
-    private final class SingleKey implements ChangeFunction.OfCell<Object> {
+    /** An atomic operation. It is its own wrapped function, which saves an allocation per command. */
+    abstract static class SingleKey<R> extends PagedChange<R> implements ChangeFunction.OfCell<Object> {
         private final Key key;
         private final ChangeFunction<Object> function;
 
@@ -221,9 +218,22 @@ abstract class PagedChange<R> implements Consumer<CasOutcome<Object>> {
         @SuppressWarnings("ArrayRecordComponent")
         private record PostponedRun(byte[] input, Step<Object> step) {}
 
-        SingleKey(Key key, ChangeFunction<Object> function) {
+        SingleKey(
+                PageOperation operation,
+                Key key,
+                Level level,
+                long deadlineNanos,
+                ChangeFunction<R> function,
+                Consumer<CasOutcome<R>> callback) {
+            super(operation, level, deadlineNanos, callback);
             this.key = key;
-            this.function = function;
+            this.function = (ChangeFunction<Object>) function;
+        }
+
+        @Override
+        void start(long startNanos) {
+            postponed = null;
+            super.start(startNanos);
         }
 
         @Override

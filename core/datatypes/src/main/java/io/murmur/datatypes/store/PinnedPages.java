@@ -23,11 +23,13 @@ final class PinnedPages {
     private final Map<PageName, byte[]> contents = new HashMap<>();
     private final Map<CollectionId, Key> keys = new HashMap<>();
     private final Set<PageName> notFound = new HashSet<>();
+    private final PageBudget.Reservation reservation;
     private long bytes;
     private long elements;
 
     PinnedPages(PageStore store) {
         this.store = store;
+        this.reservation = store.budget().newReservation();
     }
 
     /** Returns a page of the collection at {@code key}, or null if it must be fetched. */
@@ -37,20 +39,35 @@ final class PinnedPages {
             return content;
         }
         content = store.cache().get(name);
-        if (content != null && tryPin(name, content)) {
+        if (content != null && isWithinLimits(content) && tryPin(name, content)) {
             return content;
         }
         keys.put(name.collection(), key);
         return null;
     }
 
+    /** Reserves memory for new pages that the command holds while it writes them, or throws {@link PageException}. */
+    void reserveForWrite(long newBytes) {
+        if (!reservation.tryGrowTo(bytes + newBytes)) {
+            throw new PageException(PageBudget.EXHAUSTED);
+        }
+    }
+
+    /** Returns the memory to the node's budget. No page can be pinned afterwards. */
+    void close() {
+        reservation.close();
+    }
+
+    private boolean isWithinLimits(byte[] content) {
+        return bytes + content.length <= PageOperation.MAX_BYTES
+                && elements + Page.elementCount(content) <= store.settings().maxElementsRead();
+    }
+
     private boolean tryPin(PageName name, byte[] content) {
-        long count = Page.elementCount(content);
-        if (bytes + content.length > PageOperation.MAX_BYTES
-                || elements + count > store.settings().maxElementsRead()) {
+        if (!reservation.tryGrowTo(bytes + content.length)) {
             return false;
         }
-        elements += count;
+        elements += Page.elementCount(content);
         bytes += content.length;
         contents.put(name, content);
         return true;
@@ -81,11 +98,16 @@ final class PinnedPages {
     }
 
     private void add(Page page) {
-        if (!tryPin(page.name(), page.content())) {
+        if (!isWithinLimits(page.content())) {
             throw new PageException(
                     new Failure.BadRequest("the command reads more than " + (PageOperation.MAX_BYTES >> 20) + " MiB or "
                             + store.settings().maxElementsRead() + " elements of '" + keyOf(page.name())
                             + "'; use a scan or smaller ranges"));
+        }
+        if (!tryPin(page.name(), page.content())) {
+            // Release the memory now, or the competing commands would all fail too.
+            close();
+            throw new PageException(PageBudget.EXHAUSTED);
         }
         store.cache().put(page.name(), page.content());
     }

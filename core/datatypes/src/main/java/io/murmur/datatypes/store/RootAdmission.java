@@ -93,6 +93,7 @@ final class RootAdmission {
         boolean staysInline =
                 leased.containsKey(id) && bytesOf(pending) <= store.settings().maxRerunInlineBytes();
         if (addedBytes > store.settings().maxInlineBytes() && !staysInline) {
+            operation.pinned().reserveForWrite(addedBytes);
             throw new Postponed(() -> writeAhead(next, previous, pending));
         }
         unflushed.put(next.key, pending);

@@ -12,4 +12,7 @@ public interface PageContext {
 
     /** Returns an unused id for a new collection. */
     CollectionId newId();
+
+    /** Announces a long computation. On an event loop, this may throw an exception to rerun the function elsewhere. */
+    default void beforeSlowWork() {}
 }

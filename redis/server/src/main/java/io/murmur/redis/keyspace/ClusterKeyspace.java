@@ -259,8 +259,7 @@ public final class ClusterKeyspace implements Keyspace {
 
     PageOperation newOperation(CommandCall call) {
         PageOperation operation = data.newOperation(call.session().loop());
-        operation.extendWhile(
-                () -> !call.isAbandoned() && !call.session().connection().isInputClosed());
+        operation.extendFor(call);
         return operation;
     }
 
@@ -538,7 +537,7 @@ public final class ClusterKeyspace implements Keyspace {
 
     private <R> void change(CommandCall call, byte[] key, Level level, ChangeFunction<R> change, Consumer<R> callback) {
         PageOperation operation = newOperation(call);
-        call.usePages(operation::pages);
+        call.usePages(operation);
         change(
                 call,
                 operation,

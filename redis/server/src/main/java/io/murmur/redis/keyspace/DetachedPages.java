@@ -59,6 +59,11 @@ final class DetachedPages {
             }
 
             @Override
+            public void beforeSlowWork() {
+                stored.beforeSlowWork();
+            }
+
+            @Override
             public CollectionId newId() {
                 return stored.newId();
             }

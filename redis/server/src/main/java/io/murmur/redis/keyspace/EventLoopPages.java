@@ -1,20 +1,20 @@
 package io.murmur.redis.keyspace;
 
 import io.murmur.datatypes.store.PageOperation;
+import io.murmur.datatypes.store.PageSource;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.model.Key;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Supplies pages to one run of a function on an event loop. Throws {@link StagedKeyspace.WorkerNeeded} if the function
  * uses enough pages to delay other clients. Not thread-safe.
  */
-final class EventLoopPages implements Function<Key, PageContext> {
+final class EventLoopPages implements PageSource {
 
     private static final int MAX_LOOKUPS = 1000;
     private static final int MAX_ELEMENTS_PER_COMMAND = 10_000;
@@ -27,7 +27,7 @@ final class EventLoopPages implements Function<Key, PageContext> {
     }
 
     @Override
-    public PageContext apply(Key key) {
+    public PageContext pages(Key key) {
         PageContext pages = operation.pages(key);
         return new PageContext() {
             private long elements;
@@ -45,6 +45,11 @@ final class EventLoopPages implements Function<Key, PageContext> {
                     throw new StagedKeyspace.WorkerNeeded();
                 }
                 return content;
+            }
+
+            @Override
+            public void beforeSlowWork() {
+                throw new StagedKeyspace.WorkerNeeded();
             }
 
             @Override

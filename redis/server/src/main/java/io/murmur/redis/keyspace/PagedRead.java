@@ -62,7 +62,11 @@ final class PagedRead<T extends @Nullable Object, R> {
         } catch (MissingPages missing) {
             fetch(missing, cells);
             return;
+        } catch (RuntimeException e) {
+            operation.unpin();
+            throw e;
         }
+        operation.unpin();
         callback.accept(result);
     }
 
@@ -79,8 +83,17 @@ final class PagedRead<T extends @Nullable Object, R> {
 
     private void moveToWorker(T cells) {
         operation.unpin();
-        call.usePages(operation::pages);
-        CommandWorkerPool.submit(call, () -> runOnWorker(cells), Runnable::run);
+        call.usePages(operation);
+        CommandWorkerPool.submit(
+                call,
+                () -> {
+                    try {
+                        return runOnWorker(cells);
+                    } finally {
+                        operation.unpin();
+                    }
+                },
+                Runnable::run);
     }
 
     /** Runs the function until it has all its pages, and returns the next step for the event loop. */
@@ -99,10 +112,10 @@ final class PagedRead<T extends @Nullable Object, R> {
     }
 
     private void onFetchFailed(Failure failure) {
+        operation.unpin();
         if (failure instanceof Failure.StorageFailed && !hasReread) {
             // A lagging replica may have returned a root whose pages have been deleted since.
             hasReread = true;
-            operation.unpin();
             source.read(call.child(call.cache(), new Levels(Level.QUORUM, null, null), call::reply), this::runOnLoop);
         } else {
             ClusterKeyspace.fail(call, failure);

@@ -304,7 +304,7 @@ final class StagedCall<R> {
                 mode,
                 seed,
                 keyspace.notifier(),
-                mode == Mode.SHARD ? new EventLoopPages(operation) : operation::pages);
+                mode == Mode.SHARD ? new EventLoopPages(operation)::pages : operation::pages);
         staged.uploadCopiesWith(copies);
         if (mode == Mode.WORKER) {
             staged.fetchMissingPagesWith(this::awaitPages);
@@ -377,7 +377,7 @@ final class StagedCall<R> {
         StagedKeyspace staged = stage(List.of(), List.of(), keyspace.wallMillis(), Mode.WORKER);
         staged.readMissingKeysWith(key -> keyspace.readForDryRun(call, key));
         CommandWorkerPool.submit(
-                call, () -> attempt(List.of(), List.of(), staged), done -> onOutcome(done.result(), mode));
+                call, () -> attemptAndUnpin(List.of(), List.of(), staged), done -> onOutcome(done.result(), mode));
     }
 
     private boolean fitsOnShard() {
@@ -404,9 +404,19 @@ final class StagedCall<R> {
 
     private Changed<Outcome<R>> attemptOnWorker(Offloaded offloaded) {
         long startNanos = System.nanoTime();
-        Changed<Outcome<R>> done = attempt(offloaded.keys, offloaded.cells, offloaded.wallMillis, Mode.WORKER);
+        StagedKeyspace staged = stage(offloaded.keys, offloaded.cells, offloaded.wallMillis, Mode.WORKER);
+        Changed<Outcome<R>> done = attemptAndUnpin(offloaded.keys, offloaded.cells, staged);
         workerNanos = System.nanoTime() - startNanos;
         return done;
+    }
+
+    /** Runs an attempt outside a commit, which would otherwise release its pages. */
+    private Changed<Outcome<R>> attemptAndUnpin(List<Key> keys, List<Cell> cells, StagedKeyspace staged) {
+        try {
+            return attempt(keys, cells, staged);
+        } finally {
+            operation.unpin();
+        }
     }
 
     private Changed<Outcome<R>> commitIfUnchanged(

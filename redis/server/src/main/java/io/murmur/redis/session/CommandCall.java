@@ -1,5 +1,7 @@
 package io.murmur.redis.session;
 
+import io.murmur.datatypes.store.PageOperation;
+import io.murmur.datatypes.store.PageSource;
 import io.murmur.datatypes.tree.DamagedCollectionException;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.CacheSettings;
@@ -9,7 +11,6 @@ import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * One execution of a command on a connection. It must be completed with exactly one reply, synchronously or later.
  * Confined to the connection's event loop.
  */
-public final class CommandCall {
+public final class CommandCall implements PageOperation.Caller {
 
     /** The error text for a command that the client has abandoned; see {@link #isAbandoned}. */
     public static final String ABANDONED_ERROR =
@@ -38,7 +39,7 @@ public final class CommandCall {
     private final @Nullable CommandCall parent;
     private final @Nullable StagingArea staged;
     private @Nullable Consumer<Reply> callback;
-    private @Nullable Function<Key, PageContext> pages;
+    private @Nullable PageSource pages;
     private boolean hasChanged;
     private boolean isInHandler;
     private long startNanos;
@@ -113,13 +114,13 @@ public final class CommandCall {
     }
 
     /** Sets the source of pages for the function that is about to run outside a transaction. */
-    public void usePages(Function<Key, PageContext> source) {
+    public void usePages(PageSource source) {
         pages = source;
     }
 
     /** Returns the pages of a key from the {@linkplain #usePages current source}, on the function's thread. */
     public PageContext pages(byte[] key) {
-        return Objects.requireNonNull(pages, "no function is running").apply(new Key(cache.name(), key));
+        return Objects.requireNonNull(pages, "no function is running").pages(new Key(cache.name(), key));
     }
 
     /** Runs a handler for this command on staged keys, and returns its reply. May be called on any thread. */
@@ -166,6 +167,11 @@ public final class CommandCall {
             throw new CommandException(ABANDONED_ERROR);
         }
         return now;
+    }
+
+    @Override
+    public boolean isClientWaiting() {
+        return !isAbandoned() && !session.connection().isInputClosed();
     }
 
     /** Returns whether the client disconnected while this node was paused. */

@@ -4,11 +4,15 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.redis.command.data.CommandLine;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.Reply;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -62,22 +66,65 @@ final class DumpPayloadTest {
     @MethodSource("written")
     void fuzzedPayloadIsDecodedOrRejected(RecordedPayload written) throws DumpException {
         Random random = new Random(2);
-        int version = written.bytes()[written.bytes().length - FOOTER];
         int rejected = 0;
         for (int i = 0; i < TRIES; i++) {
-            byte[] content = Arrays.copyOf(written.bytes(), written.bytes().length - FOOTER);
-            for (int changes = 1 + random.nextInt(3); changes > 0; changes--) {
-                content[random.nextInt(content.length)] = (byte) random.nextInt(256);
-            }
-            int length = random.nextInt(4) == 0 ? random.nextInt(content.length) : content.length;
             try {
-                RedisValue value = DumpPayload.read(payload(Arrays.copyOf(content, length), version), MAX_BYTES);
+                RedisValue value = DumpPayload.read(mutate(written.bytes(), random), MAX_BYTES);
                 DumpPayload.read(DumpPayload.write(value), MAX_BYTES);
             } catch (DumpException e) {
                 rejected++;
             }
         }
         assertThat(rejected).isPositive();
+    }
+
+    @Test
+    void fuzzedStreamIsUsableOrRejected() {
+        CommandLine redis = new CommandLine();
+        Stream.of(
+                        "XADD s 1 a 1",
+                        "XADD s 2 a 2",
+                        "XADD s 3-1 b x c y",
+                        "XADD s 4 a 4",
+                        "XGROUP CREATE s g 0",
+                        "XGROUP CREATE s h $",
+                        "XREADGROUP GROUP g a COUNT 2 STREAMS s >",
+                        "XREADGROUP GROUP g b COUNT 1 STREAMS s >",
+                        "XDEL s 2")
+                .forEach(redis::execute);
+        byte[] dump = ((Reply.Bulk) redis.send(CommandRequest.of("DUMP", "s"))).bytes();
+        List<String> uses = List.of(
+                "XINFO STREAM t FULL",
+                "XPENDING t g",
+                "XREADGROUP GROUP g a STREAMS t >",
+                "XAUTOCLAIM t g c 0 0",
+                "XGROUP DELCONSUMER t g b",
+                "XADD t MAXLEN 1 * a 5",
+                "DUMP t");
+        Random random = new Random(3);
+        int restored = 0;
+        for (int i = 0; i < TRIES; i++) {
+            List<byte[]> restore = CommandLine.words("RESTORE t 0");
+            restore.add(mutate(dump, random));
+            String reply = CommandLine.text(redis.send(new CommandRequest(restore.toArray(byte[][]::new))));
+            assertThat(reply).doesNotContain("internal error", "IOERR");
+            if (reply.equals("OK")) {
+                restored++;
+                uses.forEach(use -> assertThat(redis.execute(use)).as(use).doesNotContain("internal error", "IOERR"));
+            }
+            assertThat(redis.execute("DEL t")).isEqualTo(reply.equals("OK") ? "1" : "0");
+        }
+        assertThat(restored).isStrictlyBetween(0, TRIES);
+    }
+
+    /** Changes a few bytes of a payload, sometimes truncates it, and corrects its checksum. */
+    private static byte[] mutate(byte[] original, Random random) {
+        byte[] content = Arrays.copyOf(original, original.length - FOOTER);
+        for (int changes = 1 + random.nextInt(3); changes > 0; changes--) {
+            content[random.nextInt(content.length)] = (byte) random.nextInt(256);
+        }
+        int length = random.nextInt(4) == 0 ? random.nextInt(content.length) : content.length;
+        return payload(Arrays.copyOf(content, length), original[content.length]);
     }
 
     @ParameterizedTest

@@ -145,7 +145,7 @@ final class GeoCommands implements CommandGroup {
         GeoQuery query = new GeoQuery(call.request());
         byte[] target = query.target();
         if (target == null) {
-            sets.read(call, query::reply);
+            sets.read(call, set -> query.reply(set, keyspace.pages(call, query.source())));
             return;
         }
         keyspace.transact(
@@ -153,7 +153,8 @@ final class GeoCommands implements CommandGroup {
                 List.of(target, query.source()),
                 staged -> {
                     ScoredMembers result = ScoredMembers.empty(staged.pages(call, target));
-                    result.putAll(query.membersToStore(sets.readStaged(staged, call, query.source())));
+                    ScoredMembers source = sets.readStaged(staged, call, query.source());
+                    result.putAll(query.membersToStore(source, staged.pages(call, query.source())));
                     sets.replace(staged, call, target, result);
                     return Reply.number(result.size());
                 },

@@ -5,6 +5,8 @@ import io.murmur.datatypes.collection.ScoredMembers.Scored;
 import io.murmur.datatypes.geo.GeoMatch;
 import io.murmur.datatypes.geo.GeoPoint;
 import io.murmur.datatypes.geo.GeoSearch;
+import io.murmur.datatypes.geo.GeoShape;
+import io.murmur.datatypes.tree.PageContext;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
@@ -17,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A parsed GEOSEARCH, GEOSEARCHSTORE or GEORADIUS command of any variant. Immutable after construction. */
 final class GeoQuery {
+    /** Each candidate is compared with each edge, so a larger polygon could delay other clients. */
+    private static final int MAX_VERTICES_ON_LOOP = 200;
+
     private static final Comparator<GeoMatch> NEAREST_FIRST = Comparator.comparingDouble(GeoMatch::meters);
 
     private final CommandRequest request;
@@ -122,23 +127,26 @@ final class GeoQuery {
     }
 
     /** Searches a set, and returns the reply for the client. */
-    Reply reply(ScoredMembers set) {
-        return new Reply.Array(search(set).map(this::describe).toList());
+    Reply reply(ScoredMembers set, PageContext pages) {
+        return new Reply.Array(search(set, pages).map(this::describe).toList());
     }
 
     /** Searches a set, and returns the members of the {@link #target}. */
-    List<Scored> membersToStore(ScoredMembers set) {
-        return search(set)
+    List<Scored> membersToStore(ScoredMembers set, PageContext pages) {
+        return search(set, pages)
                 .map(match -> new Scored(match.member(), storesDistance ? area.distanceOf(match) : match.score()))
                 .toList();
     }
 
-    private Stream<GeoMatch> search(ScoredMembers set) {
+    private Stream<GeoMatch> search(ScoredMembers set, PageContext pages) {
         if (!set.exists()) {
             return Stream.empty();
         }
-        Stream<GeoMatch> matches =
-                GeoSearch.find(set, area.shapeIn(set), acceptsAny ? count : Integer.MAX_VALUE).stream();
+        GeoShape shape = area.shapeIn(set);
+        if (shape instanceof GeoShape.Polygon polygon && polygon.vertices().size() > MAX_VERTICES_ON_LOOP) {
+            pages.beforeSlowWork();
+        }
+        Stream<GeoMatch> matches = GeoSearch.find(set, shape, acceptsAny ? count : Integer.MAX_VALUE).stream();
         return (order == null ? matches : matches.sorted(order)).limit(count);
     }
 

@@ -2,8 +2,10 @@ package io.murmur.redis.command.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +33,18 @@ class RepeatedReadsTest {
                         .distinct()
                         .count())
                 .isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"HTTL hash", "HGETEX hash EX 200", "HEXPIRE hash 200", "HPERSIST hash", "HGETDEL hash"})
+    void repeatedExpiringFieldIsNotCopiedEachTime(String command) {
+        send("HSETEX hash EX 100 FIELDS 1 f " + LARGE);
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+
+        assertThat(send(command + " FIELDS 500" + " f".repeat(500))).isInstanceOf(Reply.Array.class);
+
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(100L * LARGE.length());
     }
 
     @Test
