@@ -11,8 +11,6 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.stream.IntStream;
 import redis.clients.jedis.Jedis;
-import redis.clients.jedis.Pipeline;
-import redis.clients.jedis.Response;
 import redis.clients.jedis.params.XAddParams;
 
 /** Runs one {@link Load} on one collection over one connection, and records the latencies. */
@@ -22,6 +20,8 @@ final class CollectionLoad {
 
     private static final Map<String, String> STREAM_ENTRY = Map.of("job", JOB);
     private static final int FILL_BATCH = 5000;
+    private static final String FILL_STREAM =
+            "for i = 1, ARGV[1] do redis.call('XADD', KEYS[1], '*', 'job', ARGV[2]) end";
 
     private final Jedis redis;
     private final Load load;
@@ -59,13 +59,8 @@ final class CollectionLoad {
             case HSET -> redis.hset(key, indexes.stream().collect(toMap(CollectionLoad::member, String::valueOf)));
             case ZINCRBY, ZRANK ->
                 redis.zadd(key, indexes.stream().collect(toMap(CollectionLoad::member, Integer::doubleValue)));
-            case XADD -> {
-                List<Response<?>> replies = new ArrayList<>();
-                try (Pipeline pipeline = redis.pipelined()) {
-                    indexes.forEach(index -> replies.add(pipeline.xadd(key, XAddParams.xAddParams(), STREAM_ENTRY)));
-                }
-                replies.forEach(Response::get);
-            }
+            // Pipelined commands on one key would each wait for an fsync.
+            case XADD -> redis.eval(FILL_STREAM, 1, key, String.valueOf(indexes.size()), JOB);
         }
     }
 
