@@ -15,11 +15,11 @@ import io.murmur.fixtures.RespClient;
 import io.murmur.model.Cell;
 import io.murmur.model.ReservedKey;
 import io.murmur.model.ring.ClusterVersion;
+import io.murmur.node.backup.BackupPageSource;
 import io.murmur.node.backup.BackupRepository;
 import io.murmur.node.backup.BulkEntryWriter;
 import io.murmur.node.backup.ChangeArchive;
 import io.murmur.node.backup.ChangeArchiver;
-import io.murmur.node.backup.PageSource;
 import io.murmur.node.backup.TestBucket;
 import io.murmur.node.cli.Main;
 import java.io.IOException;
@@ -241,7 +241,7 @@ class LargeCollectionBackupTest {
         byte[] root = root("list").without(name -> true);
         BulkEntryWriter writer = new BulkEntryWriter(client, ClusterVersion.V3);
 
-        writer.write("default", "target".getBytes(UTF_8), root, Cell.NEVER, PageSource.NONE);
+        writer.write("default", "target".getBytes(UTF_8), root, Cell.NEVER, BackupPageSource.NONE);
         writer.write("default", "target".getBytes(UTF_8), root, Cell.NEVER, name -> new byte[1]);
 
         assertThat(writer.finish()).isZero();

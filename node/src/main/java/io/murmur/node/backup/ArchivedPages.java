@@ -18,16 +18,16 @@ import org.jspecify.annotations.Nullable;
  * Extracts the pages of some roots from a {@link ChangeArchive} into a temporary file. Pages that have not changed since
  * the backup come from the backup. Not thread-safe. All methods block.
  */
-final class ArchivedPages implements PageSource, AutoCloseable {
+final class ArchivedPages implements BackupPageSource, AutoCloseable {
 
     private final FileChannel file;
-    private final PageSource backup;
+    private final BackupPageSource backup;
     private final Set<PageName> wanted = new HashSet<>();
     private final Map<PageName, Extent> extents = new HashMap<>();
 
     private record Extent(long offset, int length) {}
 
-    ArchivedPages(Path tempFolder, PageSource backup) throws IOException {
+    ArchivedPages(Path tempFolder, BackupPageSource backup) throws IOException {
         this.file = TempFiles.open(tempFolder);
         this.backup = backup;
     }

@@ -70,7 +70,8 @@ public final class BulkEntryWriter {
      * @return false if the entry has expired
      * @throws IOException if an earlier write has failed
      */
-    public boolean write(String cache, byte[] key, byte[] value, long expiresAtMillis, PageSource pages, String... tags)
+    public boolean write(
+            String cache, byte[] key, byte[] value, long expiresAtMillis, BackupPageSource pages, String... tags)
             throws IOException, InterruptedException {
         long ttlMillis = expiresAtMillis - System.currentTimeMillis();
         if (ttlMillis <= 0) {
@@ -91,7 +92,8 @@ public final class BulkEntryWriter {
     }
 
     /** Like {@link #write}, but deletes the key if the value is null or has expired. */
-    void replace(String cache, ChangeSegment.State state, PageSource pages) throws IOException, InterruptedException {
+    void replace(String cache, ChangeSegment.State state, BackupPageSource pages)
+            throws IOException, InterruptedException {
         if (state.value() == null || !write(cache, state.key(), state.value(), state.expiresAtMillis(), pages)) {
             send(cache, state.key(), 0, from -> from.delete(state.key(), LONG_TIMEOUT));
         }
@@ -133,7 +135,7 @@ public final class BulkEntryWriter {
         }
     }
 
-    private static void copyPages(StoredRoot root, PageSource pages, CollectionUpload upload)
+    private static void copyPages(StoredRoot root, BackupPageSource pages, CollectionUpload upload)
             throws IOException, InterruptedException {
         PageWalk walk = root.walk();
         while (!walk.isDone()) {

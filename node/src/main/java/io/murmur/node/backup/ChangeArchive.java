@@ -117,7 +117,7 @@ public final class ChangeArchive {
          *
          * @param tempFolder a directory with space for the archived pages of those collections
          */
-        public void writeTo(BulkEntryWriter writer, PageSource backup, Path tempFolder)
+        public void writeTo(BulkEntryWriter writer, BackupPageSource backup, Path tempFolder)
                 throws IOException, InterruptedException {
             Map<ByteBuffer, ChangeSegment.State> paged = new LinkedHashMap<>();
             for (ChangeSegment segment : segments) {
@@ -125,7 +125,7 @@ public final class ChangeArchive {
                 for (ChangeSegment.State state : segment.read().states()) {
                     if (state.root() == null) {
                         paged.remove(ByteBuffer.wrap(state.key()));
-                        writer.replace(cache, state, PageSource.NONE);
+                        writer.replace(cache, state, BackupPageSource.NONE);
                     } else {
                         paged.put(ByteBuffer.wrap(state.key()), state);
                     }

@@ -70,7 +70,7 @@ public final class RdbImporter implements AutoCloseable {
                 ExpiringValue stored = ExpiringValue.of(
                         RdbValueConverter.fromRedis(value, writer.supportsPages() ? PAGED_IF_LARGE : FLAT),
                         expiresAtMillis);
-                writer.write(cache, key, stored.bytes(), stored.expiresAtMillis(), PageSource.NONE);
+                writer.write(cache, key, stored.bytes(), stored.expiresAtMillis(), BackupPageSource.NONE);
             } else if (expiresAtMillis > System.currentTimeMillis()) {
                 merger.add(RdbValueConverter.fromRedis(value, PAGED));
                 writer.upload(cache, key, upload -> ExpiringValue.of(merger.writeTo(upload), expiresAtMillis));

@@ -22,10 +22,10 @@ class BulkEntryWriterTest {
             MurmurClient client = cluster.client();
             BulkEntryWriter writer = new BulkEntryWriter(client, ClusterVersion.V3);
             client.close();
-            writer.write("default", bytes, bytes, Cell.NEVER, PageSource.NONE);
+            writer.write("default", bytes, bytes, Cell.NEVER, BackupPageSource.NONE);
             assertThatThrownBy(writer::finish).isInstanceOf(IOException.class);
 
-            assertThatThrownBy(() -> writer.write("default", bytes, bytes, Cell.NEVER, PageSource.NONE))
+            assertThatThrownBy(() -> writer.write("default", bytes, bytes, Cell.NEVER, BackupPageSource.NONE))
                     .isInstanceOf(IOException.class);
 
             assertThatThrownBy(writer::finish).isInstanceOf(IOException.class);

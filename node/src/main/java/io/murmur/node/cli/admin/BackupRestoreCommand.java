@@ -12,10 +12,10 @@ import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
 import io.murmur.model.ring.Caches;
 import io.murmur.node.backup.Backup;
+import io.murmur.node.backup.BackupPageSource;
 import io.murmur.node.backup.BackupRepository;
 import io.murmur.node.backup.BulkEntryWriter;
 import io.murmur.node.backup.ChangeArchive;
-import io.murmur.node.backup.PageSource;
 import io.murmur.protocol.feed.ConsumerStateEntry;
 import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.quorum.transaction.BackupValueResolver;
@@ -124,12 +124,12 @@ final class BackupRestoreCommand implements Callable<Integer> {
                                 entry.key().bytes(),
                                 TagEnvelope.unwrap(value).value(),
                                 value.expiresAtMillis(),
-                                PageSource.of(tables, entry.key().cache()),
+                                BackupPageSource.of(tables, entry.key().cache()),
                                 tags.stream().map(TagGeneration::tag).toArray(String[]::new));
                     }
                 });
                 for (ChangeArchive.Replay replay : replays) {
-                    replay.writeTo(writer, PageSource.of(tables, replay.cache()), tempDirectory);
+                    replay.writeTo(writer, BackupPageSource.of(tables, replay.cache()), tempDirectory);
                 }
                 written[0] = writer.finish();
                 rejections[0] = writer.rejectionSummary();

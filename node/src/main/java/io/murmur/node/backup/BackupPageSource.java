@@ -8,16 +8,16 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the saved pages of one cache. */
-public interface PageSource {
+public interface BackupPageSource {
 
     /** A source for roots whose pages are all inline. */
-    PageSource NONE = name -> null;
+    BackupPageSource NONE = name -> null;
 
     /** Returns a page's content, or null if it was not saved. Performs blocking I/O. */
     byte @Nullable [] read(PageName name) throws IOException;
 
     /** Returns the pages of a cache in a backup. */
-    static PageSource of(BackupSsTables tables, String cache) {
+    static BackupPageSource of(BackupSsTables tables, String cache) {
         return name -> tables.get(PageKeys.of(cache, name)) instanceof Cell.Live live ? live.value() : null;
     }
 }
