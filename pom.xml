@@ -41,17 +41,18 @@
     <module>testing/simulation</module>
     <module>gossip</module>
     <module>quorum</module>
-    <module>core/cache</module>
+    <module>engine/cache</module>
     <module>hinted-handoff</module>
     <module>anti-entropy</module>
-    <module>core/datatypes</module>
-    <module>core/engine</module>
+    <module>engine/datatypes</module>
+    <module>engine</module>
     <module>core/security</module>
     <module>testing/fixtures</module>
     <module>redis/lua</module>
     <module>redis/server</module>
     <module>client-java</module>
     <module>node</module>
+    <module>cli</module>
     <module>integrations/test-support</module>
     <module>integrations/jcache</module>
     <module>integrations/hibernate</module>
@@ -314,6 +315,17 @@
       <dependency>
         <groupId>io.murmur</groupId>
         <artifactId>murmur-node</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.murmur</groupId>
+        <artifactId>murmur-node</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.murmur</groupId>
+        <artifactId>murmur-cli</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -24,7 +24,7 @@
     </dependency>
     <dependency>
       <groupId>io.murmur</groupId>
-      <artifactId>murmur-node</artifactId>
+      <artifactId>murmur-cli</artifactId>
     </dependency>
     <dependency>
       <groupId>io.murmur</groupId>

@@ -6,8 +6,8 @@ RUN groupadd --gid 7101 murmur \
  && useradd --uid 7101 --gid murmur --home-dir /var/lib/murmur --no-create-home --shell /usr/sbin/nologin murmur \
  && install --directory --owner murmur --group murmur /var/lib/murmur
 
-COPY node/target/lib /opt/murmur/node/target/lib
-COPY node/target/murmur-node.jar /opt/murmur/node/target/
+COPY cli/target/lib /opt/murmur/cli/target/lib
+COPY cli/target/murmur-cli.jar /opt/murmur/cli/target/
 COPY murmur /opt/murmur/
 COPY docker/in-container/* /usr/local/bin/
 

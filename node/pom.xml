@@ -12,7 +12,7 @@
 
   <artifactId>murmur-node</artifactId>
   <name>${project.artifactId}</name>
-  <description>The Murmur server and command-line tools</description>
+  <description>The Murmur server</description>
 
   <properties>
     <!-- Many of these tests wait for a cluster, so two JVMs finish sooner than one. -->
@@ -80,11 +80,6 @@
       <groupId>io.murmur</groupId>
       <artifactId>murmur-redis</artifactId>
     </dependency>
-    <!-- The command-line tools use the regular Java client. -->
-    <dependency>
-      <groupId>io.murmur</groupId>
-      <artifactId>murmur-client-java</artifactId>
-    </dependency>
     <dependency>
       <groupId>com.google.guava</groupId>
       <artifactId>guava</artifactId>
@@ -118,50 +113,18 @@
       <artifactId>prometheus-metrics-exposition-textformats</artifactId>
     </dependency>
     <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.jline</groupId>
-      <artifactId>jline-reader</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.jline</groupId>
-      <artifactId>jline-terminal</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.murmur</groupId>
+      <artifactId>murmur-client-java</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.tukaani</groupId>
-      <artifactId>xz</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.hdrhistogram</groupId>
-      <artifactId>HdrHistogram</artifactId>
-    </dependency>
-    <!-- Needed only for S3 backups. Optional, so that applications that embed a node do not inherit them. -->
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>s3</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>url-connection-client</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <!-- Supports IAM role credentials: role_arn in a profile, or a pod's web identity. -->
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>sts</artifactId>
-      <scope>runtime</scope>
-      <optional>true</optional>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.murmur</groupId>
@@ -197,8 +160,6 @@
   </dependencies>
 
   <build>
-    <!-- Has no version, so that the launcher finds the JAR. -->
-    <finalName>${project.artifactId}</finalName>
     <resources>
       <resource>
         <directory>src/main/resources</directory>
@@ -220,51 +181,21 @@
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive>
-            <manifest>
-              <addClasspath>true</addClasspath>
-              <classpathPrefix>lib/</classpathPrefix>
-            </manifest>
             <manifestEntries>
               <Automatic-Module-Name>io.murmur.node</Automatic-Module-Name>
             </manifestEntries>
           </archive>
         </configuration>
-      </plugin>
-      <plugin>
-        <!-- Fills target/lib, the launcher's class path. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
         <executions>
+          <!-- The tests of murmur-cli use these fixtures. -->
           <execution>
-            <id>libraries</id>
-            <phase>package</phase>
+            <id>fixtures</id>
             <goals>
-              <goal>copy-dependencies</goal>
+              <goal>test-jar</goal>
             </goals>
             <configuration>
-              <includeScope>runtime</includeScope>
-              <outputDirectory>${project.build.directory}/lib</outputDirectory>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- An S3 server for tests. It runs in a separate process, to keep its libraries off the class path. -->
-            <id>s3-server</id>
-            <phase>process-test-resources</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <skip>${maven.test.skip}</skip>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>org.gaul</groupId>
-                  <artifactId>s3proxy</artifactId>
-                  <version>${s3proxy.version}</version>
-                  <classifier>jar-with-dependencies</classifier>
-                  <outputDirectory>${project.build.directory}</outputDirectory>
-                  <destFileName>s3proxy.jar</destFileName>
-                </artifactItem>
-              </artifactItems>
+              <!-- Also with -Dmaven.test.skip: Maven resolves test dependencies even then. -->
+              <skip>false</skip>
             </configuration>
           </execution>
         </executions>

@@ -58,18 +58,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <!-- Only in this repository, the node JAR's manifest would add node/target/lib, which has Netty 4.2. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <classpathDependencyExcludes>io.murmur:murmur-node</classpathDependencyExcludes>
-          <additionalClasspathElements>${project.basedir}/../../node/target/classes</additionalClasspathElements>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -25,13 +25,6 @@
     <dependency>
       <groupId>io.murmur</groupId>
       <artifactId>murmur-node</artifactId>
-      <exclusions>
-        <!-- The embedded node uses the application's logging backend. -->
-        <exclusion>
-          <groupId>ch.qos.logback</groupId>
-          <artifactId>logback-classic</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.murmur</groupId>

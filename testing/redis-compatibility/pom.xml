@@ -30,7 +30,7 @@
   <dependencies>
     <dependency>
       <groupId>io.murmur</groupId>
-      <artifactId>murmur-node</artifactId>
+      <artifactId>murmur-cli</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

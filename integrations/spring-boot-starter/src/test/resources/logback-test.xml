@@ -1,3 +1,11 @@
 <configuration>
-  <include resource="io/murmur/node/logback.xml"/>
+  <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
+  <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
+    <encoder>
+      <pattern>%d{HH:mm:ss.SSS} %-5level %thread %msg%n%ex{5}</pattern>
+    </encoder>
+  </appender>
+  <root level="${murmur.test.log:-WARN}">
+    <appender-ref ref="console"/>
+  </root>
 </configuration>

@@ -1,3 +1,3 @@
 <configuration>
-  <include resource="io/murmur/node/logback.xml"/>
+  <include resource="io/murmur/cli/logback.xml"/>
 </configuration>

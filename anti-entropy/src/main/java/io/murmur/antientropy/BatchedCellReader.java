@@ -1,7 +1,7 @@
 package io.murmur.antientropy;
 
 import io.murmur.cluster.Storage;
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Timers;
 import io.murmur.model.Cell;
@@ -21,7 +21,7 @@ final class BatchedCellReader {
     private final SteppedScan batchSizer;
     private final List<Key> keys;
     private final BooleanSupplier isActive;
-    private final Predicate<Entry> visitor;
+    private final Predicate<KeyedCell> visitor;
     private final Consumer<SteppedScan.Result> callback;
     private int next;
 
@@ -38,7 +38,7 @@ final class BatchedCellReader {
             SteppedScan batchSizer,
             List<Key> keys,
             BooleanSupplier isActive,
-            Predicate<Entry> visitor,
+            Predicate<KeyedCell> visitor,
             Consumer<SteppedScan.Result> callback) {
         this.storage = storage;
         this.timers = timers;
@@ -100,7 +100,7 @@ final class BatchedCellReader {
             for (int i = 0; i < batchKeys.size(); i++) {
                 Cell cell = found[i];
                 if (cell != null) {
-                    Entry entry = new Entry(batchKeys.get(i), cell);
+                    KeyedCell entry = new KeyedCell(batchKeys.get(i), cell);
                     bytes += WireBytes.of(entry);
                     if (!visitor.test(entry)) {
                         batchSizer.adjustStepSize(i, bytes);

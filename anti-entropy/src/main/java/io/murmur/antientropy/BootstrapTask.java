@@ -13,7 +13,7 @@ public interface BootstrapTask {
     void cancel();
 
     /** The result of a catch-up. */
-    sealed interface Outcome {}
+    sealed interface BootstrapResult {}
 
     /**
      * This node durably stores every write that a majority of the replicas accepted before the partition's last
@@ -26,7 +26,7 @@ public interface BootstrapTask {
      *     in full, this may include cells that were already present
      */
     record CaughtUp(List<NodeId> sources, long bytesReceived, long entriesReceived, long keysRepaired)
-            implements Outcome {
+            implements BootstrapResult {
         public CaughtUp {
             sources = List.copyOf(sources);
         }
@@ -37,5 +37,5 @@ public interface BootstrapTask {
      *
      * @param reason a one-line, human-readable explanation
      */
-    record Failed(String reason) implements Outcome {}
+    record Failed(String reason) implements BootstrapResult {}
 }

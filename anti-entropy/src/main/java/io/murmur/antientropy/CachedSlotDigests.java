@@ -1,7 +1,7 @@
 package io.murmur.antientropy;
 
 import io.murmur.cluster.CellObserver;
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
@@ -179,7 +179,7 @@ final class CachedSlotDigests implements SlotDigestProvider, CellObserver {
             isAbandoned = true;
         }
 
-        boolean visit(Entry entry) {
+        boolean visit(KeyedCell entry) {
             if (isAbandoned) {
                 return true;
             }

@@ -1,6 +1,6 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.Key;
@@ -43,7 +43,7 @@ final class CellTransfer {
             done.run();
             return;
         }
-        BoundedPage<Entry> page = new BoundedPage<>(context.settings().pageBytes());
+        BoundedPage<KeyedCell> page = new BoundedPage<>(context.settings().pageBytes());
         List<Key> batchKeys = keys.subList(from, Math.min(keys.size(), from + SyncRequest.MAX_PUSHED));
         new BatchedCellReader(
                         context.environment().storage(),
@@ -70,7 +70,7 @@ final class CellTransfer {
                 .run();
     }
 
-    private void push(List<Key> keys, List<Entry> entries, int next, Runnable done) {
+    private void push(List<Key> keys, List<KeyedCell> entries, int next, Runnable done) {
         if (!replica.isActive()) {
             return;
         }
@@ -117,7 +117,7 @@ final class CellTransfer {
                 SyncReply.Entries.class,
                 page -> {
                     List<Key> receivedKeys =
-                            page.entries().stream().map(Entry::key).toList();
+                            page.entries().stream().map(KeyedCell::key).toList();
                     int firstSlot = requestedKeys.get(0).slot();
                     int lastSlot = requestedKeys.get(requestedKeys.size() - 1).slot();
                     boolean isStuck = page.more() && receivedKeys.isEmpty();

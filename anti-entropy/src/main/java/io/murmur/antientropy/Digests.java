@@ -1,6 +1,6 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.model.Digest;
 
@@ -17,7 +17,7 @@ final class Digests {
      * Returns the digest of one entry. Tombstones and expired cells count too, because a replica that lacks them is
      * stale.
      */
-    static SlotDigest of(Entry entry) {
+    static SlotDigest of(KeyedCell entry) {
         return new SlotDigest(EntryHash.of(entry.key(), Digest.of(entry.cell())), 1, WireBytes.of(entry));
     }
 

@@ -1,13 +1,13 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncReply.Head;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.CacheRange;
-import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Ring;
@@ -49,7 +49,7 @@ final class Handover {
     Handover(SyncContext context, Ring ring, CacheRange range, Duration hintWindow, Consumer<Boolean> callback) {
         this.context = context;
         this.range = range;
-        this.cache = ClearMark.cacheOf(range.cache());
+        this.cache = RangeTombstone.cacheOf(range.cache());
         this.partition = ring.partitionOf(range.firstSlot());
         this.ownershipEpoch = ring.ownershipEpoch(partition);
         this.windowMillis = hintWindow.toMillis();
@@ -141,14 +141,14 @@ final class Handover {
             done.run();
             return;
         }
-        BoundedPage<Entry> page = new BoundedPage<>(context.settings().pageBytes());
+        BoundedPage<KeyedCell> page = new BoundedPage<>(context.settings().pageBytes());
         scan(
                 after,
                 entry -> missing.containsKey(entry.key())
                         ? page.size() < SyncRequest.MAX_PUSHED && page.offer(entry, WireBytes.of(entry))
                         : missing.higherKey(entry.key()) != null,
                 hasMore -> {
-                    List<Entry> entries = page.items();
+                    List<KeyedCell> entries = page.items();
                     if (entries.isEmpty()) {
                         done.run();
                     } else {
@@ -157,7 +157,7 @@ final class Handover {
                 });
     }
 
-    private void push(int index, List<Entry> entries, Runnable done) {
+    private void push(int index, List<KeyedCell> entries, Runnable done) {
         if (index == replicas.size()) {
             done.run();
             return;
@@ -186,8 +186,8 @@ final class Handover {
      *
      * @param done receives whether the visitor has stopped the scan
      */
-    private void scan(@Nullable Key after, Predicate<Entry> visitor, Consumer<Boolean> done) {
-        int lastSlot = range.holdsClearMarks() ? range.firstSlot() : range.lastSlot();
+    private void scan(@Nullable Key after, Predicate<KeyedCell> visitor, Consumer<Boolean> done) {
+        int lastSlot = range.holdsRangeTombstones() ? range.firstSlot() : range.lastSlot();
         context.scan()
                 .runFor(
                         range.cache(),
@@ -207,7 +207,7 @@ final class Handover {
                         });
     }
 
-    private long millisLeftInWindow(Entry entry) {
+    private long millisLeftInWindow(KeyedCell entry) {
         return entry.cell().version().wallMillis()
                 + windowMillis
                 - context.environment().clock().wallMillis();

@@ -1,6 +1,6 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.message.SyncReply.SlotDigest;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -18,7 +18,7 @@ final class LeafSums {
         Arrays.fill(sums, SlotDigest.EMPTY);
     }
 
-    void add(Entry entry) {
+    void add(KeyedCell entry) {
         int leaf = MerkleLeaves.of(entry.key(), bits);
         sums[leaf] = Digests.plus(sums[leaf], Digests.of(entry));
     }

@@ -1,7 +1,7 @@
 package io.murmur.antientropy;
 
 import io.murmur.cluster.CellObserver;
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.message.SyncReply.KeySetDigest;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.Cell;
@@ -170,7 +170,7 @@ final class LiveKeyCounts implements CellObserver {
                     });
         }
 
-        private boolean visit(Entry entry, SlotCount count) {
+        private boolean visit(KeyedCell entry, SlotCount count) {
             Key key = entry.key();
             if (key.cache().equals(request.cache()) && !ReservedKey.isReserved(key)) {
                 count.addScanned(entry, request.wallMillis());
@@ -199,7 +199,7 @@ final class LiveKeyCounts implements CellObserver {
             return isComplete && lastExpiryMillis <= wallMillis && wallMillis < nextExpiryMillis;
         }
 
-        void addScanned(Entry entry, long wallMillis) {
+        void addScanned(KeyedCell entry, long wallMillis) {
             long expiry = expiryOf(entry.cell());
             if (expiry <= wallMillis) {
                 lastExpiryMillis = Math.max(lastExpiryMillis, expiry);

@@ -1,16 +1,16 @@
 package io.murmur.antientropy;
 
 import io.murmur.cluster.PurgeBoundaries;
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncReply.KeyDigest;
 import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.cluster.message.SyncRequest;
-import io.murmur.model.ClearMark;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
 import java.util.ArrayDeque;
 import java.util.BitSet;
@@ -50,7 +50,7 @@ final class MerkleDiff {
     private final CellTransfer transfer;
     private final SyncCounters counters;
     private final Consumer<Result> callback;
-    private final Deque<MerkleDiffPlan.Step> plan = new ArrayDeque<>();
+    private final Deque<MerkleDiffPlan.DiffStep> plan = new ArrayDeque<>();
 
     private boolean ended;
     private long purgeBoundaryMillis;
@@ -151,23 +151,23 @@ final class MerkleDiff {
             }
             source.allowScanOf(theirs.digests());
             purgeBoundaryMillis = theirs.purgeBoundaryMillis();
-            // Clear marks are stored in the partition's first slot.
+            // Range tombstones are stored in the partition's first slot.
             boolean mayDifferInClears = !areClearsEqual
                     && !Digests.match(local.get(0), theirs.digests().get(0))
                     && !context.replicas().cachesWith(scope.minReplicas()).isEmpty();
             inheritPromises(
                     theirs.timestamp(),
-                    mayDifferInClears ? () -> syncClearMarks(this::start) : () -> compare(local, theirs));
+                    mayDifferInClears ? () -> syncRangeTombstones(this::start) : () -> compare(local, theirs));
         });
     }
 
     /**
-     * Synchronizes the clear marks. This precedes the comparison, so that cleared cells are neither transferred nor
+     * Synchronizes the range tombstones. This precedes the comparison, so that cleared cells are neither transferred nor
      * counted in digests.
      */
-    private void syncClearMarks(Runnable onDone) {
+    private void syncRangeTombstones(Runnable onDone) {
         List<Key> marks = context.replicas().cachesWith(scope.minReplicas()).stream()
-                .map(cache -> ClearMark.key(cache, scope.firstSlot(), scope.lastSlot()))
+                .map(cache -> RangeTombstone.key(cache, scope.firstSlot(), scope.lastSlot()))
                 .sorted()
                 .toList();
         source.request(
@@ -175,7 +175,7 @@ final class MerkleDiff {
                 (id, deadlineNanos) ->
                         new SyncRequest.Cells(id, scope.since(), deadlineNanos, scope.partition(), marks),
                 SyncReply.Entries.class,
-                page -> syncClearMarks(
+                page -> syncRangeTombstones(
                         marks,
                         page.entries().stream()
                                 .filter(entry -> marks.contains(entry.key()))
@@ -183,14 +183,14 @@ final class MerkleDiff {
                         onDone));
     }
 
-    private void syncClearMarks(List<Key> requested, List<Entry> theirs, Runnable onDone) {
+    private void syncRangeTombstones(List<Key> requested, List<KeyedCell> theirs, Runnable onDone) {
         TreeMap<Key, Digest> ours = new TreeMap<>();
         replica.scan(
                 scope.firstSlot(),
                 scope.firstSlot(),
                 null,
                 entry -> {
-                    if (ClearMark.isKey(entry.key())) {
+                    if (RangeTombstone.isKey(entry.key())) {
                         ours.put(entry.key(), Digest.of(entry.cell()));
                     }
                     return true;
@@ -201,7 +201,7 @@ final class MerkleDiff {
                                     .map(entry -> new KeyDigest(entry.key(), Digest.of(entry.cell())))
                                     .toList(),
                             ours);
-                    List<Entry> newerMarks = theirs.stream()
+                    List<KeyedCell> newerMarks = theirs.stream()
                             .filter(entry -> difference.toPull().contains(entry.key()))
                             .toList();
                     // The marks of dropped caches were not requested, so the source may well have them.
@@ -219,7 +219,7 @@ final class MerkleDiff {
                         }
                     });
                 },
-                () -> syncClearMarks(requested, theirs, onDone));
+                () -> syncRangeTombstones(requested, theirs, onDone));
     }
 
     private void compare(List<SlotDigest> local, SyncReply.SlotDigestsReply theirs) {
@@ -303,8 +303,8 @@ final class MerkleDiff {
     private void step() {
         switch (plan.pollFirst()) {
             case null -> finish();
-            case MerkleDiffPlan.Step.Copy run -> copy(run, null);
-            case MerkleDiffPlan.Step.Compare comparison -> compareLeaves(comparison);
+            case MerkleDiffPlan.DiffStep.Copy run -> copy(run, null);
+            case MerkleDiffPlan.DiffStep.Compare comparison -> compareLeaves(comparison);
         }
     }
 
@@ -323,20 +323,20 @@ final class MerkleDiff {
     }
 
     /**
-     * Fetches the clear marks once more. A mark that reached only the source during the diff has hidden cells from it.
+     * Fetches the range tombstones once more. A mark that reached only the source during the diff has hidden cells from it.
      * Without that mark, this node would serve the older values that those cells replaced.
      */
     private void completeCatchUp() {
-        syncClearMarks(() -> end(new Result.Completed(purgeBoundaryMillis)));
+        syncRangeTombstones(() -> end(new Result.Completed(purgeBoundaryMillis)));
     }
 
     // ---- copying slots
 
-    private void copy(MerkleDiffPlan.Step.Copy run, @Nullable Key after) {
+    private void copy(MerkleDiffPlan.DiffStep.Copy run, @Nullable Key after) {
         int pageBytes = context.settings().pageBytes();
         source.request(
                 pageBytes,
-                (id, deadlineNanos) -> new SyncRequest.Page(
+                (id, deadlineNanos) -> new SyncRequest.NextEntries(
                         id,
                         scope.since(),
                         deadlineNanos,
@@ -348,8 +348,8 @@ final class MerkleDiff {
                         pageBytes),
                 SyncReply.Entries.class,
                 page -> {
-                    List<Entry> entries = page.entries();
-                    Stream<Key> keys = entries.stream().map(Entry::key);
+                    List<KeyedCell> entries = page.entries();
+                    Stream<Key> keys = entries.stream().map(KeyedCell::key);
                     if (!source.validatePage(
                             keys, run.firstSlot(), run.lastSlot(), after, page.more() && entries.isEmpty())) {
                         return;
@@ -373,7 +373,7 @@ final class MerkleDiff {
         }
     }
 
-    private void compareLeaves(MerkleDiffPlan.Step.Compare comparison) {
+    private void compareLeaves(MerkleDiffPlan.DiffStep.Compare comparison) {
         if (comparison.leafBits() == 0) {
             compare(new LeafSelection(comparison.slot(), 0, new BitSet()), null);
             return;
@@ -399,7 +399,7 @@ final class MerkleDiff {
                 });
     }
 
-    private void compareLeaves(MerkleDiffPlan.Step.Compare comparison, List<SlotDigest> theirs) {
+    private void compareLeaves(MerkleDiffPlan.DiffStep.Compare comparison, List<SlotDigest> theirs) {
         LeafSums ours = new LeafSums(comparison.leafBits());
         replica.scan(
                 comparison.slot(),
@@ -498,12 +498,12 @@ final class MerkleDiff {
      * version.
      */
     private void deleteStaleCells(List<Key> localOnly, TreeMap<Key, Digest> ours, Runnable done) {
-        List<Entry> tombstones = localOnly.stream()
+        List<KeyedCell> tombstones = localOnly.stream()
                 .filter(key -> {
                     Version version = Objects.requireNonNull(ours.get(key)).version();
-                    return version.wallMillis() < purgeBoundaryMillis && !ClearMark.isEviction(key, version);
+                    return version.wallMillis() < purgeBoundaryMillis && !RangeTombstone.isEviction(key, version);
                 })
-                .map(key -> new Entry(key, PurgeBoundaries.tombstone(purgeBoundaryMillis)))
+                .map(key -> new KeyedCell(key, PurgeBoundaries.tombstone(purgeBoundaryMillis)))
                 .toList();
         if (tombstones.isEmpty()) {
             done.run();

@@ -1,9 +1,9 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.StorageFault;
-import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.ring.Ring;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -49,7 +49,12 @@ final class MerkleDiffLocal {
 
     /** Scans the local entries of the caches that the diff covers. */
     void scan(
-            int firstSlot, int lastSlot, @Nullable Key after, Predicate<Entry> visitor, Runnable done, Runnable retry) {
+            int firstSlot,
+            int lastSlot,
+            @Nullable Key after,
+            Predicate<KeyedCell> visitor,
+            Runnable done,
+            Runnable retry) {
         context.scan()
                 .run(
                         firstSlot,
@@ -79,9 +84,9 @@ final class MerkleDiffLocal {
      * Stores received entries. A source selects caches by their current factor, so while the factor of one cache is
      * raised, it also sends caches that this node does not replicate. Their entries are dropped.
      */
-    void store(List<Entry> entries, Runnable done) {
+    void store(List<KeyedCell> entries, Runnable done) {
         Ring ring = context.environment().ring().current();
-        List<Entry> replicated = ring.replicationChange() == null
+        List<KeyedCell> replicated = ring.replicationChange() == null
                 ? entries
                 : entries.stream()
                         .filter(entry -> isReplicated(ring, entry.key()))
@@ -98,7 +103,7 @@ final class MerkleDiffLocal {
         return ring.isOwner(
                 context.environment().self(),
                 scope.partition(),
-                ring.replication(ClearMark.cacheOf(key.cache()), ring.replicas()));
+                ring.replication(RangeTombstone.cacheOf(key.cache()), ring.replicas()));
     }
 
     /** Retries with backoff if the storage is overloaded, and fails the diff on any other fault. */

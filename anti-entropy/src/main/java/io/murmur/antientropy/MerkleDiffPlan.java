@@ -16,17 +16,17 @@ final class MerkleDiffPlan {
 
     private MerkleDiffPlan() {}
 
-    sealed interface Step {
+    sealed interface DiffStep {
 
         /** Copies all of the source's cells in the slots {@code firstSlot..lastSlot}. */
-        record Copy(int firstSlot, int lastSlot) implements Step {}
+        record Copy(int firstSlot, int lastSlot) implements DiffStep {}
 
         /**
          * Compares one slot and transfers only the cells that differ.
          *
          * @param leafBits base-2 logarithm of the number of leaves
          */
-        record Compare(int slot, int leafBits) implements Step {}
+        record Compare(int slot, int leafBits) implements DiffStep {}
     }
 
     /**
@@ -37,9 +37,9 @@ final class MerkleDiffPlan {
      *     the source
      * @return steps in slot order; adjacent copies are merged, so that small slots share a page
      */
-    static List<Step> forCatchUp(int firstSlot, List<SlotDigest> ours, List<SlotDigest> theirs, BitSet suspect) {
-        List<Step> steps = new ArrayList<>();
-        Step.Copy run = null;
+    static List<DiffStep> forCatchUp(int firstSlot, List<SlotDigest> ours, List<SlotDigest> theirs, BitSet suspect) {
+        List<DiffStep> steps = new ArrayList<>();
+        DiffStep.Copy run = null;
         for (int i = 0; i < theirs.size(); i++) {
             int slot = firstSlot + i;
             SlotDigest local = ours.get(i);
@@ -51,7 +51,7 @@ final class MerkleDiffPlan {
             }
             boolean isEqual = Digests.match(local, remote);
             if (!isEqual && !isSuspect && shouldCopy(local, remote)) {
-                run = new Step.Copy(run == null ? slot : run.firstSlot(), slot);
+                run = new DiffStep.Copy(run == null ? slot : run.firstSlot(), slot);
                 continue;
             }
             if (run != null) {
@@ -69,8 +69,8 @@ final class MerkleDiffPlan {
     }
 
     /** Plans a two-way repair. Only slots that are empty locally are copied. */
-    static List<Step> forRepair(int firstSlot, List<SlotDigest> ours, List<SlotDigest> theirs) {
-        List<Step> steps = new ArrayList<>();
+    static List<DiffStep> forRepair(int firstSlot, List<SlotDigest> ours, List<SlotDigest> theirs) {
+        List<DiffStep> steps = new ArrayList<>();
         for (int i = 0; i < theirs.size(); i++) {
             int slot = firstSlot + i;
             SlotDigest local = ours.get(i);
@@ -81,20 +81,20 @@ final class MerkleDiffPlan {
             if (local.entries() > 0) {
                 steps.add(compare(slot, local, remote));
             } else if (!steps.isEmpty()
-                    && steps.get(steps.size() - 1) instanceof Step.Copy copy
+                    && steps.get(steps.size() - 1) instanceof DiffStep.Copy copy
                     && copy.lastSlot() == slot - 1) {
-                steps.set(steps.size() - 1, new Step.Copy(copy.firstSlot(), slot));
+                steps.set(steps.size() - 1, new DiffStep.Copy(copy.firstSlot(), slot));
             } else {
-                steps.add(new Step.Copy(slot, slot));
+                steps.add(new DiffStep.Copy(slot, slot));
             }
         }
         return List.copyOf(steps);
     }
 
-    private static Step compare(int slot, SlotDigest local, SlotDigest remote) {
+    private static DiffStep compare(int slot, SlotDigest local, SlotDigest remote) {
         // Leaf digests save little if one side is almost empty.
         long entries = Math.min(local.entries(), remote.entries());
-        return new Step.Compare(slot, MerkleLeaves.bitsFor(entries));
+        return new DiffStep.Compare(slot, MerkleLeaves.bitsFor(entries));
     }
 
     private static boolean shouldCopy(SlotDigest local, SlotDigest remote) {

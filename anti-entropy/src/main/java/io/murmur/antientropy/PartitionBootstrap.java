@@ -41,7 +41,7 @@ final class PartitionBootstrap implements BootstrapTask {
     private final SyncContext context;
     private final int partition;
     private final long since;
-    private final Consumer<Outcome> callback;
+    private final Consumer<BootstrapResult> callback;
     private final Consumer<PartitionBootstrap> onEnded;
     private final SyncCounters counters;
 
@@ -59,7 +59,7 @@ final class PartitionBootstrap implements BootstrapTask {
             SyncContext context,
             int partition,
             SyncCounters counters,
-            Consumer<Outcome> callback,
+            Consumer<BootstrapResult> callback,
             Consumer<PartitionBootstrap> onEnded) {
         this.context = context;
         this.partition = partition;
@@ -287,7 +287,7 @@ final class PartitionBootstrap implements BootstrapTask {
         });
     }
 
-    private void end(Outcome outcome) {
+    private void end(BootstrapResult outcome) {
         cleanUp();
         callback.accept(outcome);
     }

@@ -19,7 +19,7 @@ final class PartitionRebuilder {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionRebuilder.class);
 
     private final SyncContext context;
-    private final BiConsumer<Integer, Consumer<BootstrapTask.Outcome>> catchUp;
+    private final BiConsumer<Integer, Consumer<BootstrapTask.BootstrapResult>> catchUp;
     private final Set<Integer> running = new HashSet<>();
     private int failures;
 
@@ -28,7 +28,7 @@ final class PartitionRebuilder {
      *
      * @param catchUp starts the catch-up of a partition
      */
-    PartitionRebuilder(SyncContext context, BiConsumer<Integer, Consumer<BootstrapTask.Outcome>> catchUp) {
+    PartitionRebuilder(SyncContext context, BiConsumer<Integer, Consumer<BootstrapTask.BootstrapResult>> catchUp) {
         this.context = context;
         this.catchUp = catchUp;
     }

@@ -21,16 +21,16 @@ final class RepairTimes {
     private final long intervalNanos;
     private final long earlyDelayNanos;
     private final RandomGenerator random;
-    private final Map<Integer, Entry> entries = new TreeMap<>();
+    private final Map<Integer, PartitionTimes> entries = new TreeMap<>();
 
-    private static final class Entry {
+    private static final class PartitionTimes {
         final long ownedSinceNanos;
         long dueAtNanos;
         boolean isRequested;
         boolean everCompleted;
         long completedAtNanos;
 
-        Entry(long nowNanos) {
+        PartitionTimes(long nowNanos) {
             this.ownedSinceNanos = nowNanos;
         }
     }
@@ -53,7 +53,7 @@ final class RepairTimes {
         entries.keySet().retainAll(wanted);
         for (int partition : wanted) {
             entries.computeIfAbsent(partition, ignored -> {
-                Entry entry = new Entry(nowNanos);
+                PartitionTimes entry = new PartitionTimes(nowNanos);
                 entry.dueAtNanos = nowNanos + jitter(earlyDelayNanos);
                 return entry;
             });
@@ -62,7 +62,7 @@ final class RepairTimes {
 
     /** Schedules an early repair, for example after a replica has recovered. */
     void expedite(int partition, long nowNanos) {
-        Entry entry = entries.get(partition);
+        PartitionTimes entry = entries.get(partition);
         if (entry != null) {
             long early = nowNanos + jitter(earlyDelayNanos);
             entry.dueAtNanos = entry.dueAtNanos - early > 0 ? early : entry.dueAtNanos;
@@ -71,7 +71,7 @@ final class RepairTimes {
 
     /** Schedules an early repair led by this node, because a replica is known to have missed a write. */
     void markForRepair(int partition, long nowNanos) {
-        Entry entry = entries.get(partition);
+        PartitionTimes entry = entries.get(partition);
         if (entry != null) {
             entry.isRequested = true;
             expedite(partition, nowNanos);
@@ -80,7 +80,7 @@ final class RepairTimes {
 
     /** Records a completed repair, led by any owner, and schedules the next one. */
     void completed(int partition, long nowNanos) {
-        Entry entry = entries.get(partition);
+        PartitionTimes entry = entries.get(partition);
         if (entry != null) {
             entry.isRequested = false;
             entry.everCompleted = true;
@@ -91,7 +91,7 @@ final class RepairTimes {
 
     /** Schedules a retry after an incomplete repair. */
     void failed(int partition, long nowNanos) {
-        Entry entry = entries.get(partition);
+        PartitionTimes entry = entries.get(partition);
         if (entry != null) {
             entry.dueAtNanos = nowNanos + jitter(Math.max(earlyDelayNanos, intervalNanos / 8));
         }
@@ -113,7 +113,7 @@ final class RepairTimes {
      * or became an owner.
      */
     OptionalLong nanosSinceCompleted(int partition, long nowNanos) {
-        Entry entry = entries.get(partition);
+        PartitionTimes entry = entries.get(partition);
         return entry != null && entry.everCompleted
                 ? OptionalLong.of(nowNanos - entry.completedAtNanos)
                 : OptionalLong.empty();
@@ -135,7 +135,7 @@ final class RepairTimes {
                 .orElse(OptionalInt.empty());
     }
 
-    private static long unsyncedNanos(Entry entry, long nowNanos) {
+    private static long unsyncedNanos(PartitionTimes entry, long nowNanos) {
         return nowNanos - (entry.everCompleted ? entry.completedAtNanos : entry.ownedSinceNanos);
     }
 

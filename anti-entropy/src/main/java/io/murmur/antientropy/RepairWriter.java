@@ -1,7 +1,7 @@
 package io.murmur.antientropy;
 
 import io.murmur.cluster.Backoff;
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.cluster.Timers;
 import io.murmur.model.Cell;
@@ -48,7 +48,7 @@ final class RepairWriter {
      *
      * @param callback called once, unless the write is cancelled
      */
-    void writeAll(List<Entry> entries, SyncCounters counters, BooleanSupplier isActive, Consumer<Result> callback) {
+    void writeAll(List<KeyedCell> entries, SyncCounters counters, BooleanSupplier isActive, Consumer<Result> callback) {
         new Batch(counters, isActive, callback).write(entries);
     }
 
@@ -58,7 +58,7 @@ final class RepairWriter {
         private final Consumer<Result> callback;
         private int pending;
         private int overloadRetries;
-        private List<Entry> toRetry = new ArrayList<>();
+        private List<KeyedCell> toRetry = new ArrayList<>();
         private @Nullable String fault;
 
         Batch(SyncCounters counters, BooleanSupplier isActive, Consumer<Result> callback) {
@@ -67,13 +67,13 @@ final class RepairWriter {
             this.callback = callback;
         }
 
-        void write(List<Entry> entries) {
+        void write(List<KeyedCell> entries) {
             if (!isActive.getAsBoolean()) {
                 return;
             }
             // The extra count keeps synchronous callbacks from completing the batch before all writes are issued.
             pending = entries.size() + 1;
-            for (Entry entry : entries) {
+            for (KeyedCell entry : entries) {
                 writer.write(entry.key(), entry.cell(), outcome -> {
                     onWritten(entry, outcome);
                     countDown();
@@ -82,7 +82,7 @@ final class RepairWriter {
             countDown();
         }
 
-        private void onWritten(Entry entry, WriteOutcome outcome) {
+        private void onWritten(KeyedCell entry, WriteOutcome outcome) {
             switch (outcome) {
                 case WriteOutcome.Stored held -> {
                     if (Cell.compare(held.cell(), entry.cell()) == 0) {
@@ -107,7 +107,7 @@ final class RepairWriter {
             } else if (toRetry.isEmpty()) {
                 callback.accept(new Result.Stored());
             } else {
-                List<Entry> retries = toRetry;
+                List<KeyedCell> retries = toRetry;
                 toRetry = new ArrayList<>();
                 timers.after(backoff.after(overloadRetries++), () -> write(retries));
             }

@@ -1,11 +1,11 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.ScanOutcome;
 import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.cluster.Timers;
-import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
+import io.murmur.model.RangeTombstone;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -82,13 +82,13 @@ final class SteppedScan {
             int lastSlot,
             @Nullable Key after,
             BooleanSupplier isActive,
-            Predicate<Entry> visitor,
+            Predicate<KeyedCell> visitor,
             Consumer<Result> callback) {
         step(firstSlot, lastSlot, after, UnaryOperator.identity(), isActive, visitor, callback);
     }
 
     /**
-     * Like {@link #run}, but seeks past companion caches other than {@code cache}. The visitor still receives some
+     * Like {@link #run}, but seeks past system caches other than {@code cache}. The visitor still receives some
      * entries of other caches.
      */
     void runFor(
@@ -97,9 +97,9 @@ final class SteppedScan {
             int lastSlot,
             @Nullable Key after,
             BooleanSupplier isActive,
-            Predicate<Entry> visitor,
+            Predicate<KeyedCell> visitor,
             Consumer<Result> callback) {
-        UnaryOperator<Key> seek = last -> last.cache().equals(cache) ? last : ClearMark.skipCompanion(last);
+        UnaryOperator<Key> seek = last -> last.cache().equals(cache) ? last : RangeTombstone.skipSystemCache(last);
         step(firstSlot, lastSlot, after, seek, isActive, visitor, callback);
     }
 
@@ -109,7 +109,7 @@ final class SteppedScan {
             @Nullable Key after,
             UnaryOperator<Key> seek,
             BooleanSupplier isActive,
-            Predicate<Entry> visitor,
+            Predicate<KeyedCell> visitor,
             Consumer<Result> callback) {
         if (!isActive.getAsBoolean()) {
             callback.accept(new Result.Cancelled());
@@ -119,12 +119,12 @@ final class SteppedScan {
             switch (outcome) {
                 case ScanOutcome.Refused refused ->
                     callback.accept(new Result.Refused(refused.fault(), refused.detail()));
-                case ScanOutcome.Page page -> {
-                    List<Entry> entries = page.entries();
+                case ScanOutcome.CellPage page -> {
+                    List<KeyedCell> entries = page.entries();
                     adjustStepSize(
                             entries.size(),
                             entries.stream().mapToLong(WireBytes::of).sum());
-                    for (Entry entry : entries) {
+                    for (KeyedCell entry : entries) {
                         if (!visitor.test(entry)) {
                             callback.accept(new Result.Stopped());
                             return;

@@ -1,6 +1,6 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.model.NodeId;
 import java.util.List;
@@ -56,7 +56,7 @@ final class SyncCounters {
         }
     }
 
-    void pushed(List<Entry> entries) {
+    void pushed(List<KeyedCell> entries) {
         entriesPushed += entries.size();
         bytesPushed += entries.stream().mapToLong(WireBytes::of).sum();
         if (parent != null) {

@@ -1,6 +1,6 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.cluster.message.SyncReply;
@@ -9,11 +9,11 @@ import io.murmur.cluster.message.SyncReply.KeyDigest;
 import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.Cell;
-import io.murmur.model.ClearMark;
 import io.murmur.model.Digest;
 import io.murmur.model.Glob;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.Failure;
@@ -132,7 +132,7 @@ final class SyncRequestHandler {
         return switch (request) {
             case SyncRequest.Roots ignored -> ring.epoch();
             case SyncRequest.Purge ignored -> ring.epoch();
-            case SyncRequest.Page m -> ring.ownershipEpoch(m.partition());
+            case SyncRequest.NextEntries m -> ring.ownershipEpoch(m.partition());
             case SyncRequest.SlotDigests m -> ring.ownershipEpoch(m.partition());
             case SyncRequest.LeafDigests m -> ring.ownershipEpoch(m.partition());
             case SyncRequest.SlotVersions m -> ring.ownershipEpoch(m.partition());
@@ -152,7 +152,8 @@ final class SyncRequestHandler {
         int first = ring.firstSlot(request.partition());
         int last = first + ring.slotsPerPartition() - 1;
         boolean fits = switch (request) {
-            case SyncRequest.Page m -> first <= m.firstSlot() && m.firstSlot() <= m.lastSlot() && m.lastSlot() <= last;
+            case SyncRequest.NextEntries m ->
+                first <= m.firstSlot() && m.firstSlot() <= m.lastSlot() && m.lastSlot() <= last;
             case SyncRequest.Heads m -> first <= m.firstSlot() && m.firstSlot() <= m.lastSlot() && m.lastSlot() <= last;
             case SyncRequest.CountKeys m ->
                 first <= m.firstSlot() && m.firstSlot() <= m.lastSlot() && m.lastSlot() <= last;
@@ -162,7 +163,7 @@ final class SyncRequestHandler {
             case SyncRequest.SlotVersions m -> first <= m.slot() && m.slot() <= last;
             case SyncRequest.Cells m -> m.keys().stream().allMatch(key -> first <= key.slot() && key.slot() <= last);
             case SyncRequest.Push m -> {
-                List<Key> keys = m.entries().stream().map(Entry::key).toList();
+                List<Key> keys = m.entries().stream().map(KeyedCell::key).toList();
                 yield keys.stream().allMatch(key -> first <= key.slot() && key.slot() <= last);
             }
             case SyncRequest.Purge m -> m.partitions().stream().allMatch(one -> one < ring.partitions());
@@ -276,7 +277,7 @@ final class SyncRequestHandler {
 
         private void read() {
             switch (request) {
-                case SyncRequest.Page m -> page(m);
+                case SyncRequest.NextEntries m -> page(m);
                 case SyncRequest.Roots m -> roots(m);
                 case SyncRequest.SlotDigests m -> slotDigests(m);
                 case SyncRequest.LeafDigests m -> leafDigests(m);
@@ -348,7 +349,7 @@ final class SyncRequestHandler {
             });
         }
 
-        private boolean isInScope(Entry entry, int minReplicas) {
+        private boolean isInScope(KeyedCell entry, int minReplicas) {
             return replicas.of(entry.key().cache()) >= minReplicas;
         }
 
@@ -418,8 +419,8 @@ final class SyncRequestHandler {
             countdown.countDown();
         }
 
-        private void page(SyncRequest.Page m) {
-            BoundedPage<Entry> page = new BoundedPage<>(Math.min(m.maxBytes(), settings.pageBytes()));
+        private void page(SyncRequest.NextEntries m) {
+            BoundedPage<KeyedCell> page = new BoundedPage<>(Math.min(m.maxBytes(), settings.pageBytes()));
             scan.run(
                     m.firstSlot(),
                     m.lastSlot(),
@@ -436,7 +437,7 @@ final class SyncRequestHandler {
         private void heads(SyncRequest.Heads m) {
             Ring ring = environment.ring().current();
             int first = ring.firstSlot(m.partition());
-            Key mark = ClearMark.key(m.cache(), first, first + ring.slotsPerPartition() - 1);
+            Key mark = RangeTombstone.key(m.cache(), first, first + ring.slotsPerPartition() - 1);
             environment.storage().read(mark, outcome -> {
                 switch (outcome) {
                     case ReadOutcome.Found found ->
@@ -476,7 +477,7 @@ final class SyncRequestHandler {
         }
 
         /** Returns whether the listing continues. If not, the page ends with a key after which the next one resumes. */
-        private boolean skipUnmatched(Entry entry, BoundedPage<Head> page, int limit) {
+        private boolean skipUnmatched(KeyedCell entry, BoundedPage<Head> page, int limit) {
             unmatchedBytes += WireBytes.of(entry);
             if (unmatchedBytes < MAX_UNMATCHED_BYTES) {
                 return true;
@@ -532,7 +533,7 @@ final class SyncRequestHandler {
         }
 
         private void cells(SyncRequest.Cells m) {
-            BoundedPage<Entry> page = new BoundedPage<>(settings.pageBytes());
+            BoundedPage<KeyedCell> page = new BoundedPage<>(settings.pageBytes());
             List<Key> inOrder = m.keys().stream().sorted().toList();
             new BatchedCellReader(
                             environment.storage(),

@@ -139,7 +139,7 @@ public final class SyncShard {
      * @param partition a partition of which this node is a current or next owner; otherwise the catch-up fails
      * @param callback called once, after this method returns, unless the task is cancelled
      */
-    public BootstrapTask catchUp(int partition, Consumer<BootstrapTask.Outcome> callback) {
+    public BootstrapTask catchUp(int partition, Consumer<BootstrapTask.BootstrapResult> callback) {
         PartitionBootstrap sync =
                 new PartitionBootstrap(context, partition, counters.newChild(), callback, running::remove);
         running.add(sync);

@@ -1,6 +1,6 @@
 package io.murmur.antientropy;
 
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncReply.Head;
 import io.murmur.cluster.message.SyncReply.KeyDigest;
@@ -30,7 +30,7 @@ final class WireBytes {
         return 8L + key.cache().length() + key.bytes().length;
     }
 
-    static long of(Entry entry) {
+    static long of(KeyedCell entry) {
         return of(entry.key(), entry.cell());
     }
 

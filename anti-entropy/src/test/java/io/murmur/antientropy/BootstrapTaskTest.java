@@ -285,7 +285,7 @@ class BootstrapTaskTest {
 
         long bytes = bytesOf(sync.storedCells(D, partition));
         int pages = (int) (bytes / SETTINGS.pageBytes()) + 1;
-        assertThat(sync.sent(D, C, SyncRequest.Page.class)).hasSize(pages);
+        assertThat(sync.sent(D, C, SyncRequest.NextEntries.class)).hasSize(pages);
     }
 
     @Test
@@ -507,7 +507,7 @@ class BootstrapTaskTest {
 
         sync.caughtUp(running, Duration.ofSeconds(5));
         // The source parked the first request, so no retry was needed.
-        assertThat(sync.sent(D, C, SyncRequest.Page.class)).hasSize(1);
+        assertThat(sync.sent(D, C, SyncRequest.NextEntries.class)).hasSize(1);
         assertThat(sync.storedCells(D, partition)).isEqualTo(sync.mergeOf(partition, A, B, C));
     }
 
@@ -646,7 +646,10 @@ class BootstrapTaskTest {
                         C,
                         D,
                         new SyncReply.Entries(
-                                entries.id(), entries.epoch(), List.of(new Storage.Entry(stray, live(1, 1))), false)));
+                                entries.id(),
+                                entries.epoch(),
+                                List.of(new Storage.KeyedCell(stray, live(1, 1))),
+                                false)));
                 return false;
             }
             return true;
@@ -656,7 +659,7 @@ class BootstrapTaskTest {
         sync.catchUp(D, partition);
 
         assertThat(sync.storedCells(D, Rings.partition(D_JOINS, D, 9))).isEmpty();
-        assertThat(sync.sent(D, C, SyncRequest.Page.class)).hasSize(1);
+        assertThat(sync.sent(D, C, SyncRequest.NextEntries.class)).hasSize(1);
         assertThat(sync.storedCells(D, partition)).isEqualTo(sync.mergeOf(partition, A, B, C));
     }
 
@@ -675,7 +678,7 @@ class BootstrapTaskTest {
 
         sync.catchUp(D, partition);
 
-        assertThat(sync.sent(D, C, SyncRequest.Page.class)).hasSize(1);
+        assertThat(sync.sent(D, C, SyncRequest.NextEntries.class)).hasSize(1);
         assertThat(sync.storedCells(D, partition)).isEqualTo(sync.mergeOf(partition, A, B, C));
     }
 

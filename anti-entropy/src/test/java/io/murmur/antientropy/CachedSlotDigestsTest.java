@@ -47,14 +47,14 @@ class CachedSlotDigestsTest {
         scans++;
         // Like real storage, complete asynchronously and include the writes made in the meantime.
         pendingTasks.add(() -> {
-            List<Storage.Entry> page = (after == null ? cells : cells.tailMap(after, false))
+            List<Storage.KeyedCell> page = (after == null ? cells : cells.tailMap(after, false))
                     .entrySet().stream()
                             .filter(entry -> entry.getKey().slot() >= first
                                     && entry.getKey().slot() <= last)
                             .limit(Math.min(limit, maxEntries))
-                            .map(entry -> new Storage.Entry(entry.getKey(), entry.getValue()))
+                            .map(entry -> new Storage.KeyedCell(entry.getKey(), entry.getValue()))
                             .toList();
-            callback.accept(new Storage.ScanOutcome.Page(page, page.size() == Math.min(limit, maxEntries)));
+            callback.accept(new Storage.ScanOutcome.CellPage(page, page.size() == Math.min(limit, maxEntries)));
         });
     }
 
@@ -63,7 +63,7 @@ class CachedSlotDigestsTest {
         cells.forEach((key, cell) -> {
             int place = key.slot() - firstSlot;
             if (place >= 0 && place < sums.size() && replicas.of(key.cache()) >= minReplicas) {
-                sums.set(place, Digests.plus(sums.get(place), Digests.of(new Storage.Entry(key, cell))));
+                sums.set(place, Digests.plus(sums.get(place), Digests.of(new Storage.KeyedCell(key, cell))));
             }
         });
         return sums;

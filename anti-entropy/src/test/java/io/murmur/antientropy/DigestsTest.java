@@ -2,7 +2,7 @@ package io.murmur.antientropy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
@@ -21,22 +21,22 @@ class DigestsTest {
 
     private static final NodeId NODE = new NodeId(1, 2);
 
-    private static Entry entry(String cache, String key, Cell cell) {
-        return new Entry(Key.of(cache, key), cell);
+    private static KeyedCell entry(String cache, String key, Cell cell) {
+        return new KeyedCell(Key.of(cache, key), cell);
     }
 
     private static Cell live(long timestamp, long expiresAtMillis, String value) {
         return new Cell.Live(new Version(timestamp, NODE), expiresAtMillis, value.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static SlotDigest sum(List<Entry> entries) {
+    private static SlotDigest sum(List<KeyedCell> entries) {
         return entries.stream().map(Digests::of).reduce(SlotDigest.EMPTY, Digests::plus);
     }
 
     @Test
     void everyFieldAffectsDigest() {
         Cell cell = live(5, Cell.NEVER, "value");
-        List<Entry> all = List.of(
+        List<KeyedCell> all = List.of(
                 entry("cache", "key", cell),
                 entry("cachf", "key", cell),
                 entry("cach", "ekey", cell),
@@ -72,7 +72,7 @@ class DigestsTest {
 
     @Test
     void digestIsIndependentOfEntryOrder() {
-        List<Entry> entries = new ArrayList<>();
+        List<KeyedCell> entries = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             entries.add(entry("cache", "key" + i, live(i, Cell.NEVER, "value" + i)));
         }

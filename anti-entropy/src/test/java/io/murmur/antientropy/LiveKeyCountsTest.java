@@ -3,7 +3,7 @@ package io.murmur.antientropy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.Storage;
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.message.SyncReply.KeySetDigest;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.Cell;
@@ -79,7 +79,7 @@ class LiveKeyCountsTest {
     }
 
     @Test
-    void omitsGhostsReservedKeysAndOtherCaches() {
+    void omitsEvictionTombstonesReservedKeysAndOtherCaches() {
         count("cache", 1);
         write(KEYS.getFirst(), value(-5));
         write(ReservedKey.of("cache", 0, "internal"), value(Cell.NEVER));
@@ -159,12 +159,12 @@ class LiveKeyCountsTest {
         int size = Math.min(limit, 3);
         tasks.add(() -> {
             Map<Key, Cell> rest = after == null ? cells : cells.tailMap(after, false);
-            List<Entry> page = rest.entrySet().stream()
-                    .map(entry -> new Entry(entry.getKey(), entry.getValue()))
+            List<KeyedCell> page = rest.entrySet().stream()
+                    .map(entry -> new KeyedCell(entry.getKey(), entry.getValue()))
                     .filter(entry -> entry.key().slot() >= first && entry.key().slot() <= last)
                     .limit(size)
                     .toList();
-            callback.accept(new Storage.ScanOutcome.Page(page, page.size() == size));
+            callback.accept(new Storage.ScanOutcome.CellPage(page, page.size() == size));
         });
     }
 }

@@ -2,8 +2,8 @@ package io.murmur.antientropy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.antientropy.MerkleDiffPlan.Step.Compare;
-import io.murmur.antientropy.MerkleDiffPlan.Step.Copy;
+import io.murmur.antientropy.MerkleDiffPlan.DiffStep.Compare;
+import io.murmur.antientropy.MerkleDiffPlan.DiffStep.Copy;
 import io.murmur.cluster.Backoff;
 import io.murmur.cluster.message.SyncReply.KeyDigest;
 import io.murmur.cluster.message.SyncReply.SlotDigest;
@@ -27,7 +27,7 @@ class MerkleDiffPlanTest {
     private static final SlotDigest OTHER_LARGE = new SlotDigest(2, 100, 100_000);
     private static final SlotDigest SMALL = new SlotDigest(3, 2, 2_000);
 
-    private static List<MerkleDiffPlan.Step> plan(List<SlotDigest> ours, List<SlotDigest> theirs) {
+    private static List<MerkleDiffPlan.DiffStep> plan(List<SlotDigest> ours, List<SlotDigest> theirs) {
         return MerkleDiffPlan.forCatchUp(16, ours, theirs, new BitSet());
     }
 

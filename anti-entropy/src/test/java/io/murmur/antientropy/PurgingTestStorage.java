@@ -33,7 +33,7 @@ final class PurgingTestStorage implements Storage, PurgeBoundaries {
     PurgingTestStorage(Storage storage) {
         this.storage = storage;
         storage.scan(0, Slots.COUNT - 1, null, Integer.MAX_VALUE, outcome -> {
-            if (outcome instanceof ScanOutcome.Page page) {
+            if (outcome instanceof ScanOutcome.CellPage page) {
                 page.entries().forEach(entry -> known.put(entry.key(), entry.cell()));
             }
         });
@@ -147,13 +147,13 @@ final class PurgingTestStorage implements Storage, PurgeBoundaries {
         storage.scan(firstSlot, lastSlot, after, Integer.MAX_VALUE, outcome -> {
             switch (outcome) {
                 case ScanOutcome.Refused refused -> callback.accept(refused);
-                case ScanOutcome.Page page -> {
-                    List<Entry> visible = new ArrayList<>();
+                case ScanOutcome.CellPage page -> {
+                    List<KeyedCell> visible = new ArrayList<>();
                     page.entries().stream()
                             .filter(entry -> visible(entry.key(), entry.cell()) != null)
                             .limit(limit)
                             .forEach(visible::add);
-                    callback.accept(new ScanOutcome.Page(visible, visible.size() == limit));
+                    callback.accept(new ScanOutcome.CellPage(visible, visible.size() == limit));
                 }
             }
         });

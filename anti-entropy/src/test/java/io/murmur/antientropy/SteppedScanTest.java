@@ -2,10 +2,10 @@ package io.murmur.antientropy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.model.ClearMark;
-import io.murmur.model.CompanionCache;
 import io.murmur.model.Key;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
+import io.murmur.model.SystemCache;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,23 +15,23 @@ import org.junit.jupiter.api.Test;
 class SteppedScanTest {
 
     private static final int PAGES = 2000;
-    private static final String COMPANION = CompanionCache.of("cache");
+    private static final String SYSTEM_CACHE = SystemCache.of("cache");
 
     private final SyncWorld sync = new SyncWorld(1, Rings.THREE);
 
     @Test
-    void seeksPastUnwantedCompanionWithoutMissingOtherKeys() {
+    void seeksPastUnwantedSystemCacheWithoutMissingOtherKeys() {
         int slot = Key.of("cache", "{a}").slot();
         List<Key> others =
-                List.of(Key.of("cache", "{a}"), ClearMark.key(COMPANION, slot, slot), Key.of("cache-2", "a"));
+                List.of(Key.of("cache", "{a}"), RangeTombstone.key(SYSTEM_CACHE, slot, slot), Key.of("cache-2", "a"));
         others.forEach(key -> sync.write(Rings.A, key, SyncWorld.live(1, 0)));
         for (int i = 0; i < PAGES; i++) {
-            sync.write(Rings.A, Key.of(COMPANION, "{a}" + i), SyncWorld.live(2, 1));
+            sync.write(Rings.A, Key.of(SYSTEM_CACHE, "{a}" + i), SyncWorld.live(2, 1));
         }
         sync.awaitWrites();
 
         assertThat(scanFor("cache")).containsSubsequence(others).hasSizeLessThan(20);
-        assertThat(scanFor(COMPANION)).hasSize(PAGES + others.size());
+        assertThat(scanFor(SYSTEM_CACHE)).hasSize(PAGES + others.size());
     }
 
     private List<Key> scanFor(String cache) {

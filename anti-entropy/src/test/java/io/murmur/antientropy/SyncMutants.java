@@ -69,8 +69,8 @@ final class SyncMutants {
             public void scan(
                     int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
                 super.scan(firstSlot, lastSlot, after, Integer.MAX_VALUE, outcome -> {
-                    ScanOutcome.Page page = (ScanOutcome.Page) outcome;
-                    callback.accept(new ScanOutcome.Page(
+                    ScanOutcome.CellPage page = (ScanOutcome.CellPage) outcome;
+                    callback.accept(new ScanOutcome.CellPage(
                             page.entries().stream()
                                     .filter(entry -> entry.cell() instanceof Cell.Live)
                                     .toList(),
@@ -86,11 +86,11 @@ final class SyncMutants {
             public void scan(
                     int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
                 super.scan(firstSlot, lastSlot, after, limit + 1, outcome -> {
-                    ScanOutcome.Page page = (ScanOutcome.Page) outcome;
-                    List<Entry> entries = page.entries();
+                    ScanOutcome.CellPage page = (ScanOutcome.CellPage) outcome;
+                    List<KeyedCell> entries = page.entries();
                     boolean losesOne = after != null && !entries.isEmpty();
-                    callback.accept(
-                            new ScanOutcome.Page(losesOne ? entries.subList(1, entries.size()) : entries, page.more()));
+                    callback.accept(new ScanOutcome.CellPage(
+                            losesOne ? entries.subList(1, entries.size()) : entries, page.more()));
                 });
             }
         };

@@ -83,15 +83,15 @@ class SyncRequestHandlerTest {
                 callback.accept(new ScanOutcome.Refused(fault, "injected"));
                 return;
             }
-            List<Entry> page = stored.entrySet().stream()
+            List<KeyedCell> page = stored.entrySet().stream()
                     .filter(entry ->
                             entry.getKey().slot() >= firstSlot && entry.getKey().slot() <= lastSlot)
                     .filter(entry -> after == null || entry.getKey().compareTo(after) > 0)
                     .limit(limit)
-                    .map(entry -> new Entry(entry.getKey(), entry.getValue()))
+                    .map(entry -> new KeyedCell(entry.getKey(), entry.getValue()))
                     .toList();
             // Like real storage, report more data after any full page, even the last.
-            callback.accept(new ScanOutcome.Page(page, page.size() == limit));
+            callback.accept(new ScanOutcome.CellPage(page, page.size() == limit));
         }
     }
 
@@ -178,8 +178,8 @@ class SyncRequestHandlerTest {
         assertThat(expectReply(request, SyncReply.Refused.class).failure()).isInstanceOf(reason);
     }
 
-    private SyncRequest.Page page(@Nullable Key after, int maxBytes) {
-        return new SyncRequest.Page(
+    private SyncRequest.NextEntries page(@Nullable Key after, int maxBytes) {
+        return new SyncRequest.NextEntries(
                 ++lastId,
                 ring.ownershipEpoch(partition),
                 nanos + 1_000,
@@ -215,7 +215,7 @@ class SyncRequestHandlerTest {
             Key after = null;
             do {
                 entries = expectReply(page(after, maxBytes), SyncReply.Entries.class);
-                for (Storage.Entry entry : entries.entries()) {
+                for (Storage.KeyedCell entry : entries.entries()) {
                     assertThat(received.put(entry.key(), entry.cell())).isNull();
                     assertThat(received.lastKey()).isEqualTo(entry.key());
                     after = entry.key();
@@ -243,7 +243,7 @@ class SyncRequestHandlerTest {
         int slot = key(partition, 3).slot();
 
         SyncReply.Entries entries = expectReply(
-                new SyncRequest.Page(
+                new SyncRequest.NextEntries(
                         ++lastId, ring.ownershipEpoch(partition), nanos + 1, partition, 1, slot, slot, null, 1 << 20),
                 SyncReply.Entries.class);
 
@@ -282,7 +282,7 @@ class SyncRequestHandlerTest {
         requested = new ArrayList<>(requested);
         requested.add(key(partition, 5_000));
         requested.sort(null);
-        List<Storage.Entry> received = new ArrayList<>();
+        List<Storage.KeyedCell> received = new ArrayList<>();
         SyncReply.Entries entries;
         List<Key> left = requested;
         do {
@@ -295,7 +295,7 @@ class SyncRequestHandlerTest {
 
         // The absent key is omitted.
         assertThat(received)
-                .extracting(Storage.Entry::key)
+                .extracting(Storage.KeyedCell::key)
                 .isEqualTo(new ArrayList<>(storage.stored.keySet()).subList(20, 220));
         assertThat(received).allMatch(entry -> entry.cell().equals(storage.stored.get(entry.key())));
     }
@@ -438,7 +438,8 @@ class SyncRequestHandlerTest {
     void evictionPreservesLastChangeTime() {
         Key evicted = key(partition, 1);
         Version written = new Version(5_000L << 16, live(1, 1).version().node());
-        storage.stored.put(evicted, new Cell.Live(written.later(1_000), Cell.ghostExpiry(written), new byte[0]));
+        storage.stored.put(
+                evicted, new Cell.Live(written.later(1_000), Cell.evictionTombstoneExpiry(written), new byte[0]));
 
         assertThat(headsOf(heads(evicted.cache(), null, 10, 5_000)).heads()).hasSize(1);
         assertThat(headsOf(heads(evicted.cache(), null, 10, 5_001)).heads()).isEmpty();
@@ -581,13 +582,13 @@ class SyncRequestHandlerTest {
         long deadline = nanos + 1_000;
 
         assertRejected(
-                new SyncRequest.Page(++lastId, since, deadline, partition, 1, firstSlot, lastSlot + 1, null, 1),
+                new SyncRequest.NextEntries(++lastId, since, deadline, partition, 1, firstSlot, lastSlot + 1, null, 1),
                 Failure.BadRequest.class);
         assertRejected(
-                new SyncRequest.Page(++lastId, since, deadline, partition, 1, firstSlot - 1, lastSlot, null, 1),
+                new SyncRequest.NextEntries(++lastId, since, deadline, partition, 1, firstSlot - 1, lastSlot, null, 1),
                 Failure.BadRequest.class);
         assertRejected(
-                new SyncRequest.Page(++lastId, since, deadline, partition, 1, lastSlot, firstSlot, null, 1),
+                new SyncRequest.NextEntries(++lastId, since, deadline, partition, 1, lastSlot, firstSlot, null, 1),
                 Failure.BadRequest.class);
         assertRejected(slotVersions(lastSlot + 1, null), Failure.BadRequest.class);
         assertRejected(cells(List.of(stray)), Failure.BadRequest.class);

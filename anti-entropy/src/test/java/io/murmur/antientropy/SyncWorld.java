@@ -243,7 +243,7 @@ final class SyncWorld {
         TreeMap<Key, Cell> storedCells = new TreeMap<>();
         int first = Rings.THREE.firstSlot(partition);
         storage(id).scan(first, first + Rings.THREE.slotsPerPartition() - 1, null, Integer.MAX_VALUE, outcome -> {
-            if (outcome instanceof ScanOutcome.Page page) {
+            if (outcome instanceof ScanOutcome.CellPage page) {
                 page.entries().forEach(entry -> storedCells.put(entry.key(), entry.cell()));
             }
         });
@@ -260,7 +260,7 @@ final class SyncWorld {
 
     static long bytesOf(TreeMap<Key, Cell> cells) {
         return cells.entrySet().stream()
-                .mapToLong(entry -> WireBytes.of(new Storage.Entry(entry.getKey(), entry.getValue())))
+                .mapToLong(entry -> WireBytes.of(new Storage.KeyedCell(entry.getKey(), entry.getValue())))
                 .sum();
     }
 
@@ -271,7 +271,7 @@ final class SyncWorld {
         @Nullable
         BootstrapTask handle;
 
-        BootstrapTask.@Nullable Outcome outcome;
+        BootstrapTask.@Nullable BootstrapResult outcome;
         int outcomes;
 
         BootstrapTask handle() {

@@ -1,7 +1,7 @@
 package io.murmur.client;
 
 import io.murmur.client.internal.options.DefaultConsistencyLevel;
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 
 /**
  * The number of a key's replicas that must respond before an operation succeeds. Use one of the constants, which are
@@ -13,40 +13,40 @@ import io.murmur.model.Level;
 public interface ConsistencyLevel {
 
     /** One durable copy on any node, even if it is only a hint. For writes only. */
-    ConsistencyLevel ANY = new DefaultConsistencyLevel(Level.ANY);
+    ConsistencyLevel ANY = new DefaultConsistencyLevel(Consistency.ANY);
 
     /** One replica, in any region. */
-    ConsistencyLevel ONE = new DefaultConsistencyLevel(Level.ONE);
+    ConsistencyLevel ONE = new DefaultConsistencyLevel(Consistency.ONE);
 
     /** Two replicas, in any region. */
-    ConsistencyLevel TWO = new DefaultConsistencyLevel(Level.TWO);
+    ConsistencyLevel TWO = new DefaultConsistencyLevel(Consistency.TWO);
 
     /** Three replicas, in any region. */
-    ConsistencyLevel THREE = new DefaultConsistencyLevel(Level.THREE);
+    ConsistencyLevel THREE = new DefaultConsistencyLevel(Consistency.THREE);
 
     /** A majority of all replicas across all regions. */
-    ConsistencyLevel QUORUM = new DefaultConsistencyLevel(Level.QUORUM);
+    ConsistencyLevel QUORUM = new DefaultConsistencyLevel(Consistency.QUORUM);
 
     /** All replicas in all regions. */
-    ConsistencyLevel ALL = new DefaultConsistencyLevel(Level.ALL);
+    ConsistencyLevel ALL = new DefaultConsistencyLevel(Consistency.ALL);
 
     /** One replica in the coordinator's region. */
-    ConsistencyLevel LOCAL_ONE = new DefaultConsistencyLevel(Level.LOCAL_ONE);
+    ConsistencyLevel LOCAL_ONE = new DefaultConsistencyLevel(Consistency.LOCAL_ONE);
 
     /** A majority of the replicas in the coordinator's region. */
-    ConsistencyLevel LOCAL_QUORUM = new DefaultConsistencyLevel(Level.LOCAL_QUORUM);
+    ConsistencyLevel LOCAL_QUORUM = new DefaultConsistencyLevel(Consistency.LOCAL_QUORUM);
 
     /** A majority of the replicas in every region. */
-    ConsistencyLevel EACH_QUORUM = new DefaultConsistencyLevel(Level.EACH_QUORUM);
+    ConsistencyLevel EACH_QUORUM = new DefaultConsistencyLevel(Consistency.EACH_QUORUM);
 
     /** A majority of all replicas, linearizable with the atomic operations on the key. */
-    ConsistencyLevel SERIAL = new DefaultConsistencyLevel(Level.SERIAL);
+    ConsistencyLevel SERIAL = new DefaultConsistencyLevel(Consistency.SERIAL);
 
     /**
      * A majority of the replicas in the client's {@linkplain MurmurClient.Builder#region region}. Requests are
      * linearizable as long as only that region changes the key. Between regions, the last write wins.
      */
-    ConsistencyLevel LOCAL_SERIAL = new DefaultConsistencyLevel(Level.LOCAL_SERIAL);
+    ConsistencyLevel LOCAL_SERIAL = new DefaultConsistencyLevel(Consistency.LOCAL_SERIAL);
 
     /**
      * Returns a level that requires {@code count} replicas, from 1 to 255, in any region.
@@ -54,7 +54,7 @@ public interface ConsistencyLevel {
      * @throws IllegalArgumentException if the argument is out of range
      */
     static ConsistencyLevel replicas(int count) {
-        return new DefaultConsistencyLevel(new Level.Count(count));
+        return new DefaultConsistencyLevel(new Consistency.Count(count));
     }
 
     /**
@@ -63,6 +63,6 @@ public interface ConsistencyLevel {
      * @throws IllegalArgumentException if the level is unknown; the message lists the valid levels
      */
     static ConsistencyLevel parse(String text) {
-        return new DefaultConsistencyLevel(Level.parse(text));
+        return new DefaultConsistencyLevel(Consistency.parse(text));
     }
 }

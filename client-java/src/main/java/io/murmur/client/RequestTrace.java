@@ -29,13 +29,13 @@ public interface RequestTrace {
     Duration duration();
 
     /** Returns the requests, in the order in which they were sent. */
-    List<Step> steps();
+    List<ReplicaRequest> steps();
 
     /** Returns the number of further steps that were not recorded. */
     int omittedSteps();
 
     /** One request to a replica or a fallback node. Immutable. */
-    interface Step {
+    interface ReplicaRequest {
 
         /** Returns the name of the node that the request was sent to. */
         String node();

@@ -147,7 +147,7 @@ class AsyncLoadingCacheTest {
         CompletableFuture<Runnable> confirm = new CompletableFuture<>();
         cluster.node(1)
                 .when(
-                        ClientRequest.Change.class,
+                        ClientRequest.AtomicUpdate.class,
                         1,
                         (request, peer) -> confirm.complete(() -> peer.channel()
                                 .eventLoop()

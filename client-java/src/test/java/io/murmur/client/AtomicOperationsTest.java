@@ -56,8 +56,8 @@ class AtomicOperationsTest {
         return catchThrowableOfType(MurmurException.class, call::run);
     }
 
-    private List<ClientRequest.Change> changes(FakeNode node) {
-        return node.received(ClientRequest.Change.class);
+    private List<ClientRequest.AtomicUpdate> changes(FakeNode node) {
+        return node.received(ClientRequest.AtomicUpdate.class);
     }
 
     @Test
@@ -158,7 +158,7 @@ class AtomicOperationsTest {
         cache.increment("k", 1);
 
         assertThat(changes(owner))
-                .extracting(ClientRequest.Change::operation)
+                .extracting(ClientRequest.AtomicUpdate::operation)
                 .usingRecursiveFieldByFieldElementComparator()
                 .containsExactly(
                         new AtomicOperation.PutIfAbsent(bytes("v"), 3000),
@@ -224,7 +224,7 @@ class AtomicOperationsTest {
     @ParameterizedTest
     @MethodSource("operations")
     void retriesOnAnotherNodeAfterConnectionLoss(Consumer<Cache<String, String>> operation) {
-        owner.when(ClientRequest.Change.class, FakeNode.reset());
+        owner.when(ClientRequest.AtomicUpdate.class, FakeNode.reset());
 
         operation.accept(cache);
 
@@ -234,7 +234,7 @@ class AtomicOperationsTest {
 
     @Test
     void timeoutHasUnknownOutcome() {
-        cluster.nodes().forEach(node -> node.when(ClientRequest.Change.class, FakeNode.silence()));
+        cluster.nodes().forEach(node -> node.when(ClientRequest.AtomicUpdate.class, FakeNode.silence()));
 
         MurmurException failure = failureOf(() -> cache.increment("k", 1));
 
@@ -245,7 +245,7 @@ class AtomicOperationsTest {
     @ParameterizedTest
     @MethodSource("io.murmur.client.OutcomesTest#failures")
     void retriesFailuresExceptBadRequest(Failure failure, Class<? extends MurmurException> expectedType) {
-        owner.when(ClientRequest.Change.class, owner.failure(failure));
+        owner.when(ClientRequest.AtomicUpdate.class, owner.failure(failure));
         boolean mayBeSentAgain = !expectedType.equals(InvalidRequestException.class);
 
         MurmurException seen = failureOf(() -> cache.increment("k", 1));
@@ -272,7 +272,7 @@ class AtomicOperationsTest {
     @Test
     void unexpectedReplyTypeHasUnknownOutcome() {
         owner.when(
-                ClientRequest.Change.class,
+                ClientRequest.AtomicUpdate.class,
                 (request, peer) -> peer.reply(new ClientReply.One(
                         request.id(), 1, new ClientReply.Written(new Version(1, new NodeId(0, 1)), 2, 2, 0))));
 

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.murmur.client.MurmurException.Effect;
 import io.murmur.client.internal.result.DefaultReadResult;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import java.time.Duration;
@@ -106,16 +106,16 @@ class CacheTest {
 
         assertThat(node.received(ClientRequest.Put.class))
                 .extracting(ClientRequest.Put::level)
-                .containsExactly(Level.QUORUM, Level.QUORUM, null);
+                .containsExactly(Consistency.QUORUM, Consistency.QUORUM, null);
         assertThat(node.received(ClientRequest.Put.class))
                 .extracting(ClientRequest.Put::timeToLiveMillis)
                 .containsExactly(3000L, ClientRequest.TTL_NONE, ClientRequest.TTL_CACHE_DEFAULT);
         assertThat(node.received(ClientRequest.Get.class))
                 .extracting(ClientRequest.Get::level)
-                .containsExactly(new Level.Count(2));
+                .containsExactly(new Consistency.Count(2));
         assertThat(node.received(ClientRequest.Delete.class))
                 .extracting(ClientRequest.Delete::level)
-                .containsExactly(Level.ALL);
+                .containsExactly(Consistency.ALL);
     }
 
     @Test

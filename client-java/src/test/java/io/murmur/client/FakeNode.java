@@ -2,8 +2,8 @@ package io.murmur.client;
 
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.model.ring.ClusterVersion;
@@ -316,7 +316,7 @@ public final class FakeNode implements AutoCloseable {
                                 all.id(),
                                 epoch(),
                                 all.keys().stream().map(this::delete).toList());
-                    case ClientRequest.Change change -> one(change, change(change.key(), change.operation()));
+                    case ClientRequest.AtomicUpdate change -> one(change, change(change.key(), change.operation()));
                     case ClientRequest.AcquireTag tag ->
                         one(tag, new ClientReply.Failed(new Failure.BadRequest("no tags")));
                     case ClientRequest.Clear clear -> one(clear, clear(clear.cache()));
@@ -348,7 +348,7 @@ public final class FakeNode implements AutoCloseable {
             case ClientRequest.Get get -> get.traced() ? trace(Trace.Kind.GET, get.key()) : null;
             case ClientRequest.Put put -> put.traced() ? trace(Trace.Kind.PUT, put.key()) : null;
             case ClientRequest.Delete delete -> delete.traced() ? trace(Trace.Kind.DELETE, delete.key()) : null;
-            case ClientRequest.Change change -> change.traced() ? trace(Trace.Kind.CHANGE, change.key()) : null;
+            case ClientRequest.AtomicUpdate change -> change.traced() ? trace(Trace.Kind.CHANGE, change.key()) : null;
             case ClientRequest.GetAll ignored -> null;
             case ClientRequest.PutAll ignored -> null;
             case ClientRequest.DeleteAll ignored -> null;
@@ -368,7 +368,7 @@ public final class FakeNode implements AutoCloseable {
     }
 
     private Trace trace(Trace.Kind kind, Key key) {
-        return new Trace(kind, key, 0, id, Level.QUORUM, 1, 2, new Trace.Outcome.InFlight(), List.of(), 0);
+        return new Trace(kind, key, 0, id, Consistency.QUORUM, 1, 2, new Trace.RequestOutcome.InFlight(), List.of(), 0);
     }
 
     private Cell.@Nullable Live live(Key key) {

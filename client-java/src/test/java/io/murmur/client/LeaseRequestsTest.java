@@ -9,7 +9,7 @@ import io.murmur.protocol.AtomicOperation.ReleaseLease;
 import io.murmur.protocol.AtomicOperation.RenewLease;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
-import io.murmur.protocol.permit.PermitResult;
+import io.murmur.protocol.lock.PermitResult;
 import io.murmur.transport.Transport;
 import io.netty.channel.EventLoopGroup;
 import java.time.Duration;
@@ -33,7 +33,7 @@ class LeaseRequestsTest {
     @BeforeEach
     void serveLeases() {
         node.when(
-                ClientRequest.Change.class,
+                ClientRequest.AtomicUpdate.class,
                 (request, peer) -> peer.reply(
                         new ClientReply.One(request.id(), 1, new PermitResult(isGranting, 7).toReply(), null)));
     }
@@ -84,7 +84,7 @@ class LeaseRequestsTest {
         FencedLock held =
                 client.lock("held", LockOptions.defaults().onLeaseLost((name, holder) -> lost.complete(name)));
         held.lock();
-        node.when(ClientRequest.Change.class, node.hold());
+        node.when(ClientRequest.AtomicUpdate.class, node.hold());
         List<FutureTask<Boolean>> waiters = List.of(lockTask(held), lockTask(client.lock("wanted")));
         waiters.forEach(LeaseRequestsTest::start);
         FakeCluster.await(() -> node.held() > 0);
@@ -112,7 +112,7 @@ class LeaseRequestsTest {
     }
 
     private long count(Class<? extends AtomicOperation> type) {
-        return node.received(ClientRequest.Change.class).stream()
+        return node.received(ClientRequest.AtomicUpdate.class).stream()
                 .filter(change -> type.isInstance(change.operation()))
                 .count();
     }

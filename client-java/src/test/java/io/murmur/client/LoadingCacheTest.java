@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.model.Key;
-import io.murmur.model.Marker;
+import io.murmur.model.Placeholder;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientRequest;
 import java.io.IOException;
@@ -58,7 +58,7 @@ class LoadingCacheTest {
     }
 
     private long leases() {
-        return cluster.node(1).received(ClientRequest.Change.class).stream()
+        return cluster.node(1).received(ClientRequest.AtomicUpdate.class).stream()
                 .filter(change -> change.operation() instanceof AtomicOperation.PutIfAbsent)
                 .count();
     }
@@ -185,7 +185,7 @@ class LoadingCacheTest {
     void abandonedLeaseExpires() {
         Cache<String, byte[]> bytes = cluster.client().cache("texts", Codec.string(), Codec.bytes());
         bytes.async()
-                .put("k", Marker.lease(UUID.randomUUID()), Duration.ofMillis(100))
+                .put("k", Placeholder.lease(UUID.randomUUID()), Duration.ofMillis(100))
                 .join();
 
         assertThat(loading.get("k")).contains("k1");
@@ -209,7 +209,7 @@ class LoadingCacheTest {
     }
 
     private long renewals() {
-        return cluster.node(1).received(ClientRequest.Change.class).stream()
+        return cluster.node(1).received(ClientRequest.AtomicUpdate.class).stream()
                 .filter(change -> change.operation() instanceof AtomicOperation.CompareAndSet)
                 .count();
     }
@@ -406,7 +406,9 @@ class LoadingCacheTest {
 
     @Test
     void interruptEndsOnlyTheWaitForAnotherCaller() {
-        cluster.client().cache("texts", Codec.string(), Codec.bytes()).put("leased", Marker.lease(UUID.randomUUID()));
+        cluster.client()
+                .cache("texts", Codec.string(), Codec.bytes())
+                .put("leased", Placeholder.lease(UUID.randomUUID()));
         Thread.currentThread().interrupt();
         try {
             assertThat(loading.get("k")).contains("k1");
@@ -486,8 +488,8 @@ class LoadingCacheTest {
             jittering.get("key-" + i);
         }
 
-        assertThat(cluster.node(1).received(ClientRequest.Change.class).stream()
-                        .map(ClientRequest.Change::operation)
+        assertThat(cluster.node(1).received(ClientRequest.AtomicUpdate.class).stream()
+                        .map(ClientRequest.AtomicUpdate::operation)
                         .filter(AtomicOperation.CompareAndSet.class::isInstance)
                         .map(AtomicOperation.CompareAndSet.class::cast)
                         .map(AtomicOperation.CompareAndSet::timeToLiveMillis))

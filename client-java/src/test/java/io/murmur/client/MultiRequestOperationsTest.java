@@ -83,7 +83,7 @@ class MultiRequestOperationsTest {
                         .handle((value, thrown) -> thrown)
                         .join())
                 .isSameAs(failure);
-        assertThat(node.received(ClientRequest.Change.class)).isEmpty();
+        assertThat(node.received(ClientRequest.AtomicUpdate.class)).isEmpty();
     }
 
     @Test
@@ -102,7 +102,7 @@ class MultiRequestOperationsTest {
         });
 
         assertThat(salted.get("k")).contains("Ab");
-        assertThat(node.received(ClientRequest.Change.class)).hasSize(2);
+        assertThat(node.received(ClientRequest.AtomicUpdate.class)).hasSize(2);
     }
 
     @Test
@@ -113,12 +113,12 @@ class MultiRequestOperationsTest {
                 .forEach(CompletableFuture::join);
 
         assertThat(cache.get("k")).contains("x".repeat(50));
-        assertThat(node.received(ClientRequest.Change.class)).hasSize(50);
+        assertThat(node.received(ClientRequest.AtomicUpdate.class)).hasSize(50);
     }
 
     @Test
     void timeoutCoversAllAttemptsOfCompute() {
-        node.when(ClientRequest.Change.class, reply(new ClientReply.Changed(false, null, null)));
+        node.when(ClientRequest.AtomicUpdate.class, reply(new ClientReply.Changed(false, null, null)));
 
         MurmurException failure = catchThrowableOfType(
                 RequestTimeoutException.class,
@@ -136,7 +136,7 @@ class MultiRequestOperationsTest {
 
     @Test
     void computeStartsNoAttemptThatLeavesNoTimeToWrite() {
-        node.when(ClientRequest.Change.class, reply(new ClientReply.Changed(false, null, null)));
+        node.when(ClientRequest.AtomicUpdate.class, reply(new ClientReply.Changed(false, null, null)));
         BiFunction<String, @Nullable String, String> slow = (key, old) -> {
             clock.advance(client, Duration.ofMillis(890));
             return "v" + runs.incrementAndGet();
@@ -150,8 +150,8 @@ class MultiRequestOperationsTest {
 
     @Test
     void computeDoesNotRunAgainAfterAnUnknownOutcome() {
-        node.when(ClientRequest.Change.class, node.failure(new Failure.CacheFull("texts")));
-        node.when(ClientRequest.Change.class, 1, node.failure(new Failure.Timeout(1, 2, Failure.Effect.UNKNOWN)));
+        node.when(ClientRequest.AtomicUpdate.class, node.failure(new Failure.CacheFull("texts")));
+        node.when(ClientRequest.AtomicUpdate.class, 1, node.failure(new Failure.Timeout(1, 2, Failure.Effect.UNKNOWN)));
 
         MurmurException failure = catchThrowableOfType(
                 MurmurException.class, () -> cache.compute("k", (key, old) -> "v" + runs.incrementAndGet()));
@@ -163,10 +163,10 @@ class MultiRequestOperationsTest {
     @Test
     void getAndTouchStartsANewOperationIfARetryOmitsTheValue() {
         cache.put("k", "v");
-        node.when(ClientRequest.Change.class, 1, reply(new ClientReply.Changed(true, null, null)));
+        node.when(ClientRequest.AtomicUpdate.class, 1, reply(new ClientReply.Changed(true, null, null)));
 
         assertThat(cache.getAndTouch("k", Duration.ofHours(1))).contains("v");
-        assertThat(node.received(ClientRequest.Change.class))
+        assertThat(node.received(ClientRequest.AtomicUpdate.class))
                 .map(change -> requireNonNull(change.origin()).version())
                 .hasSize(2)
                 .doesNotHaveDuplicates();
@@ -181,8 +181,8 @@ class MultiRequestOperationsTest {
         cache.loading(key -> Optional.of("new"), refreshing).get("k");
 
         FakeCluster.await(() -> cache.get("k").equals(Optional.of("new")));
-        assertThat(node.received(ClientRequest.Change.class))
-                .map(ClientRequest.Change::operation)
+        assertThat(node.received(ClientRequest.AtomicUpdate.class))
+                .map(ClientRequest.AtomicUpdate::operation)
                 .anyMatch(operation -> operation instanceof AtomicOperation.CompareAndSet update
                         && update.timeToLiveMillis() == ClientRequest.TTL_CACHE_DEFAULT);
     }

@@ -105,8 +105,8 @@ class NearCacheTest {
         cache.delete("k");
         CompletableFuture<Void> reader =
                 CompletableFuture.runAsync(() -> front.get("k"), task -> new Thread(task).start());
-        FakeCluster.await(
-                () -> !cluster.node(1).received(ClientRequest.Change.class).isEmpty());
+        FakeCluster.await(() ->
+                !cluster.node(1).received(ClientRequest.AtomicUpdate.class).isEmpty());
 
         front.put("k", "newer");
         isWritten.complete(null);

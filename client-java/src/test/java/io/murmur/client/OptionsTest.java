@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
 import io.murmur.client.internal.options.DefaultRequestOptions;
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.protocol.ClientRequest;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -38,7 +38,7 @@ class OptionsTest {
 
         assertThat(Arrays.<Object>asList(
                         copy.wireLevel(), copy.wireTtl(), copy.isSloppy(), copy.isTraced(), copy.timeout()))
-                .containsExactly(Level.ONE, 60_000L, true, true, MINUTE);
+                .containsExactly(Consistency.ONE, 60_000L, true, true, MINUTE);
         assertThat(DefaultRequestOptions.of(original).timeout()).isNull();
     }
 

@@ -11,7 +11,7 @@ import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
-import io.murmur.protocol.Origin;
+import io.murmur.protocol.IdempotencyKey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -93,9 +93,9 @@ class OutcomesTest {
 
         cache.put("k", "v");
 
-        Origin first = Objects.requireNonNull(
+        IdempotencyKey first = Objects.requireNonNull(
                 owner.received(ClientRequest.Put.class).get(0).origin());
-        Origin second = Objects.requireNonNull(
+        IdempotencyKey second = Objects.requireNonNull(
                 other.received(ClientRequest.Put.class).get(0).origin());
         assertThat(second.version()).isEqualTo(first.version());
         assertThat(first.isRetry()).isFalse();
@@ -105,15 +105,15 @@ class OutcomesTest {
 
     @Test
     void atomicOperationFailsOverWithSameId() {
-        owner.when(ClientRequest.Change.class, FakeNode.reset());
+        owner.when(ClientRequest.AtomicUpdate.class, FakeNode.reset());
 
         assertThat(cache.increment("k", 1)).isEqualTo(1);
 
-        assertThat(Objects.requireNonNull(other.received(ClientRequest.Change.class)
+        assertThat(Objects.requireNonNull(other.received(ClientRequest.AtomicUpdate.class)
                                 .get(0)
                                 .origin())
                         .version())
-                .isEqualTo(Objects.requireNonNull(owner.received(ClientRequest.Change.class)
+                .isEqualTo(Objects.requireNonNull(owner.received(ClientRequest.AtomicUpdate.class)
                                 .get(0)
                                 .origin())
                         .version());
@@ -442,13 +442,13 @@ class OutcomesTest {
 
         assertThat(cache.putAll(Map.of("k", "v", "l", "w")).failed()).isEmpty();
 
-        List<Origin> origins = cluster.nodes().stream()
+        List<IdempotencyKey> origins = cluster.nodes().stream()
                 .flatMap(node -> node.received(ClientRequest.PutAll.class).stream())
                 .map(ClientRequest.PutAll::origin)
                 .toList();
         assertThat(origins).hasSizeGreaterThan(1);
         assertThat(origins)
-                .extracting(Origin::version)
+                .extracting(IdempotencyKey::version)
                 .containsOnly(origins.get(0).version());
     }
 

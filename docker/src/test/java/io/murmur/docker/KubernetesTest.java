@@ -83,7 +83,7 @@ class KubernetesTest {
         run("kubectl cp target/test-classes load:/tmp/");
         CompletableFuture<Shell.Outcome> load = CompletableFuture.supplyAsync(
                 () -> attempt("kubectl exec load -- java -XX:TieredStopAtLevel=1"
-                        + " -cp /tmp/test-classes:/tmp/*:/opt/murmur/node/target/lib/* " + PodLoad.class.getName()),
+                        + " -cp /tmp/test-classes:/tmp/*:/opt/murmur/cli/target/lib/* " + PodLoad.class.getName()),
                 Thread.ofPlatform().daemon()::start);
         Await.until("the load runs", TIMEOUT, () -> {
             assertThat(load).as(() -> load.join().output()).isNotDone();

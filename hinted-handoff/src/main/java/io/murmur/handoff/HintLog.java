@@ -130,24 +130,24 @@ final class HintLog {
         List<byte[]> hints = batch.stream().map(Append::hint).toList();
         context.environment().blocking().execute(() -> {
             unneeded.forEach(writer::delete);
-            HintSegmentWriter.@Nullable Outcome outcome = hints.isEmpty() ? null : writer.write(hints);
+            HintSegmentWriter.@Nullable SegmentWriteResult outcome = hints.isEmpty() ? null : writer.write(hints);
             context.environment().shard().execute(() -> onFlushed(batch, outcome));
         });
     }
 
-    private void onFlushed(List<Append> batch, HintSegmentWriter.@Nullable Outcome outcome) {
+    private void onFlushed(List<Append> batch, HintSegmentWriter.@Nullable SegmentWriteResult outcome) {
         isWriting = false;
         switch (outcome) {
             case null -> {}
-            case HintSegmentWriter.Outcome.Written written -> written(batch, written);
-            case HintSegmentWriter.Outcome.NotWritten failure -> notWritten(batch, failure);
+            case HintSegmentWriter.SegmentWriteResult.Written written -> written(batch, written);
+            case HintSegmentWriter.SegmentWriteResult.NotWritten failure -> notWritten(batch, failure);
             // The outcome is unknown and the node is stopping, so run no callbacks.
-            case HintSegmentWriter.Outcome.Stopped ignored -> {}
+            case HintSegmentWriter.SegmentWriteResult.Stopped ignored -> {}
         }
         flush();
     }
 
-    private void written(List<Append> batch, HintSegmentWriter.Outcome.Written written) {
+    private void written(List<Append> batch, HintSegmentWriter.SegmentWriteResult.Written written) {
         HintSegment segment = segments.computeIfAbsent(written.name(), HintSegment::new);
         segment.open();
         updateDiskFull(false, "");
@@ -174,7 +174,7 @@ final class HintLog {
         }
     }
 
-    private void notWritten(List<Append> batch, HintSegmentWriter.Outcome.NotWritten failure) {
+    private void notWritten(List<Append> batch, HintSegmentWriter.SegmentWriteResult.NotWritten failure) {
         updateDiskFull(true, failure.reason());
         if (failure.abandoned() != null) {
             abandoned(failure.abandoned());

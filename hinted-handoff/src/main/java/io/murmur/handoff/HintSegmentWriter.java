@@ -27,24 +27,24 @@ final class HintSegmentWriter {
     private boolean hasStopped;
 
     /** The result of writing a batch. */
-    sealed interface Outcome {
+    sealed interface SegmentWriteResult {
         /**
          * The hints are durable.
          *
          * @param positions the record offsets, in the order of the hints
          * @param isOpen whether the file accepts more hints
          */
-        record Written(String name, long[] positions, boolean isOpen) implements Outcome {}
+        record Written(String name, long[] positions, boolean isOpen) implements SegmentWriteResult {}
 
         /**
          * None of the hints was stored.
          *
          * @param abandoned the file that was closed because of the failure, or null
          */
-        record NotWritten(@Nullable String abandoned, String reason) implements Outcome {}
+        record NotWritten(@Nullable String abandoned, String reason) implements SegmentWriteResult {}
 
         /** An fsync failed and the node is stopping. It is unknown whether the hints were stored. */
-        record Stopped() implements Outcome {}
+        record Stopped() implements SegmentWriteResult {}
     }
 
     /**
@@ -59,9 +59,9 @@ final class HintSegmentWriter {
         this.lastFileNumber = lastFileNumber;
     }
 
-    Outcome write(List<byte[]> hints) {
+    SegmentWriteResult write(List<byte[]> hints) {
         if (hasStopped) {
-            return new Outcome.Stopped();
+            return new SegmentWriteResult.Stopped();
         }
         Disk disk = environment.disk();
         long[] positions = new long[hints.size()];
@@ -71,7 +71,7 @@ final class HintSegmentWriter {
             long floor = (long) (disk.totalBytes() * settings.bounds().freeDiskFloor());
             long free = disk.freeBytes();
             if (free <= floor) {
-                return new Outcome.NotWritten(
+                return new SegmentWriteResult.NotWritten(
                         null,
                         "only " + (free >> 20) + " MiB of disk space is free; hints require more than " + (floor >> 20)
                                 + " MiB");
@@ -83,17 +83,17 @@ final class HintSegmentWriter {
             append(hints, file, current, positions);
         } catch (IOException e) {
             if (hasStopped) {
-                return new Outcome.Stopped();
+                return new SegmentWriteResult.Stopped();
             }
-            return new Outcome.NotWritten(abandon(), String.valueOf(e.getMessage()));
+            return new SegmentWriteResult.NotWritten(abandon(), String.valueOf(e.getMessage()));
         }
         if (!sync(current)) {
-            return new Outcome.Stopped();
+            return new SegmentWriteResult.Stopped();
         }
         if (syncedLength >= settings.segmentBytes()) {
             close();
         }
-        return new Outcome.Written(file.text(), positions, appender != null);
+        return new SegmentWriteResult.Written(file.text(), positions, appender != null);
     }
 
     private Disk.Appender createSegment(HintFormat.Name fresh) throws IOException {

@@ -1,7 +1,7 @@
 package io.murmur.node;
 
 import io.murmur.antientropy.SyncSettings;
-import io.murmur.datatypes.store.PageSettings;
+import io.murmur.datatypes.page.PageSettings;
 import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.engine.Cleanup;
 import io.murmur.engine.EngineSettings;

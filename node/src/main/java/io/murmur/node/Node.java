@@ -32,7 +32,7 @@ import io.murmur.node.net.ShardLinks;
 import io.murmur.node.redis.ChangeAdapter;
 import io.murmur.node.redis.ClusterAdapter;
 import io.murmur.node.redis.DataAdapter;
-import io.murmur.node.redis.FactsAdapter;
+import io.murmur.node.redis.NodeInfoAdapter;
 import io.murmur.node.redis.PubSubAdapter;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -318,8 +318,8 @@ public final class Node implements NodeView, AutoCloseable {
                         this::isStopping,
                         configuration::isExternalClient),
                 pubSub,
-                new FactsAdapter(
-                        FactsAdapter.profile(self, configuration),
+                new NodeInfoAdapter(
+                        NodeInfoAdapter.profile(self, configuration),
                         engine.clock(),
                         caches,
                         engine,

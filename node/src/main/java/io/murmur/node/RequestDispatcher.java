@@ -52,7 +52,7 @@ final class RequestDispatcher implements Receiver {
 
     @Override
     public void call(ClientRequest request, long sinceNanos, Executor callerLoop, Consumer<ClientReply> reply) {
-        if (request instanceof ClientRequest.Change change && TransferRequest.isKey(change.key())) {
+        if (request instanceof ClientRequest.AtomicUpdate change && TransferRequest.isKey(change.key())) {
             new TransferHandler(engine, change, callerLoop, reply).start(sinceNanos);
             return;
         }

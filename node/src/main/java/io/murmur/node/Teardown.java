@@ -8,13 +8,13 @@ import java.util.Deque;
 final class Teardown {
 
     /** Releases one resource. */
-    interface Step {
+    interface CloseAction {
         void run() throws IOException, InterruptedException;
     }
 
-    private final Deque<Step> steps = new ArrayDeque<>();
+    private final Deque<CloseAction> steps = new ArrayDeque<>();
 
-    void add(Step step) {
+    void add(CloseAction step) {
         steps.push(step);
     }
 

@@ -2,7 +2,7 @@
  * The server process: connects the engine to sockets, threads, files and the system clock.
  *
  * <p>{@link io.murmur.node.Node} creates the parts of a node and closes them in reverse order. The command line
- * ({@code cli}) starts it. Dependencies point one way, from {@code Node} down this list:
+ * (the module {@code cli}) starts it. Dependencies point one way, from {@code Node} down this list:
  *
  * <ul>
  *   <li>{@code http.dashboard} and {@code http.endpoints}: the dashboard and the HTTP API, served by {@code http}.

@@ -29,15 +29,15 @@ import org.openqa.selenium.logging.LogType;
 import org.openqa.selenium.logging.LoggingPreferences;
 
 /** Drives headless Chromium for the dashboard tests. */
-final class Browser implements AutoCloseable {
+public final class Browser implements AutoCloseable {
 
     /** The viewport size, in pixels, and the color scheme to emulate. */
-    record Screen(int width, int height, boolean isDark) {
+    public record Screen(int width, int height, boolean isDark) {
 
-        static final Screen DESKTOP = new Screen(1280, 900, false);
-        static final Screen PHONE = new Screen(360, 780, false);
+        public static final Screen DESKTOP = new Screen(1280, 900, false);
+        public static final Screen PHONE = new Screen(360, 780, false);
 
-        Screen dark() {
+        public Screen dark() {
             return new Screen(width, height, true);
         }
     }
@@ -53,7 +53,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Starts Chromium. If it is not installed, skips the test, or fails it if {@code browser.required} is set. */
-    static Browser start() {
+    public static Browser start() {
         Path browser = firstExecutable(BROWSERS);
         Path chromedriver = firstExecutable(DRIVERS);
         if (browser == null || chromedriver == null) {
@@ -85,7 +85,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Emulates the given screen, also for a page that is already open. */
-    void emulate(Screen screen) {
+    public void emulate(Screen screen) {
         driver.executeCdpCommand(
                 "Emulation.setDeviceMetricsOverride",
                 Map.of(
@@ -100,18 +100,18 @@ final class Browser implements AutoCloseable {
         emulateMediaFeature("prefers-color-scheme", screen.isDark() ? "dark" : "light");
     }
 
-    void emulateMediaFeature(String feature, String value) {
+    public void emulateMediaFeature(String feature, String value) {
         driver.executeCdpCommand(
                 "Emulation.setEmulatedMedia", Map.of("features", List.of(Map.of("name", feature, "value", value))));
     }
 
     /** Registers a script that runs before the scripts of every page opened later. */
-    void addInitScript(String script) {
+    public void addInitScript(String script) {
         driver.executeCdpCommand("Page.addScriptToEvaluateOnNewDocument", Map.of("source", script));
     }
 
     /** Opens a node's dashboard and waits until it is rendered. */
-    void open(int httpPort) {
+    public void open(int httpPort) {
         driver.get("http://127.0.0.1:" + httpPort + "/");
         await("the page is live", "document.body.dataset.link === 'live'");
         await("the ring is drawn", "document.getElementById('ring') !== null");
@@ -119,25 +119,25 @@ final class Browser implements AutoCloseable {
 
     /** Evaluates JavaScript in the page. */
     @Nullable
-    Object evaluate(String expression) {
+    public Object evaluate(String expression) {
         return driver.executeScript("return " + expression);
     }
 
-    boolean isTrue(String expression) {
+    public boolean isTrue(String expression) {
         return Boolean.TRUE.equals(evaluate(expression));
     }
 
-    long number(String expression) {
+    public long number(String expression) {
         return ((Number) Objects.requireNonNull(evaluate("Math.round(" + expression + ")"))).longValue();
     }
 
     /** Waits until a JavaScript expression is true. */
-    void await(String description, String expression) {
+    public void await(String description, String expression) {
         Await.until(description, () -> isTrue(expression));
     }
 
     /** Waits until the text of the first element that matches {@code css} contains {@code part}. */
-    void awaitText(String css, String part) {
+    public void awaitText(String css, String part) {
         Await.until(
                 "'" + part + "' in " + css + ", which has '" + textOrEmpty(css) + "'",
                 () -> textOrEmpty(css).contains(part));
@@ -149,19 +149,19 @@ final class Browser implements AutoCloseable {
                 css));
     }
 
-    String text(String css) {
+    public String text(String css) {
         return element(css).getText();
     }
 
-    WebElement element(String css) {
+    public WebElement element(String css) {
         return driver.findElement(By.cssSelector(css));
     }
 
-    int count(String css) {
+    public int count(String css) {
         return driver.findElements(By.cssSelector(css)).size();
     }
 
-    void click(String css) {
+    public void click(String css) {
         Await.until(css + " is clickable", () -> {
             try {
                 element(css).click();
@@ -173,27 +173,27 @@ final class Browser implements AutoCloseable {
     }
 
     /** Clicks at an offset, in pixels, from the center of an element. */
-    void clickAt(String css, int x, int y) {
+    public void clickAt(String css, int x, int y) {
         new Actions(driver).moveToElement(element(css), x, y).click().perform();
     }
 
-    void hoverAt(String css, int x, int y) {
+    public void hoverAt(String css, int x, int y) {
         new Actions(driver).moveToElement(element(css), x, y).perform();
     }
 
     /** Sends keystrokes to the focused element. */
-    void type(CharSequence... keys) {
+    public void type(CharSequence... keys) {
         new Actions(driver).sendKeys(keys).perform();
     }
 
     /** Returns the ID of the focused element, or else its CSS class or tag name. */
-    String focused() {
+    public String focused() {
         return String.valueOf(evaluate(
                 "document.activeElement.id || document.activeElement.className || document.activeElement.tagName"));
     }
 
     /** Returns the serious and critical accessibility violations that axe-core finds, one per line. */
-    List<String> accessibilityViolations() {
+    public List<String> accessibilityViolations() {
         driver.executeScript(axe());
         Object found = driver.executeAsyncScript("const done = arguments[arguments.length - 1];"
                 + "axe.run(document, {resultTypes: ['violations']}).then(result => done(result.violations"
@@ -206,7 +206,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Returns the number of axe-core rules that passed, which proves that the audit ran. */
-    long passedAccessibilityRules() {
+    public long passedAccessibilityRules() {
         driver.executeScript(axe());
         return ((Number)
                         Objects.requireNonNull(driver.executeAsyncScript("const done = arguments[arguments.length - 1];"
@@ -225,7 +225,7 @@ final class Browser implements AutoCloseable {
     /**
      * Returns the console warnings and errors since the previous call, including Content Security Policy violations.
      */
-    List<String> consoleErrors() {
+    public List<String> consoleErrors() {
         try (Stream<LogEntry> entries = driver.manage().logs().get(LogType.BROWSER).getAll().stream()) {
             return entries.filter(entry -> entry.getLevel().intValue() >= Level.WARNING.intValue())
                     .map(LogEntry::getMessage)
@@ -234,7 +234,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Saves a PNG screenshot of the viewport. */
-    void screenshot(Path file) throws IOException {
+    public void screenshot(Path file) throws IOException {
         String png = String.valueOf(driver.executeCdpCommand("Page.captureScreenshot", Map.of("format", "png"))
                 .get("data"));
         Files.createDirectories(file.getParent());

@@ -9,7 +9,7 @@ import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.InvalidRequestException;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.RequestOptions;
-import io.murmur.model.Marker;
+import io.murmur.model.Placeholder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -96,7 +96,7 @@ class CacheOperationsTest {
     void loadLeaseIsNotAValueAndDoesNotPassOnItsTtl() {
         List<String> keys = List.of("loaded", "added", "merged", "swapped", "counted");
         Cache<String, byte[]> raw = client.cache(cache.name(), Codec.string(), Codec.raw());
-        byte[] lease = Marker.lease(new UUID(1, 2));
+        byte[] lease = Placeholder.lease(new UUID(1, 2));
         keys.forEach(key -> raw.put(key, lease, HOUR));
 
         assertThat(cache.ttl("loaded").exists()).isFalse();

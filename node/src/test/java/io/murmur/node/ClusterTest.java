@@ -12,7 +12,7 @@ import io.murmur.client.ReadResult;
 import io.murmur.client.RequestOptions;
 import io.murmur.client.RequestTimeoutException;
 import io.murmur.client.UnavailableException;
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
@@ -152,7 +152,7 @@ class ClusterTest {
             assertThat(read.value()).contains("new");
             assertThat(cluster.node("c").self()).isEqualTo(identity);
             try (RawConnection returned = RawConnection.connectAsClient(cluster.port("c"))) {
-                assertThat(Requests.get(returned, "key", Level.ONE)).isEqualTo("new");
+                assertThat(Requests.get(returned, "key", Consistency.ONE)).isEqualTo("new");
             }
         }
     }
@@ -238,7 +238,7 @@ class ClusterTest {
                     () -> Objects.requireNonNull(fresh.ringIfFormed()).member(previous) == null);
             try (RawConnection raw = RawConnection.connectAsClient(cluster.port("c"))) {
                 for (int i = 0; i < 100; i++) {
-                    assertThat(Requests.get(raw, "key-" + i, Level.ONE)).isEqualTo("value-" + i);
+                    assertThat(Requests.get(raw, "key-" + i, Consistency.ONE)).isEqualTo("value-" + i);
                 }
             }
         }

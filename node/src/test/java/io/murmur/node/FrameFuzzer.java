@@ -9,9 +9,9 @@ import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.cluster.message.WritesStored;
 import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.Version;
@@ -20,12 +20,12 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Handshake;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
-import io.murmur.protocol.Origin;
 import io.murmur.protocol.Trace;
 import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation;
-import io.murmur.protocol.permit.Permits;
+import io.murmur.protocol.lock.Permits;
 import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.protocol.wire.WireWriter;
 import io.murmur.transport.SystemClock;
@@ -59,21 +59,21 @@ final class FrameFuzzer {
         NodeId node = new NodeId(5, 6);
         Version version = new Version(1L << 40, node);
         Cell.Live live = new Cell.Live(version, Cell.NEVER, new byte[] {1, 2, 3});
-        ClientRequest.Entry entry = new ClientRequest.Entry(key, new byte[] {4, 5});
+        ClientRequest.PutEntry entry = new ClientRequest.PutEntry(key, new byte[] {4, 5});
         return List.of(
                 RawConnection.hello(null, "fuzz"),
                 RawConnection.hello(node, "fuzz"),
                 new Handshake.Welcome(1, "murmur", node, "fuzz", 1, null),
                 new Handshake.Rejected("no"),
                 new Handshake.GoAway(),
-                Requests.get(1, "key", Level.QUORUM),
-                Requests.put(2, "key", new byte[20], Level.ONE),
-                new ClientRequest.Delete(3, 1, deadline, key, new Level.Count(2)),
+                Requests.get(1, "key", Consistency.QUORUM),
+                Requests.put(2, "key", new byte[20], Consistency.ONE),
+                new ClientRequest.Delete(3, 1, deadline, key, new Consistency.Count(2)),
                 new ClientRequest.GetAll(4, 1, deadline, List.of(key, key, key), null),
-                new ClientRequest.PutAll(5, 1, deadline, List.of(entry, entry), 1000, Level.ANY),
-                new ClientRequest.DeleteAll(40, 1, deadline, List.of(key, key), Level.ONE, true, null),
+                new ClientRequest.PutAll(5, 1, deadline, List.of(entry, entry), 1000, Consistency.ANY),
+                new ClientRequest.DeleteAll(40, 1, deadline, List.of(key, key), Consistency.ONE, true, null),
                 new ClientRequest.GetKeys(41, 1, deadline, key.cache(), 0, null, 10, null, 0, new byte[] {'k'}),
-                new ClientRequest.Change(42, 1, deadline, key, new AtomicOperation.GetAndTouch(1000)),
+                new ClientRequest.AtomicUpdate(42, 1, deadline, key, new AtomicOperation.GetAndTouch(1000)),
                 new ClientRequest.GetRing(6, 1, deadline),
                 new ClientRequest.View(
                         64,
@@ -83,7 +83,7 @@ final class FrameFuzzer {
                         ViewOperation.of(
                                 ViewOperation.Opcode.MAP_INCREMENT, List.of(ViewElement.named(key.bytes())), 1),
                         1000,
-                        Level.SERIAL,
+                        Consistency.SERIAL,
                         null),
                 new ClientRequest.View(
                         65,
@@ -95,32 +95,33 @@ final class FrameFuzzer {
                         null,
                         null),
                 new ClientRequest.AcquireTag(27, 1, deadline, key.cache(), "tag", 1000),
-                new ClientRequest.AcquireTag(9, 1, deadline, key.cache(), "tag", 1000, Level.LOCAL_SERIAL),
+                new ClientRequest.AcquireTag(9, 1, deadline, key.cache(), "tag", 1000, Consistency.LOCAL_SERIAL),
                 new ClientRequest.PutAll(
                         27, 1, deadline, List.of(entry), 1000, null, false, null, List.of(new TagGeneration("tag", 1))),
-                new ClientRequest.Change(22, 1, deadline, key, new AtomicOperation.Increment(-3, 1000)),
-                new ClientRequest.Change(
+                new ClientRequest.AtomicUpdate(22, 1, deadline, key, new AtomicOperation.Increment(-3, 1000)),
+                new ClientRequest.AtomicUpdate(
                         60, 1, deadline, Permits.lockKey("a"), new AtomicOperation.AcquireLease(1, 1, 1, 1000, 0)),
-                new ClientRequest.Change(61, 1, deadline, Permits.lockKey("a"), new AtomicOperation.RenewLease(1)),
-                new ClientRequest.Change(
+                new ClientRequest.AtomicUpdate(
+                        61, 1, deadline, Permits.lockKey("a"), new AtomicOperation.RenewLease(1)),
+                new ClientRequest.AtomicUpdate(
                         62, 1, deadline, Permits.lockKey("a"), new AtomicOperation.ReleaseLease(1, true)),
-                new ClientRequest.Change(
+                new ClientRequest.AtomicUpdate(
                         63, 1, deadline, Permits.limiterKey("a"), new AtomicOperation.TakePermits(1, 5, 1_000_000, 0)),
-                new ClientRequest.Change(
+                new ClientRequest.AtomicUpdate(
                         23,
                         1,
                         deadline,
                         key,
                         new AtomicOperation.CompareAndSet(new byte[] {1}, new byte[] {2}, 0),
                         true,
-                        new Origin(version, 0, true)),
+                        new IdempotencyKey(version, 0, true)),
                 new ClientReply.One(24, 1, new ClientReply.Changed(false, new byte[] {1, 2}, version)),
                 new ClientReply.One(7, 1, new ClientReply.Written(version, 1, 2, 0)),
                 new ClientReply.One(21, 1, new ClientReply.Written(version, 1, 2, 0), trace(key, node)),
                 new ClientReply.Many(8, 1, List.of(new ClientReply.Value(live, version, 2))),
                 new ClientReply.One(9, 1, new ClientReply.Failed(new Failure.Overloaded("here"))),
                 new PeerRequest.Write(10, 1, deadline, key, live),
-                new PeerRequest.Write(26, 1, deadline, key, live, new Origin(version, 0, false)),
+                new PeerRequest.Write(26, 1, deadline, key, live, new IdempotencyKey(version, 0, false)),
                 new PeerReply.DuplicateWrite(27, 1, version),
                 new PeerRequest.Write(11, 1, deadline, key, new Cell.Tombstone(version)),
                 new PeerRequest.Read(12, 1, deadline, key),
@@ -130,10 +131,17 @@ final class FrameFuzzer {
                 new PeerReply.HintStored(20, 1),
                 new PeerRequest.Prepare(21, 1, deadline, key, version, version),
                 new PeerRequest.Accept(
-                        22, 1, deadline, key, live, List.of(new PeerReply.Link(version, version)), version),
+                        22, 1, deadline, key, live, List.of(new PeerReply.ProposalRecord(version, version)), version),
                 new PeerRequest.Accept(
-                        22, 1, deadline, key, live, List.of(new PeerReply.Link(version, null)), null, Digest.ABSENT),
-                new PeerReply.Promised(23, 1, live, true, List.of(new PeerReply.Link(version, version))),
+                        22,
+                        1,
+                        deadline,
+                        key,
+                        live,
+                        List.of(new PeerReply.ProposalRecord(version, null)),
+                        null,
+                        Digest.ABSENT),
+                new PeerReply.Promised(23, 1, live, true, List.of(new PeerReply.ProposalRecord(version, version))),
                 new PeerReply.Accepted(24, 1),
                 new PeerReply.BallotRejected(25, 1, version),
                 new PeerReply.ReadReply(15, 1, live),
@@ -154,16 +162,17 @@ final class FrameFuzzer {
     private static Trace trace(Key key, NodeId node) {
         Trace.StepResponse rejected =
                 new Trace.StepResponse.Refused(new Failure.StorageFailed("full", Failure.Effect.UNKNOWN));
-        Trace.Step step = new Trace.Step(node, Trace.Action.HINT, node, Trace.Reason.ABSENCE, 1, 10, 20, rejected);
+        Trace.TracedCall step =
+                new Trace.TracedCall(node, Trace.Action.HINT, node, Trace.Reason.ABSENCE, 1, 10, 20, rejected);
         return new Trace(
                 Trace.Kind.PUT,
                 key,
                 3,
                 node,
-                Level.QUORUM,
+                Consistency.QUORUM,
                 1L << 40,
                 30,
-                new Trace.Outcome.Done(2),
+                new Trace.RequestOutcome.Done(2),
                 List.of(step, step),
                 0);
     }

@@ -2,7 +2,7 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -55,9 +55,9 @@ class FuzzTest {
             long connections = fuzz(cluster, frames);
 
             try (RawConnection client = RawConnection.connectAsClient(cluster.port("a"))) {
-                client.send(Requests.put(1, "sound", "still".getBytes(StandardCharsets.UTF_8), Level.ONE));
+                client.send(Requests.put(1, "sound", "still".getBytes(StandardCharsets.UTF_8), Consistency.ONE));
                 client.receive();
-                assertThat(Requests.get(client, "sound", Level.ONE)).isEqualTo("still");
+                assertThat(Requests.get(client, "sound", Consistency.ONE)).isEqualTo("still");
             }
             Await.until("all connections are released", () -> node.server().connections() == 0);
             assertThat(node.server().malformed())

@@ -3,8 +3,8 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.message.PeerRequest;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.VersionRange;
@@ -69,7 +69,7 @@ class HandshakeTest {
     /** Returns whether the key exists. First writes to the same slot, which makes any earlier write visible. */
     private boolean wasWritten(String key) throws IOException {
         try (RawConnection connection = RawConnection.connectAsClient(port)) {
-            connection.send(Requests.put(1, "later{slot}", new byte[] {1}, Level.ONE));
+            connection.send(Requests.put(1, "later{slot}", new byte[] {1}, Consistency.ONE));
             assertThat(connection.receive()).isInstanceOf(ClientReply.One.class);
             return !Requests.get(connection, key).isEmpty();
         }
@@ -94,15 +94,15 @@ class HandshakeTest {
     @Test
     void repliesToPipelinedReadsInterleavedWithWrite() throws IOException {
         try (RawConnection connection = RawConnection.connectAsClient(port)) {
-            connection.send(Requests.put(1, "there", new byte[] {1}, Level.ONE));
+            connection.send(Requests.put(1, "there", new byte[] {1}, Consistency.ONE));
             assertThat(connection.receive()).isInstanceOf(ClientReply.One.class);
 
             List<byte[]> frames = new ArrayList<>();
             for (int id = 2; id < 42; id++) {
                 frames.add(RawConnection.frame(
                         id == 21
-                                ? Requests.put(id, "other", new byte[] {2}, Level.ONE)
-                                : Requests.get(id, id % 2 == 0 ? "there" : "absent", Level.ONE)));
+                                ? Requests.put(id, "other", new byte[] {2}, Consistency.ONE)
+                                : Requests.get(id, id % 2 == 0 ? "there" : "absent", Consistency.ONE)));
             }
             connection.send(frames.toArray(new byte[0][]));
 
@@ -178,7 +178,7 @@ class HandshakeTest {
     @Test
     void closesConnectionWhenFirstMessageIsNotHandshake() throws IOException {
         try (RawConnection connection = new RawConnection(port)) {
-            connection.send(Requests.get(1, "key", Level.ONE));
+            connection.send(Requests.get(1, "key", Consistency.ONE));
 
             assertThat(connection.isClosedByPeer()).isTrue();
         }
@@ -215,9 +215,9 @@ class HandshakeTest {
     @Test
     void ignoresRequestsAfterCorruptFrame() throws IOException {
         try (RawConnection connection = RawConnection.connectAsClient(port)) {
-            byte[] broken = RawConnection.frame(Requests.get(1, "key", Level.ONE));
+            byte[] broken = RawConnection.frame(Requests.get(1, "key", Consistency.ONE));
             broken[broken.length - 1] ^= 1;
-            byte[] put = RawConnection.frame(Requests.put(2, "behind{slot}", new byte[] {1}, Level.ONE));
+            byte[] put = RawConnection.frame(Requests.put(2, "behind{slot}", new byte[] {1}, Consistency.ONE));
 
             connection.send(broken, put);
 
@@ -232,7 +232,7 @@ class HandshakeTest {
         try (RawConnection connection = new RawConnection(port)) {
             byte[] wrong = RawConnection.frame(new Handshake.Hello(ClusterVersion.SUPPORTED, "other", null, "x"));
             byte[] right = RawConnection.frame(RawConnection.hello(null, "x"));
-            byte[] put = RawConnection.frame(Requests.put(2, "behind{slot}", new byte[] {1}, Level.ONE));
+            byte[] put = RawConnection.frame(Requests.put(2, "behind{slot}", new byte[] {1}, Consistency.ONE));
 
             connection.send(wrong, right, put);
 
@@ -281,7 +281,7 @@ class HandshakeTest {
         try (RawConnection connection = RawConnection.connectAsClient(port)) {
             byte[][] puts = new byte[5000][];
             for (int i = 0; i < puts.length; i++) {
-                puts[i] = RawConnection.frame(Requests.put(i, "key-" + i, new byte[10], Level.ONE));
+                puts[i] = RawConnection.frame(Requests.put(i, "key-" + i, new byte[10], Consistency.ONE));
             }
 
             connection.send(puts);

@@ -14,18 +14,18 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 
 /** Helpers that send requests to a node's HTTP port. */
-final class Http {
+public final class Http {
 
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private Http() {}
 
-    static HttpRequest.Builder request(Node node, String path) {
+    public static HttpRequest.Builder request(Node node, String path) {
         return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.httpPort() + path));
     }
 
-    static HttpResponse<String> send(HttpRequest request) {
+    public static HttpResponse<String> send(HttpRequest request) {
         try {
             return CLIENT.send(request, BodyHandlers.ofString());
         } catch (IOException e) {
@@ -36,12 +36,12 @@ final class Http {
         }
     }
 
-    static HttpResponse<String> get(Node node, String path) {
+    public static HttpResponse<String> get(Node node, String path) {
         return send(request(node, path).build());
     }
 
     /** Sends a POST request authenticated with the node's token. */
-    static HttpResponse<String> post(Node node, String path, String body, String type) throws IOException {
+    public static HttpResponse<String> post(Node node, String path, String body, String type) throws IOException {
         return send(request(node, path)
                 .header("Content-Type", type)
                 .header("Authorization", "Bearer " + TestCluster.token(node))
@@ -49,7 +49,7 @@ final class Http {
                 .build());
     }
 
-    static JsonNode json(HttpResponse<String> response) {
+    public static JsonNode json(HttpResponse<String> response) {
         try {
             return JSON.readTree(response.body());
         } catch (JsonProcessingException e) {
@@ -58,7 +58,7 @@ final class Http {
     }
 
     /** Sends a GET request, asserts status 200 and returns the parsed body. */
-    static JsonNode getJson(Node node, String path) {
+    public static JsonNode getJson(Node node, String path) {
         HttpResponse<String> response = get(node, path);
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
         return json(response);

@@ -9,7 +9,7 @@ import io.murmur.client.RequestOptions;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
-import io.murmur.node.cli.TrainingRun;
+import io.murmur.node.net.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Verifies that nodes distinguish two clusters with the same name, and a node from a copy of its data directory. */
-class IdentityTest {
+public class IdentityTest {
 
     private static final RequestOptions QUORUM = RequestOptions.defaults().consistency(ConsistencyLevel.QUORUM);
 
@@ -110,7 +110,7 @@ class IdentityTest {
         return copy(cluster.configuration(name).data(), folder.resolve("copy"));
     }
 
-    static Path copy(Path from, Path to) throws IOException {
+    public static Path copy(Path from, Path to) throws IOException {
         try (Stream<Path> files = Files.walk(from)) {
             for (Path file : files.toList()) {
                 Files.copy(file, to.resolve(from.relativize(file).toString()));
@@ -122,7 +122,7 @@ class IdentityTest {
     private static Copy start(TestCluster cluster, String name, Path data) throws IOException {
         CompletableFuture<String> fatalReason = new CompletableFuture<>();
         Node node = Node.start(
-                cluster.configuration(name, "data", data.toString(), "port", String.valueOf(TrainingRun.freePort())),
+                cluster.configuration(name, "data", data.toString(), "port", String.valueOf(FreePorts.reserve())),
                 (reason, cause) -> fatalReason.complete(reason));
         return new Copy(node, fatalReason);
     }
@@ -217,7 +217,7 @@ class IdentityTest {
         try (TestCluster cluster = TestCluster.started(folder, "a")) {
             Path data = copyDataDirectory(cluster, "a");
             CompletableFuture<String> fatalReason = new CompletableFuture<>();
-            String port = String.valueOf(TrainingRun.freePort());
+            String port = String.valueOf(FreePorts.reserve());
             try (Node staging = Node.start(
                     cluster.configuration("a", "data", data.toString(), "port", port, "cluster", "staging"),
                     (reason, cause) -> fatalReason.complete(reason))) {

@@ -27,11 +27,11 @@ public final class LogLines implements AutoCloseable {
         logger.addAppender(appender);
     }
 
-    boolean has(String... parts) {
+    public boolean has(String... parts) {
         return lines.stream().anyMatch(line -> List.of(parts).stream().allMatch(line::contains));
     }
 
-    void await(String... parts) {
+    public void await(String... parts) {
         try {
             Await.until("a log line with " + List.of(parts), () -> has(parts));
         } catch (AssertionError e) {

@@ -53,7 +53,7 @@ public final class RawConnection implements AutoCloseable {
         return connection;
     }
 
-    static Handshake.Hello hello(@Nullable NodeId node, String name) {
+    public static Handshake.Hello hello(@Nullable NodeId node, String name) {
         return new Handshake.Hello(ClusterVersion.SUPPORTED, "murmur", node, name);
     }
 

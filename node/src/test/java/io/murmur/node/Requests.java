@@ -1,7 +1,7 @@
 package io.murmur.node;
 
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientRequest;
@@ -16,32 +16,38 @@ public final class Requests {
 
     private Requests() {}
 
-    static long inFiveSeconds() {
+    public static long inFiveSeconds() {
         return System.nanoTime() + Duration.ofSeconds(5).toNanos();
     }
 
-    static ClientRequest.Get get(long id, String key, Level level) {
+    public static ClientRequest.Get get(long id, String key, Consistency level) {
         return new ClientRequest.Get(id, 1, inFiveSeconds(), Key.of("default", key), level);
     }
 
-    public static ClientRequest.Put put(long id, String key, byte[] value, Level level) {
+    public static ClientRequest.Put put(long id, String key, byte[] value, Consistency level) {
         return new ClientRequest.Put(
                 id, 1, inFiveSeconds(), Key.of("default", key), value, ClientRequest.TTL_CACHE_DEFAULT, level);
     }
 
     /** Returns a write at ALL whose deadline no test reaches. */
-    static ClientRequest.Put putWithoutDeadline(long id, String key) {
+    public static ClientRequest.Put putWithoutDeadline(long id, String key) {
         long deadline = System.nanoTime() + Duration.ofMinutes(10).toNanos();
         return new ClientRequest.Put(
-                id, 1, deadline, Key.of("default", key), new byte[] {1}, ClientRequest.TTL_CACHE_DEFAULT, Level.ALL);
+                id,
+                1,
+                deadline,
+                Key.of("default", key),
+                new byte[] {1},
+                ClientRequest.TTL_CACHE_DEFAULT,
+                Consistency.ALL);
     }
 
     /** Reads a key at QUORUM. Returns an empty string if the key is absent. */
-    static String get(RawConnection connection, String key) throws IOException {
-        return get(connection, key, Level.QUORUM);
+    public static String get(RawConnection connection, String key) throws IOException {
+        return get(connection, key, Consistency.QUORUM);
     }
 
-    static String get(RawConnection connection, String key, Level level) throws IOException {
+    public static String get(RawConnection connection, String key, Consistency level) throws IOException {
         connection.send(get(7, key, level));
         Message reply = connection.receive();
         if (reply instanceof ClientReply.One one) {
@@ -50,9 +56,9 @@ public final class Requests {
         throw new AssertionError("not the reply to a get: " + reply);
     }
 
-    static List<String> getAll(RawConnection connection, List<String> keys) throws IOException {
+    public static List<String> getAll(RawConnection connection, List<String> keys) throws IOException {
         List<Key> requested = keys.stream().map(key -> Key.of("default", key)).toList();
-        connection.send(new ClientRequest.GetAll(8, 1, inFiveSeconds(), requested, Level.QUORUM));
+        connection.send(new ClientRequest.GetAll(8, 1, inFiveSeconds(), requested, Consistency.QUORUM));
         Message reply = connection.receive();
         if (reply instanceof ClientReply.Many many) {
             return many.results().stream().map(Requests::text).toList();
@@ -60,7 +66,7 @@ public final class Requests {
         throw new AssertionError("not the reply to a get of many: " + reply);
     }
 
-    static String text(Result result) {
+    public static String text(Result result) {
         return switch (result) {
             case ClientReply.Value value ->
                 value.cell() == null ? "" : new String(value.cell().value(), StandardCharsets.UTF_8);

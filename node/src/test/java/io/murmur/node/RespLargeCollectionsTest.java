@@ -3,20 +3,20 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.ChangeFunction;
-import io.murmur.cluster.atomic.ChangeFunction.Step;
+import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.ElementList;
-import io.murmur.datatypes.store.PageCounter;
-import io.murmur.datatypes.store.PageStore;
+import io.murmur.datatypes.page.PageCounter;
+import io.murmur.datatypes.page.PageStore;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.MemoryPages;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.fixtures.RespClient;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -209,16 +209,16 @@ class RespLargeCollectionsTest {
             list.push(new BinaryString(new byte[300]), false);
         }
         byte[] root = list.encode();
-        changeList((current, now) -> new Step.Put<>(root, Cell.NEVER, true));
+        changeList((current, now) -> new Update.Put<>(root, Cell.NEVER, true));
     }
 
     /** Performs the last step of a flush, although the pages have not been stored. */
     private static void dropInlinePages() throws Exception {
-        changeList(new ChangeFunction<>() {
+        changeList(new UpdateFunction<>() {
             @Override
-            public Step<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
+            public Update<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
                 StoredRoot root = StoredRoot.of(Objects.requireNonNull(current).value());
-                return new Step.Put<>(root.without(name -> true), Cell.NEVER, true);
+                return new Update.Put<>(root.without(name -> true), Cell.NEVER, true);
             }
 
             @Override
@@ -228,15 +228,15 @@ class RespLargeCollectionsTest {
         });
     }
 
-    private static void changeList(ChangeFunction<Boolean> change) throws Exception {
+    private static void changeList(UpdateFunction<Boolean> change) throws Exception {
         CompletableFuture<CasOutcome<Boolean>> outcome = new CompletableFuture<>();
         long now = System.nanoTime();
         CLUSTER.get()
                 .node("a")
                 .engine()
-                .change(
+                .update(
                         LIST,
-                        Level.SERIAL,
+                        Consistency.SERIAL,
                         now,
                         now + TimeUnit.SECONDS.toNanos(10),
                         change,

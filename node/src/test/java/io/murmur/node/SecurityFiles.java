@@ -16,7 +16,7 @@ import java.util.Map;
  */
 public final class SecurityFiles {
 
-    static final String TOKEN = "a-token-that-nobody-can-guess";
+    public static final String TOKEN = "a-token-that-nobody-can-guess";
 
     private final Path folder;
     private final TestCertificateAuthority ca;
@@ -27,26 +27,26 @@ public final class SecurityFiles {
         writeUsers(user("alice", "{ \"*\": [read, write] }"), user("rita", "{ \"*\": [read] }"), tokenUser());
     }
 
-    static String password(String user) {
+    public static String password(String user) {
         return user + user;
     }
 
     /** Returns an entry for the users file. The password hash uses few iterations to keep tests fast. */
-    static String user(String name, String permissions) {
+    public static String user(String name, String permissions) {
         return "- name: " + name + "\n  password: " + fastHash(password(name)) + "\n  rights: " + permissions + "\n";
     }
 
-    static String fastHash(String password) {
+    public static String fastHash(String password) {
         return SecretHash.OfPassword.create(password, 1000).text();
     }
 
-    static String tokenUser() {
+    public static String tokenUser() {
         return "- name: robot\n  token: " + SecretHash.OfToken.of(TOKEN).text()
                 + "\n  rights: { default: [read, write], orders: [read] }\n";
     }
 
     /** Overwrites the users file with the given entries. */
-    void writeUsers(String... entries) {
+    public void writeUsers(String... entries) {
         try {
             Files.writeString(folder.resolve("users.yaml"), String.join("", entries));
         } catch (IOException e) {
@@ -64,16 +64,16 @@ public final class SecurityFiles {
                 new SystemClock());
     }
 
-    TestCertificateAuthority ca() {
+    public TestCertificateAuthority ca() {
         return ca;
     }
 
-    Path file(String name) {
+    public Path file(String name) {
         return folder.resolve(name);
     }
 
     /** Returns a node's security settings, except its certificate and key. */
-    Map<String, String> settings() {
+    public Map<String, String> settings() {
         return Map.of(
                 "security",
                 "on",
@@ -86,7 +86,7 @@ public final class SecurityFiles {
     }
 
     /** Returns the settings for a node's certificate and key, as alternating names and values. */
-    String[] certificate(String name) {
+    public String[] certificate(String name) {
         return new String[] {
             "tls.certificate",
             file(name + ".pem").toString(),

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * replaced after a test that fails, stops or adds a node, changes the settings of a configured cache, or is annotated
  * with {@link OwnCluster}.
  */
-final class SharedCluster implements BeforeEachCallback, AfterEachCallback, AfterAllCallback {
+public final class SharedCluster implements BeforeEachCallback, AfterEachCallback, AfterAllCallback {
 
     private final Map<String, String> settings;
     private final String[] names;
@@ -37,17 +37,17 @@ final class SharedCluster implements BeforeEachCallback, AfterEachCallback, Afte
         }
     }
 
-    SharedCluster(String... names) {
+    public SharedCluster(String... names) {
         this(Map.of(), names);
     }
 
-    SharedCluster(Map<String, String> settings, String... names) {
+    public SharedCluster(Map<String, String> settings, String... names) {
         this.settings = settings;
         this.names = names.clone();
     }
 
     /** Returns the cluster, and starts it if necessary. The caller does not close it. */
-    TestCluster get() throws IOException, InterruptedException {
+    public TestCluster get() throws IOException, InterruptedException {
         if (running == null) {
             Path folder = Files.createTempDirectory("murmur-cluster");
             TestCluster cluster = TestCluster.started(folder, settings, names);
@@ -62,7 +62,7 @@ final class SharedCluster implements BeforeEachCallback, AfterEachCallback, Afte
     }
 
     /** Creates a cache with a name that no earlier test has used, and returns the name. */
-    String newCache() throws IOException, InterruptedException {
+    public String newCache() throws IOException, InterruptedException {
         String name = "cache-" + ++caches;
         get().node(names[0]).cacheAdmin().create(name, List.of()).join();
         return name;

@@ -15,14 +15,14 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** A fake cluster member that completes the handshake and then neither reads nor replies. */
-final class SilentPeer implements AutoCloseable {
+public final class SilentPeer implements AutoCloseable {
 
     private final String name;
     private final NodeId id;
     private final ServerSocket serverSocket;
     private final Queue<RawConnection> connections = new ConcurrentLinkedQueue<>();
 
-    SilentPeer(String name, NodeId id, int port) throws IOException {
+    public SilentPeer(String name, NodeId id, int port) throws IOException {
         this.name = name;
         this.id = id;
         this.serverSocket = new ServerSocket(port, 50, InetAddress.getLoopbackAddress());
@@ -50,7 +50,7 @@ final class SilentPeer implements AutoCloseable {
     }
 
     /** Waits until every shard of the other node of the cluster is connected to this peer, and confirms its clock. */
-    void awaitReachedBy(Node node) {
+    public void awaitReachedBy(Node node) {
         Await.until("all shards reach " + name, () -> {
             node.engine()
                     .receive(id, new ClockMessage.Reading(System.nanoTime(), System.currentTimeMillis(), 0, 0, true));
@@ -59,7 +59,7 @@ final class SilentPeer implements AutoCloseable {
     }
 
     /** Starts replying: rejects all pending and future writes on the open connections as overloaded. */
-    void rejectWrites() {
+    public void rejectWrites() {
         for (RawConnection connection : connections) {
             Thread.ofPlatform().daemon().name("silent-peer").start(() -> rejectWrites(connection));
         }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.client.MurmurClient;
 import io.murmur.engine.EngineShard;
 import io.murmur.handoff.HintShard;
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.Handshake;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -40,11 +40,11 @@ class StalledConnectionsTest {
                 RawConnection healthyClient = RawConnection.connectAsClient(cluster.port("a"));
                 SocketChannel greedy = SocketChannel.open(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), cluster.port("a")))) {
-            healthyClient.send(Requests.put(1, "large", new byte[256 << 10], Level.ONE));
+            healthyClient.send(Requests.put(1, "large", new byte[256 << 10], Consistency.ONE));
             healthyClient.receive();
             greedy.write(ByteBuffer.wrap(RawConnection.frame(RawConnection.hello(null, "greedy"))));
             greedy.configureBlocking(false);
-            byte[] get = RawConnection.frame(Requests.get(1, "large", Level.ONE));
+            byte[] get = RawConnection.frame(Requests.get(1, "large", Consistency.ONE));
             ByteBuffer gets = ByteBuffer.allocate(get.length * 100);
             while (gets.hasRemaining()) {
                 gets.put(get);
@@ -79,7 +79,7 @@ class StalledConnectionsTest {
                 byte[] value = new byte[4 << 20];
 
                 for (int i = 0; i < 60; i++) {
-                    client.send(Requests.put(i, "key-" + i, value, Level.ALL));
+                    client.send(Requests.put(i, "key-" + i, value, Consistency.ALL));
                 }
 
                 List<String> outcomes = new ArrayList<>();
@@ -136,7 +136,7 @@ class StalledConnectionsTest {
             try (RawConnection client = RawConnection.connectAsClient(cluster.port("a"))) {
                 Await.until("the hints are open and empty", () -> hintsHeld(node) == 0);
 
-                client.send(Requests.put(1, "key", new byte[] {1}, Level.ONE));
+                client.send(Requests.put(1, "key", new byte[] {1}, Consistency.ONE));
                 ClientReply.One reply = (ClientReply.One) Objects.requireNonNull(client.receive());
                 assertThat(Requests.text(reply.result())).isEqualTo("written at 1");
             }

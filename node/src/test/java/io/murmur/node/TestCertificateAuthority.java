@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /** A certificate authority for tests that writes its certificates to a directory as PEM files. */
-final class TestCertificateAuthority {
+public final class TestCertificateAuthority {
 
     private final Path folder;
     private final X509Bundle root;
 
     /** Creates a self-signed root certificate with the given common name, and writes it to {@code <name>.pem}. */
-    TestCertificateAuthority(Path folder, String name) throws Exception {
+    public TestCertificateAuthority(Path folder, String name) throws Exception {
         this.folder = folder;
         this.root = new CertificateBuilder()
                 .ecp256()
@@ -29,16 +29,16 @@ final class TestCertificateAuthority {
         Files.writeString(folder.resolve(name + ".pem"), root.getCertificatePEM());
     }
 
-    X509Certificate root() {
+    public X509Certificate root() {
         return root.getCertificate();
     }
 
     /** Issues a one-year certificate for 127.0.0.1, and writes {@code <name>.pem} and {@code <name>.key}. */
-    Tls.Identity issue(String name) throws Exception {
+    public Tls.Identity issue(String name) throws Exception {
         return issue(name, builder -> builder);
     }
 
-    Tls.Identity issue(String name, UnaryOperator<CertificateBuilder> changes) throws Exception {
+    public Tls.Identity issue(String name, UnaryOperator<CertificateBuilder> changes) throws Exception {
         Instant now = Instant.now();
         X509Bundle issued = changes.apply(new CertificateBuilder()
                         .ecp256()
@@ -53,7 +53,7 @@ final class TestCertificateAuthority {
         return new Tls.Identity(issued.getKeyPair().getPrivate(), List.of(issued.getCertificate()));
     }
 
-    static CertificateBuilder expired(CertificateBuilder builder) {
+    public static CertificateBuilder expired(CertificateBuilder builder) {
         return builder.notAfter(Instant.now().minus(1, ChronoUnit.DAYS));
     }
 }

@@ -10,9 +10,9 @@ import io.murmur.cluster.ClockStatus;
 import io.murmur.gossip.LivenessState;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
-import io.murmur.node.cli.TrainingRun;
 import io.murmur.node.config.ConfigurationReader;
 import io.murmur.node.config.NodeConfiguration;
+import io.murmur.node.net.FreePorts;
 import io.murmur.transport.SystemClock;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,7 +50,7 @@ public final class TestCluster implements AutoCloseable {
         this.settings = settings;
         this.seeds = List.copyOf(names);
         for (String name : names) {
-            ports.put(name, TrainingRun.freePort());
+            ports.put(name, FreePorts.reserve());
         }
     }
 
@@ -60,7 +60,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /** Starts the named nodes with the given settings and waits until they are connected. */
-    static TestCluster started(Path folder, Map<String, String> settings, String... names)
+    public static TestCluster started(Path folder, Map<String, String> settings, String... names)
             throws IOException, InterruptedException {
         TestCluster cluster = new TestCluster(folder, List.of(names), settings);
         for (String name : names) {
@@ -71,7 +71,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /** Forms a cluster of the named nodes and stops it, leaving the ring on their disks. */
-    static TestCluster formedAndStopped(Path folder, Map<String, String> settings, String... names)
+    public static TestCluster formedAndStopped(Path folder, Map<String, String> settings, String... names)
             throws IOException, InterruptedException {
         TestCluster cluster = started(folder, settings, names);
         cluster.running.forEach((name, node) -> cluster.identities.put(name, node.self()));
@@ -80,7 +80,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /** Returns the ID of a node in a cluster created by {@link #formedAndStopped}. */
-    NodeId identity(String name) {
+    public NodeId identity(String name) {
         return Objects.requireNonNull(identities.get(name));
     }
 
@@ -117,8 +117,8 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /** Reserves a port for an additional node, which joins the cluster when started. */
-    void add(String name) {
-        ports.put(name, TrainingRun.freePort());
+    public void add(String name) {
+        ports.put(name, FreePorts.reserve());
     }
 
     public Node start(String name, String... changes) throws IOException {
@@ -126,7 +126,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /** Starts a node with {@code clock} as its system clock. */
-    Node start(String name, Clock clock, String... changes) throws IOException {
+    public Node start(String name, Clock clock, String... changes) throws IOException {
         Node node = new Node(configuration(name, changes), clock, (reason, cause) -> {
             throw new AssertionError(reason, cause);
         });
@@ -135,7 +135,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /** Stops a node gracefully. */
-    void stop(String name) throws IOException {
+    public void stop(String name) throws IOException {
         Objects.requireNonNull(running.remove(name)).close();
     }
 
@@ -144,7 +144,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /** Returns the token that authorizes mutating HTTP requests to the node. */
-    static String token(Node node) throws IOException {
+    public static String token(Node node) throws IOException {
         return Files.readString(node.configuration().data().resolve(HttpToken.FILE))
                 .strip();
     }
@@ -154,7 +154,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /** Returns the running nodes, in the order in which they were started. */
-    List<Node> nodes() {
+    public List<Node> nodes() {
         return List.copyOf(running.values());
     }
 
@@ -228,7 +228,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /** Makes all running nodes load the certificates and users that have changed. */
-    void reloadSecurityFiles() {
+    public void reloadSecurityFiles() {
         for (Node node : running.values()) {
             // A changed file is loaded only after two consecutive checks find it stable.
             Objects.requireNonNull(node.security()).checkFilesNow().join();
@@ -237,7 +237,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /** Sets extra configuration, such as TLS, for all clients that this cluster creates. */
-    void configureClients(UnaryOperator<MurmurClient.Builder> customizer) {
+    public void configureClients(UnaryOperator<MurmurClient.Builder> customizer) {
         clientCustomizer = customizer;
     }
 

@@ -65,7 +65,7 @@ import org.junit.jupiter.api.io.TempDir;
  * other clients unaffected.
  */
 @Timeout(60)
-class WireSecurityTest {
+public class WireSecurityTest {
 
     private static final NodeId NON_MEMBER = new NodeId(1, 2);
 
@@ -369,7 +369,7 @@ class WireSecurityTest {
                 (channel, host, port) -> context.newHandler(channel.alloc(), host, port));
     }
 
-    static @Nullable String rejectionReason(String address, @Nullable NodeId nodeId, ClientTlsFactory tls)
+    public static @Nullable String rejectionReason(String address, @Nullable NodeId nodeId, ClientTlsFactory tls)
             throws InterruptedException {
         EventLoopGroup loops = Transport.loops(1, "dialling");
         BlockingQueue<String> outcomes = new LinkedBlockingQueue<>();

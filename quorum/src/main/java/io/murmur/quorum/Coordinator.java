@@ -8,8 +8,8 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Trace;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.TraceRecorder.Caller;
+import io.murmur.quorum.lock.PermitCoordinator;
 import io.murmur.quorum.paxos.CasCoordinator;
-import io.murmur.quorum.permit.PermitCoordinator;
 import io.murmur.quorum.read.ReadCoordinator;
 import io.murmur.quorum.write.WriteCoordinator;
 import java.util.List;
@@ -60,10 +60,10 @@ final class Coordinator {
             case ClientRequest.GetAll all -> getAll(all, reply);
             case ClientRequest.PutAll all -> putAll(all, sinceNanos, reply);
             case ClientRequest.DeleteAll all -> deleteAll(all, sinceNanos, reply);
-            case ClientRequest.Change change
+            case ClientRequest.AtomicUpdate change
             when change.operation() instanceof PermitOperation operation ->
                 permits.coordinate(change, operation, caller(id, change.traced(), reply));
-            case ClientRequest.Change change -> atomics.change(change, caller(id, change.traced(), reply));
+            case ClientRequest.AtomicUpdate change -> atomics.update(change, caller(id, change.traced(), reply));
             case ClientRequest.AcquireTag acquire -> tags.acquire(acquire, caller(id, false, reply));
             case ClientRequest.Clear clear ->
                 writes.clear(
@@ -102,10 +102,10 @@ final class Coordinator {
     }
 
     private void putAll(ClientRequest.PutAll all, long sinceNanos, Consumer<ClientReply> reply) {
-        List<ClientRequest.Entry> entries = all.entries();
+        List<ClientRequest.PutEntry> entries = all.entries();
         MultiKeyReply batch = multiKeyReply(all.id(), entries.size(), reply);
         for (int i = 0; i < entries.size(); i++) {
-            ClientRequest.Entry entry = entries.get(i);
+            ClientRequest.PutEntry entry = entries.get(i);
             writes.put(
                     all,
                     sinceNanos,

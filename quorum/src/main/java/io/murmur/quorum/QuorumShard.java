@@ -3,23 +3,23 @@ package io.murmur.quorum;
 import io.murmur.cluster.PaxosPromises;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.model.Cell;
-import io.murmur.model.ClearMark;
+import io.murmur.model.Consistency;
 import io.murmur.model.HybridClock;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
-import io.murmur.protocol.Origin;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Trace;
 import io.murmur.quorum.call.AccessListener;
 import io.murmur.quorum.call.CallContext;
@@ -117,23 +117,27 @@ public final class QuorumShard {
 
     private final class LocalRouter implements TransactionRouter {
         @Override
-        public <R> void change(
-                Key key, Level level, long deadlineNanos, ChangeFunction<R> step, Consumer<CasOutcome<R>> callback) {
-            QuorumShard.this.change(key, level, context.now(), deadlineNanos, step, callback);
+        public <R> void update(
+                Key key,
+                Consistency level,
+                long deadlineNanos,
+                UpdateFunction<R> step,
+                Consumer<CasOutcome<R>> callback) {
+            QuorumShard.this.update(key, level, context.now(), deadlineNanos, step, callback);
         }
 
         @Override
-        public <R> void changeAcrossSlots(
+        public <R> void transactAcrossSlots(
                 List<Key> keys,
-                Level level,
+                Consistency level,
                 long deadlineNanos,
                 TransactionFunction<R> change,
                 Consumer<CasOutcome<R>> callback) {
             if (clockGate.mustDelay()) {
-                clockGate.delay(() -> changeAcrossSlots(keys, level, deadlineNanos, change, callback));
+                clockGate.delay(() -> transactAcrossSlots(keys, level, deadlineNanos, change, callback));
                 return;
             }
-            transactions.changeAcrossSlots(keys, level, deadlineNanos, change, callback);
+            transactions.transactAcrossSlots(keys, level, deadlineNanos, change, callback);
         }
     }
 
@@ -159,7 +163,7 @@ public final class QuorumShard {
 
     /** Passes a coordinator's request to this shard's replica, and sends the reply over the network. */
     public void receive(NodeId from, PeerRequest request) {
-        if (request instanceof PeerRequest.Write write && ClearMark.isKey(write.key())) {
+        if (request instanceof PeerRequest.Write write && RangeTombstone.isKey(write.key())) {
             // The clear is newer than any prepared ballot. A proposal under such a ballot would have an unknown
             // outcome.
             atomics.dropPreparedBallot(write.key());
@@ -217,8 +221,8 @@ public final class QuorumShard {
      *
      * @param deadlineNanos the deadline, on the monotonic clock
      */
-    public <R> void change(Key key, long deadlineNanos, ChangeFunction<R> change, Consumer<CasOutcome<R>> callback) {
-        change(key, Level.SERIAL, context.now(), deadlineNanos, change, callback);
+    public <R> void update(Key key, long deadlineNanos, UpdateFunction<R> change, Consumer<CasOutcome<R>> callback) {
+        update(key, Consistency.SERIAL, context.now(), deadlineNanos, change, callback);
     }
 
     /**
@@ -226,36 +230,36 @@ public final class QuorumShard {
      *
      * @param level see {@link ReplicaPlan#paxosLevel}
      */
-    public <R> void change(
+    public <R> void update(
             Key key,
-            Level level,
+            Consistency level,
             long sinceNanos,
             long deadlineNanos,
-            ChangeFunction<R> change,
+            UpdateFunction<R> change,
             Consumer<CasOutcome<R>> callback) {
         if (clockGate.mustDelay()) {
-            clockGate.delay(() -> change(key, level, sinceNanos, deadlineNanos, change, callback));
+            clockGate.delay(() -> update(key, level, sinceNanos, deadlineNanos, change, callback));
             return;
         }
-        atomics.change(key, level, sinceNanos, deadlineNanos, change, null, callback);
+        atomics.update(key, level, sinceNanos, deadlineNanos, change, null, callback);
     }
 
     /**
      * Applies a function to a key atomically and at most once per {@code origin}, even if it is retried on another
      * node.
      */
-    public <R> void changeOnce(
+    public <R> void updateOnce(
             Key key,
-            Level level,
+            Consistency level,
             long deadlineNanos,
-            ChangeFunction<R> change,
-            Origin origin,
+            UpdateFunction<R> change,
+            IdempotencyKey origin,
             Consumer<CasOutcome<R>> callback) {
         if (clockGate.mustDelay()) {
-            clockGate.delay(() -> changeOnce(key, level, deadlineNanos, change, origin, callback));
+            clockGate.delay(() -> updateOnce(key, level, deadlineNanos, change, origin, callback));
             return;
         }
-        atomics.change(
+        atomics.update(
                 key, level, context.now(), context.times().deadline(deadlineNanos, origin), change, origin, callback);
     }
 
@@ -266,24 +270,24 @@ public final class QuorumShard {
      * @param keys the keys, sorted and distinct; of one cache and slot before cluster version 3
      * @param deadlineNanos the deadline, on the monotonic clock
      */
-    public <R> void changeAll(
+    public <R> void transact(
             List<Key> keys, long deadlineNanos, TransactionFunction<R> change, Consumer<CasOutcome<R>> callback) {
-        changeAll(keys, Level.SERIAL, context.now(), deadlineNanos, change, callback);
+        transact(keys, Consistency.SERIAL, context.now(), deadlineNanos, change, callback);
     }
 
     /** Runs a transaction at a serial level, measuring timeouts from the arrival time {@code sinceNanos}. */
-    public <R> void changeAll(
+    public <R> void transact(
             List<Key> keys,
-            Level level,
+            Consistency level,
             long sinceNanos,
             long deadlineNanos,
             TransactionFunction<R> change,
             Consumer<CasOutcome<R>> callback) {
         if (clockGate.mustDelay()) {
-            clockGate.delay(() -> changeAll(keys, level, sinceNanos, deadlineNanos, change, callback));
+            clockGate.delay(() -> transact(keys, level, sinceNanos, deadlineNanos, change, callback));
             return;
         }
-        transactions.change(keys, level, sinceNanos, deadlineNanos, change, callback);
+        transactions.transact(keys, level, sinceNanos, deadlineNanos, change, callback);
     }
 
     /** Lists one page of a cache's keys. Calls {@code callback} exactly once, possibly before returning. */
@@ -424,12 +428,12 @@ public final class QuorumShard {
      * Changes a key atomically on the node's own behalf. The new cell gets a version of the current time, and the
      * operation does not count among the {@link #pendingCalls}, so a stopping node does not wait for it.
      */
-    public <R> void changeInBackground(
-            Key key, Level level, ChangeFunction<R> change, Consumer<CasOutcome<R>> callback) {
+    public <R> void updateInBackground(
+            Key key, Consistency level, UpdateFunction<R> change, Consumer<CasOutcome<R>> callback) {
         // A prepared ballot is as old as the previous change, so it would not give the cell a current version.
         atomics.dropPreparedBallot(key);
         backgroundChanges++;
-        atomics.change(
+        atomics.update(
                 key,
                 level,
                 context.now(),

@@ -1,11 +1,11 @@
 package io.murmur.quorum;
 
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.TagRecord;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -54,20 +54,20 @@ final class TagCoordinator {
         long entryExpiry = CallLimits.expiry(request.timeToLiveMillis(), cache.timeToLive(), context.wallMillis());
         long minExpiry = entryExpiry == Cell.NEVER ? Cell.NEVER : entryExpiry + MARGIN_MILLIS;
         ReplicaPlan plan = context.plans().plan(key, cache.replicas());
-        Level level = request.level() == null ? cache.writeLevel() : request.level();
+        Consistency level = request.level() == null ? cache.writeLevel() : request.level();
         boolean isRegional = plan.staysInRegion(level);
-        reads.get(request, key, isRegional ? Level.LOCAL_QUORUM : Level.QUORUM, (result, trace) -> {
+        reads.get(request, key, isRegional ? Consistency.LOCAL_QUORUM : Consistency.QUORUM, (result, trace) -> {
             if (!(result instanceof ClientReply.Value found)) {
                 caller.complete(result, trace);
             } else if (found.cell() != null && found.cell().expiresAtMillis() >= minExpiry) {
                 caller.complete(new ClientReply.Changed(true, found.cell().value(), found.seen()), trace);
             } else {
-                boolean isLocal =
-                        isRegional && (found.cell() == null || !context.plans().isAvailable(plan, Level.EACH_QUORUM));
+                boolean isLocal = isRegional
+                        && (found.cell() == null || !context.plans().isAvailable(plan, Consistency.EACH_QUORUM));
                 Cell.Live discarded = isLocal ? found.cell() : null;
-                atomics.<byte[]>change(
+                atomics.<byte[]>update(
                         key,
-                        isLocal ? Level.LOCAL_SERIAL : context.plans().rewriteLevel(plan),
+                        isLocal ? Consistency.LOCAL_SERIAL : context.plans().rewriteLevel(plan),
                         context.now(),
                         request.deadlineNanos(),
                         (record, now) ->
@@ -82,16 +82,16 @@ final class TagCoordinator {
         return one != null && other != null && Arrays.equals(one.value(), other.value());
     }
 
-    private ChangeFunction.Step<byte[]> createOrExtend(Cell.@Nullable Live record, long minExpiry, long wallMillis) {
+    private UpdateFunction.Update<byte[]> createOrExtend(Cell.@Nullable Live record, long minExpiry, long wallMillis) {
         if (record != null && record.expiresAtMillis() >= minExpiry) {
-            return new ChangeFunction.Step.Keep<>(record.value());
+            return new UpdateFunction.Update.Keep<>(record.value());
         }
         // Each attempt draws a new number, so that no retry can restore an invalidated generation.
         byte[] value = record != null
                 ? record.value()
                 : TagRecord.value(context.environment().random().nextLong());
         long expiry = minExpiry == Cell.NEVER ? Cell.NEVER : minExpiry + Math.max(0, minExpiry - wallMillis);
-        return new ChangeFunction.Step.Put<>(value, expiry, value);
+        return new UpdateFunction.Update.Put<>(value, expiry, value);
     }
 
     private static ClientReply.Result result(CasOutcome<byte[]> outcome) {

@@ -9,8 +9,8 @@ import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.PeerRequest.Write;
 import io.murmur.model.CacheSettings;
-import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientRequest;
@@ -68,11 +68,11 @@ class ClosedCacheTest {
     }
 
     @Test
-    void closedCacheAcceptsOnlyClearMarks() {
+    void closedCacheAcceptsOnlyRangeTombstones() {
         Ring ring = bench.ring;
         caches.adopt(ring.withCaches(List.of(CREATED), List.of("made")));
         int first = ring.firstSlot(ring.partitionOf(KEY.slot()));
-        Key mark = ClearMark.key("made", first, first + ring.slotsPerPartition() - 1);
+        Key mark = RangeTombstone.key("made", first, first + ring.slotsPerPartition() - 1);
 
         assertRejected(replyTo(write(1)));
         bench.submit(new ClientRequest.Get(1, 1, bench.inFiveSeconds(), KEY, null));
@@ -82,7 +82,7 @@ class ClosedCacheTest {
                         1,
                         bench.inFiveSeconds(),
                         mark,
-                        ClearMark.cell(ShardTestBench.version(WALL_MILLIS + 5, SECOND)))))
+                        RangeTombstone.cell(ShardTestBench.version(WALL_MILLIS + 5, SECOND)))))
                 .isEqualTo(new PeerReply.WriteReply(256, 1, null));
     }
 }

@@ -14,9 +14,9 @@ import io.murmur.cluster.message.PeerRequest.Read;
 import io.murmur.cluster.message.PeerRequest.ReadDigest;
 import io.murmur.cluster.message.PeerRequest.Write;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.Limits;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Failed;
@@ -24,7 +24,7 @@ import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientReply.Value;
 import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.ClientRequest;
-import io.murmur.protocol.ClientRequest.Entry;
+import io.murmur.protocol.ClientRequest.PutEntry;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.common.QuorumStatistics;
 import java.time.Duration;
@@ -56,7 +56,7 @@ class CoordinatorTest {
     void rejectsOversizedKey() {
         ShardTestBench narrow = new ShardTestBench(
                 Layouts.ring(3), settings -> ShardTestBench.withBounds(settings, new Limits(3, 10, 10), 100, 1_000));
-        narrow.get(Level.ONE);
+        narrow.get(Consistency.ONE);
         narrow.replies.clear();
 
         narrow.submit(new ClientRequest.Get(1, 1, narrow.inFiveSeconds(), ANOTHER, null));
@@ -68,11 +68,11 @@ class CoordinatorTest {
     void rejectsOversizedValue() {
         ShardTestBench narrow = new ShardTestBench(
                 Layouts.ring(3), settings -> ShardTestBench.withBounds(settings, new Limits(3, 10, 10), 100, 1_000));
-        narrow.put("ten bytes.", Level.ONE);
+        narrow.put("ten bytes.", Consistency.ONE);
         assertThat(narrow.result()).isInstanceOf(Written.class);
         narrow.replies.clear();
 
-        narrow.put("eleven byte", Level.ONE);
+        narrow.put("eleven byte", Consistency.ONE);
 
         assertThat(badRequest(narrow.replies.get(0))).contains("11 bytes").contains("at most 10");
         assertThat(narrow.storage.writes).isEqualTo(1);
@@ -93,7 +93,7 @@ class CoordinatorTest {
 
     @Test
     void rejectsReadAtAny() {
-        bench.get(Level.ANY);
+        bench.get(Consistency.ANY);
 
         assertThat(bench.failure(Failure.BadRequest.class).detail()).contains("ANY");
         assertThatNothingWasDone();
@@ -104,7 +104,7 @@ class CoordinatorTest {
         bench.dead.add(SECOND);
         bench.dead.add(THIRD);
 
-        bench.put("value", Level.ANY);
+        bench.put("value", Consistency.ANY);
 
         assertThat(bench.result(Written.class).required()).isEqualTo(1);
     }
@@ -133,7 +133,7 @@ class CoordinatorTest {
         assertThat(expiresAt(brief)).isEqualTo(Cell.NEVER);
         assertThat(bench.storage.lastDurability).isEqualTo(Durability.INTERVAL);
 
-        bench.put("value", Level.ONE);
+        bench.put("value", Consistency.ONE);
         assertThat(expiresAt(KEY)).isEqualTo(Cell.NEVER);
         assertThat(bench.storage.lastDurability).isEqualTo(Durability.FSYNC);
     }
@@ -142,11 +142,11 @@ class CoordinatorTest {
     void rejectsRequestBeyondPendingLimit() {
         ShardTestBench busy = new ShardTestBench(
                 Layouts.ring(3), settings -> ShardTestBench.withBounds(settings, Limits.DEFAULT, 2, 1_000));
-        busy.get(Level.QUORUM);
-        busy.put("value", Level.ALL);
+        busy.get(Consistency.QUORUM);
+        busy.put("value", Consistency.ALL);
         int sent = busy.sent.size();
 
-        busy.put("one more", Level.ONE);
+        busy.put("one more", Consistency.ONE);
 
         Failure.Overloaded failure = busy.failure(Failure.Overloaded.class);
         assertThat(failure.effect()).isEqualTo(Failure.Effect.NONE);
@@ -155,15 +155,15 @@ class CoordinatorTest {
         busy.replies.clear();
         busy.respond(SECOND, busy.lastTo(SECOND, ReadDigest.class), null);
         busy.replies.clear();
-        busy.put("there is room again", Level.ONE);
+        busy.put("there is room again", Consistency.ONE);
         assertThat(busy.result()).isInstanceOf(Written.class);
     }
 
     @Test
     void completedRequestsLeaveNoPendingState() {
-        bench.get(Level.QUORUM);
-        bench.put("value", Level.ALL);
-        bench.get(Level.ALL);
+        bench.get(Consistency.QUORUM);
+        bench.put("value", Consistency.ALL);
+        bench.get(Consistency.ALL);
         assertThat(bench.shard.pendingCalls()).isEqualTo(3);
         assertThat(bench.shard.statistics().pending()).isEqualTo(3);
 
@@ -190,7 +190,7 @@ class CoordinatorTest {
     void replyCarriesRequestIdAndRingEpoch() {
         bench.moveRing(bench.ring);
 
-        bench.submit(new ClientRequest.Get(77, 1, bench.inFiveSeconds(), KEY, Level.ONE));
+        bench.submit(new ClientRequest.Get(77, 1, bench.inFiveSeconds(), KEY, Consistency.ONE));
 
         assertThat(bench.replies.get(0).id()).isEqualTo(77);
         assertThat(bench.replies.get(0).epoch()).isEqualTo(2);
@@ -202,7 +202,7 @@ class CoordinatorTest {
         bench.storage.held.put(ANOTHER, cell);
 
         bench.submit(new ClientRequest.GetAll(
-                9, 1, bench.inFiveSeconds(), List.of(KEY, FOREIGN, ANOTHER, KEY), Level.QUORUM));
+                9, 1, bench.inFiveSeconds(), List.of(KEY, FOREIGN, ANOTHER, KEY), Consistency.QUORUM));
         List<ReadDigest> digests = bench.sentTo(SECOND, ReadDigest.class);
         assertThat(digests).extracting(PeerRequest::key).containsExactly(KEY, ANOTHER, KEY);
         bench.respond(SECOND, digests.get(2), null);
@@ -226,11 +226,11 @@ class CoordinatorTest {
                 1,
                 bench.inFiveSeconds(),
                 List.of(
-                        new Entry(KEY, bytes("one")),
-                        new Entry(FOREIGN, bytes("two")),
-                        new Entry(ANOTHER, bytes("three"))),
+                        new PutEntry(KEY, bytes("one")),
+                        new PutEntry(FOREIGN, bytes("two")),
+                        new PutEntry(ANOTHER, bytes("three"))),
                 1_000,
-                Level.QUORUM));
+                Consistency.QUORUM));
         List<Write> writes = bench.sentTo(SECOND, Write.class);
         assertThat(writes).extracting(Write::key).containsExactly(KEY, ANOTHER);
         bench.receive(SECOND, new PeerReply.WriteReply(writes.get(1).id(), 1, null));
@@ -261,8 +261,8 @@ class CoordinatorTest {
                 Layouts.ring(3), settings -> ShardTestBench.withBounds(settings, Limits.DEFAULT, 100, 10));
         narrow.storage.held.put(KEY, live(WALL_MILLIS, "12345"));
 
-        narrow.submit(
-                new ClientRequest.GetAll(9, 1, narrow.inFiveSeconds(), List.of(KEY, KEY, ANOTHER, KEY), Level.ONE));
+        narrow.submit(new ClientRequest.GetAll(
+                9, 1, narrow.inFiveSeconds(), List.of(KEY, KEY, ANOTHER, KEY), Consistency.ONE));
 
         List<Result> results = many(narrow);
         assertThat(results.subList(0, 3))
@@ -275,7 +275,7 @@ class CoordinatorTest {
         ShardTestBench busy = new ShardTestBench(
                 Layouts.ring(3), settings -> ShardTestBench.withBounds(settings, Limits.DEFAULT, 1, 1_000));
 
-        busy.submit(new ClientRequest.GetAll(9, 1, busy.inFiveSeconds(), List.of(KEY, ANOTHER), Level.QUORUM));
+        busy.submit(new ClientRequest.GetAll(9, 1, busy.inFiveSeconds(), List.of(KEY, ANOTHER), Consistency.QUORUM));
         busy.respond(SECOND, null);
 
         List<Result> results = many(busy);
@@ -287,8 +287,8 @@ class CoordinatorTest {
     void requestIdsDifferAcrossRestarts() {
         ShardTestBench previous = new ShardTestBench(Layouts.ring(3), settings -> settings, 1, 0);
         ShardTestBench restarted = new ShardTestBench(Layouts.ring(3), settings -> settings, 2, 0);
-        previous.get(Level.QUORUM);
-        restarted.get(Level.QUORUM);
+        previous.get(Consistency.QUORUM);
+        restarted.get(Consistency.QUORUM);
 
         previous.respond(SECOND, restarted.lastTo(SECOND, ReadDigest.class), null);
 
@@ -301,19 +301,19 @@ class CoordinatorTest {
         long greatest = ShardTestBench.version(WALL_MILLIS + 400, SECOND).timestamp();
         ShardTestBench restarted = new ShardTestBench(Layouts.ring(3), settings -> settings, 1, greatest);
 
-        restarted.put("value", Level.ONE);
+        restarted.put("value", Consistency.ONE);
 
         assertThat(restarted.result(Written.class).version().timestamp()).isGreaterThan(greatest);
     }
 
     @Test
     void statisticsCountSuccessesAndFailures() {
-        bench.put("value", Level.ONE);
-        bench.get(Level.ONE);
-        bench.get(Level.ALL);
-        bench.put("value", Level.ALL);
+        bench.put("value", Consistency.ONE);
+        bench.get(Consistency.ONE);
+        bench.get(Consistency.ALL);
+        bench.put("value", Consistency.ALL);
         bench.dead.add(SECOND);
-        bench.get(Level.ALL);
+        bench.get(Consistency.ALL);
         bench.advance(Duration.ofSeconds(1));
 
         QuorumStatistics counts = bench.shard.statistics();
@@ -326,8 +326,8 @@ class CoordinatorTest {
     /** Concurrent reads of one key each need their own replies. */
     @Test
     void concurrentReadsDoNotShareReplies() {
-        bench.get(Level.QUORUM);
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
+        bench.get(Consistency.QUORUM);
         List<ReadDigest> digests = bench.sentTo(SECOND, ReadDigest.class);
 
         bench.respond(SECOND, digests.get(1), null);
@@ -338,7 +338,8 @@ class CoordinatorTest {
     }
 
     private void putBrief(Key key, long timeToLiveMillis) {
-        bench.submit(new ClientRequest.Put(1, 1, bench.inFiveSeconds(), key, new byte[1], timeToLiveMillis, Level.ONE));
+        bench.submit(new ClientRequest.Put(
+                1, 1, bench.inFiveSeconds(), key, new byte[1], timeToLiveMillis, Consistency.ONE));
     }
 
     private long expiresAt(Key key) {

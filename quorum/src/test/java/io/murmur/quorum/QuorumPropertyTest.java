@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply.Failed;
@@ -39,7 +39,8 @@ class QuorumPropertyTest {
 
     private static final int[][] LAYOUTS = {{1}, {2}, {3}, {3, 3}, {2, 1}, {3, 2, 1}};
 
-    private static final List<Level> MAJORITIES = List.of(Level.QUORUM, Level.EACH_QUORUM, Level.ALL);
+    private static final List<Consistency> MAJORITIES =
+            List.of(Consistency.QUORUM, Consistency.EACH_QUORUM, Consistency.ALL);
 
     /** Simulates the remote replicas and the network. */
     private static final class Schedule {
@@ -158,7 +159,7 @@ class QuorumPropertyTest {
     @Property(tries = TRIES, seed = SEED)
     void quorumReadResultIsOnAMajorityAndNotStale(@ForAll long seed) {
         Schedule schedule = new Schedule(seed);
-        Level level = MAJORITIES.get(schedule.random.nextInt(MAJORITIES.size()));
+        Consistency level = MAJORITIES.get(schedule.random.nextInt(MAJORITIES.size()));
         ReplicaPlan plan = Layouts.plan(schedule.bench.ring, 1);
         QuorumRule rule = QuorumRule.of(level, plan);
         List<Cell> acknowledged = acknowledged(schedule, plan, rule);
@@ -182,7 +183,7 @@ class QuorumPropertyTest {
     @Property(tries = TRIES, seed = SEED)
     void quorumWriteIsOnAMajorityAndSupersedesEarlierWrites(@ForAll long seed) {
         Schedule schedule = new Schedule(seed);
-        Level level = MAJORITIES.get(schedule.random.nextInt(MAJORITIES.size()));
+        Consistency level = MAJORITIES.get(schedule.random.nextInt(MAJORITIES.size()));
         ReplicaPlan plan = Layouts.plan(schedule.bench.ring, 1);
         QuorumRule rule = QuorumRule.of(level, plan);
         List<Cell> acknowledged = acknowledged(schedule, plan, rule);
@@ -209,7 +210,7 @@ class QuorumPropertyTest {
         if (schedule.faultRate > 0) {
             return;
         }
-        Level level = MAJORITIES.get(schedule.random.nextInt(MAJORITIES.size()));
+        Consistency level = MAJORITIES.get(schedule.random.nextInt(MAJORITIES.size()));
         schedule.bench.get(level);
 
         for (int step = 0; step < 100 && schedule.bench.replies.isEmpty(); step++) {

@@ -5,17 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cluster.Hints;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
@@ -135,8 +135,8 @@ final class RingChangeSimulation {
     private final boolean isPlanned;
     private final double faultRate;
     private final CacheSettings cache;
-    private final Level readLevel;
-    private final Level writeLevel;
+    private final Consistency readLevel;
+    private final Consistency writeLevel;
     private final int partition;
     /** All current and potential members. */
     private final List<Member> candidates;
@@ -176,15 +176,16 @@ final class RingChangeSimulation {
         latest = RingPlanner.first(PARTITIONS, replicas, first);
         partition = latest.partitionOf(ShardTestBench.KEY.slot());
         int cacheReplicas = random.nextInt(3) == 0 ? 1 + random.nextInt(replicas) : replicas;
-        cache = new CacheSettings("cache", cacheReplicas, Level.QUORUM, Level.QUORUM, Durability.FSYNC, null);
+        cache = new CacheSettings(
+                "cache", cacheReplicas, Consistency.QUORUM, Consistency.QUORUM, Durability.FSYNC, null);
         switch (random.nextInt(5)) {
             case 0 -> {
-                readLevel = Level.ONE;
-                writeLevel = Level.ALL;
+                readLevel = Consistency.ONE;
+                writeLevel = Consistency.ALL;
             }
-            case 1 -> readLevel = writeLevel = Level.EACH_QUORUM;
-            case 2 -> readLevel = writeLevel = Level.LOCAL_QUORUM;
-            default -> readLevel = writeLevel = Level.QUORUM;
+            case 1 -> readLevel = writeLevel = Consistency.EACH_QUORUM;
+            case 2 -> readLevel = writeLevel = Consistency.LOCAL_QUORUM;
+            default -> readLevel = writeLevel = Consistency.QUORUM;
         }
         for (Member member : candidates) {
             nodes.put(member.id(), new Node(member.id(), latest, random.nextInt(401) - 200));
@@ -273,7 +274,7 @@ final class RingChangeSimulation {
         if (pending >= MAX_CALLS) {
             return;
         }
-        if (writeLevel.equals(Level.LOCAL_QUORUM)
+        if (writeLevel.equals(Consistency.LOCAL_QUORUM)
                 && !(node.wasMember
                         && Objects.equals(
                                 region(node.id), region(candidates.get(0).id())))) {
@@ -301,19 +302,19 @@ final class RingChangeSimulation {
 
     /** Returns whether the chosen levels order plain reads and writes with atomic operations. */
     private boolean areLevelsLinearizable() {
-        return readLevel.equals(Level.QUORUM) && writeLevel.equals(Level.QUORUM);
+        return readLevel.equals(Consistency.QUORUM) && writeLevel.equals(Consistency.QUORUM);
     }
 
     /** Runs an atomic swap, and checks that no other swap replaced the same cell. */
     private void change(Node node, @Nullable Version before, long deadline) {
         byte[] value = ShardTestBench.bytes("change " + calls);
-        ChangeFunction<Optional<Cell.Live>> change =
-                (current, now) -> new ChangeFunction.Step.Put<>(value, Cell.NEVER, Optional.ofNullable(current));
+        UpdateFunction<Optional<Cell.Live>> change =
+                (current, now) -> new UpdateFunction.Update.Put<>(value, Cell.NEVER, Optional.ofNullable(current));
         if (random.nextInt(3) == 0) {
             runTransaction(node, value, before, deadline);
             return;
         }
-        node.shard.change(ShardTestBench.KEY, deadline, change, outcome -> {
+        node.shard.update(ShardTestBench.KEY, deadline, change, outcome -> {
             pending--;
             switch (outcome) {
                 case CasOutcome.Done<Optional<Cell.Live>> done -> {
@@ -359,7 +360,7 @@ final class RingChangeSimulation {
                             .toList());
         };
         List<Key> keys = isPlanned || random.nextInt(3) > 0 ? OTHERS : List.of(ShardTestBench.KEY, OTHERS.get(1));
-        node.shard.changeAll(keys, deadline, change, outcome -> {
+        node.shard.transact(keys, deadline, change, outcome -> {
             pending--;
             switch (outcome) {
                 case CasOutcome.Done<List<Optional<Cell.Live>>> done -> {
@@ -390,7 +391,7 @@ final class RingChangeSimulation {
                 if (before != null) {
                     assertThat(value.seen()).as("read after %s", before).isGreaterThanOrEqualTo(before);
                 }
-                if (!readLevel.equals(Level.ONE) && value.seen() != null) {
+                if (!readLevel.equals(Consistency.ONE) && value.seen() != null) {
                     raise(value.seen());
                 }
             }
@@ -504,7 +505,7 @@ final class RingChangeSimulation {
      * cache's only replica, or an owner that still serves reads at ONE under the old ring.
      */
     private boolean mustReadAll() {
-        return cache.replicas() == 1 || readLevel.equals(Level.ONE);
+        return cache.replicas() == 1 || readLevel.equals(Consistency.ONE);
     }
 
     private void readFrom(Node source, Node node, long since, Set<NodeId> read) {

@@ -14,7 +14,7 @@ import io.murmur.cluster.message.PeerRequest.Read;
 import io.murmur.cluster.message.PeerRequest.ReadDigest;
 import io.murmur.cluster.message.PeerRequest.Write;
 import io.murmur.model.Cell;
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
@@ -47,7 +47,7 @@ class RingChangeTest {
 
     @Test
     void jointQuorumReadPrefersReplicasInBothLists() {
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
 
         assertThat(bench.sent).extracting(ShardTestBench.Sent::to).containsExactly(SECOND);
         assertThat(bench.lastTo(SECOND, ReadDigest.class).epoch()).isEqualTo(2);
@@ -57,7 +57,7 @@ class RingChangeTest {
 
     @Test
     void jointReadAtOneUsesOneReplicaInBothLists() {
-        bench.get(Level.ONE);
+        bench.get(Consistency.ONE);
 
         assertThat(bench.result()).isEqualTo(new Value(null, null, 1));
         assertThat(bench.sent).isEmpty();
@@ -68,7 +68,7 @@ class RingChangeTest {
     void leavingReplicaReadsFromRemainingReplica() {
         ShardTestBench going = new ShardTestBench(Layouts.moving(2, MEMBERS, nodes(1, 2, 3), nodes(2, 3, 4)));
 
-        going.get(Level.ONE);
+        going.get(Consistency.ONE);
 
         assertThat(going.sent).hasSize(1).extracting(ShardTestBench.Sent::to).isSubsetOf(SECOND, THIRD);
         assertThat(going.storage.reads).isZero();
@@ -78,7 +78,7 @@ class RingChangeTest {
     void readAtOneQueriesOldAndNewOwnersWhenDisjoint() {
         ShardTestBench disjoint = new ShardTestBench(Layouts.moving(2, MEMBERS, nodes(2, 3), nodes(4, 5)));
 
-        disjoint.get(Level.ONE);
+        disjoint.get(Consistency.ONE);
 
         assertThat(disjoint.sent).hasSize(2);
         NodeId current = disjoint.sent.stream()
@@ -99,7 +99,7 @@ class RingChangeTest {
 
     @Test
     void jointReadReplacesRejectingReplicaInBothLists() {
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
 
         bench.reject(SECOND, new Failure.Overloaded("there"));
 
@@ -113,10 +113,10 @@ class RingChangeTest {
     @Test
     void readHedgesAmongOldAndNewOwners() {
         for (int i = 0; i < 40; i++) {
-            bench.get(Level.ONE);
+            bench.get(Consistency.ONE);
         }
         bench.replies.clear();
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
 
         bench.advance(Duration.ofMillis(51));
 
@@ -132,7 +132,7 @@ class RingChangeTest {
         ShardTestBench disjoint = new ShardTestBench(Layouts.moving(2, MEMBERS, nodes(1, 2, 3), nodes(1, 4, 5)));
         disjoint.dead.addAll(nodes(4, 5));
 
-        disjoint.get(Level.QUORUM);
+        disjoint.get(Consistency.QUORUM);
         disjoint.advancePastGracePeriod();
 
         assertThat(disjoint.failure(Failure.Unavailable.class)).isEqualTo(new Failure.Unavailable(1, 2));
@@ -141,7 +141,7 @@ class RingChangeTest {
     @Test
     void writeNeedsQuorumOfOldAndNewOwners() {
         ShardTestBench disjoint = new ShardTestBench(Layouts.moving(2, MEMBERS, nodes(1, 2, 3), nodes(4, 5, 6)));
-        disjoint.put("value", Level.QUORUM);
+        disjoint.put("value", Consistency.QUORUM);
         assertThat(disjoint.sent).as("all remote replicas").hasSize(5);
 
         disjoint.acknowledge(SECOND);
@@ -159,7 +159,7 @@ class RingChangeTest {
     void nextOwnersAloneCannotCompleteWrite() {
         ShardTestBench disjoint = new ShardTestBench(Layouts.moving(2, MEMBERS, nodes(1, 2, 3), nodes(4, 5, 6)));
         disjoint.storage.isSlow = true;
-        disjoint.put("value", Level.ONE);
+        disjoint.put("value", Consistency.ONE);
 
         nodes(4, 5, 6).forEach(disjoint::acknowledge);
 
@@ -171,7 +171,7 @@ class RingChangeTest {
     @Test
     void timeoutReportsOwnerSetFurthestFromQuorum() {
         ShardTestBench disjoint = new ShardTestBench(Layouts.moving(2, MEMBERS, nodes(1, 2, 3), nodes(4, 5, 6)));
-        disjoint.put("value", Level.QUORUM);
+        disjoint.put("value", Consistency.QUORUM);
         disjoint.acknowledge(SECOND);
         disjoint.acknowledge(THIRD);
 
@@ -186,7 +186,7 @@ class RingChangeTest {
         for (List<NodeId> order : List.of(nodes(2, 3, 4), nodes(4, 3, 2))) {
             ShardTestBench disjoint = new ShardTestBench(Layouts.moving(2, MEMBERS, nodes(1, 2), nodes(3, 4)));
             disjoint.storage.held.put(ShardTestBench.KEY, NEWER);
-            disjoint.get(Level.QUORUM);
+            disjoint.get(Consistency.QUORUM);
             order.forEach(owner -> disjoint.respond(owner, OLDER));
 
             for (NodeId owner : order) {
@@ -202,7 +202,7 @@ class RingChangeTest {
     @Test
     void jointRepairReplacesRejectingReplicaInBothLists() {
         bench.storage.held.put(ShardTestBench.KEY, NEWER);
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
         bench.respond(SECOND, OLDER);
 
         bench.reject(SECOND, new Failure.StorageFailed("disk full", Effect.UNKNOWN));
@@ -218,7 +218,7 @@ class RingChangeTest {
     void localQuorumNeedsLocalMajorityOfOldAndNewOwners() {
         List<Member> two = Layouts.members(4, 3);
         ShardTestBench wide = new ShardTestBench(Layouts.moving(2, two, nodes(1, 2, 5, 6, 7), nodes(3, 4, 5, 6, 7)));
-        wide.put("value", Level.LOCAL_QUORUM);
+        wide.put("value", Consistency.LOCAL_QUORUM);
 
         nodes(5, 6, 7).forEach(wide::acknowledge);
         wide.acknowledge(SECOND);
@@ -233,7 +233,7 @@ class RingChangeTest {
     void eachQuorumNeedsEveryRegionOfOldAndNewOwners() {
         List<Member> two = Layouts.members(2, 4);
         ShardTestBench wide = new ShardTestBench(Layouts.moving(2, two, nodes(1, 2, 3, 4), nodes(1, 2, 5, 6)));
-        wide.put("value", Level.EACH_QUORUM);
+        wide.put("value", Consistency.EACH_QUORUM);
 
         wide.acknowledge(SECOND);
         wide.acknowledge(FIFTH);
@@ -248,7 +248,7 @@ class RingChangeTest {
     @Test
     void reroutesWriteAfterStaleRingRejection() {
         ShardTestBench moving = new ShardTestBench(BEFORE);
-        moving.put("value", Level.QUORUM);
+        moving.put("value", Consistency.QUORUM);
         Cell written = moving.lastTo(SECOND, Write.class).cell();
 
         moving.rejectAsStale(SECOND, 2);
@@ -270,7 +270,7 @@ class RingChangeTest {
     @Test
     void reroutesReadAfterStaleRingRejection() {
         ShardTestBench moving = new ShardTestBench(BEFORE);
-        moving.get(Level.QUORUM);
+        moving.get(Consistency.QUORUM);
 
         moving.rejectAsStale(SECOND, 2);
         moving.rejectAsStale(THIRD, 2);
@@ -288,7 +288,7 @@ class RingChangeTest {
     void restartsReadWhenRepairIsRejectedAsStale() {
         ShardTestBench moving = new ShardTestBench(BEFORE);
         moving.storage.held.put(ShardTestBench.KEY, NEWER);
-        moving.get(Level.QUORUM);
+        moving.get(Consistency.QUORUM);
         moving.respond(SECOND, OLDER);
         moving.rejectAsStale(SECOND, 2);
         moving.rejectAsStale(THIRD, 2);
@@ -306,7 +306,7 @@ class RingChangeTest {
     void repairFailsAtDeadlineIfNewerRingNeverArrives() {
         ShardTestBench moving = new ShardTestBench(BEFORE);
         moving.storage.held.put(ShardTestBench.KEY, NEWER);
-        moving.get(Level.QUORUM);
+        moving.get(Consistency.QUORUM);
         moving.respond(SECOND, OLDER);
         moving.rejectAsStale(SECOND, 7);
         moving.rejectAsStale(THIRD, 7);
@@ -323,9 +323,9 @@ class RingChangeTest {
         ShardTestBench moving = new ShardTestBench(BEFORE);
         moving.storage.isSlow = true;
         for (int i = 0; i < 50; i++) {
-            moving.put("value " + i, Level.QUORUM);
+            moving.put("value " + i, Consistency.QUORUM);
         }
-        moving.get(Level.QUORUM);
+        moving.get(Consistency.QUORUM);
         moving.sent.clear();
 
         moving.adopt(JOINT);
@@ -343,8 +343,8 @@ class RingChangeTest {
     void ignoresRepliesFromBeforeRingChange() {
         ShardTestBench moving = new ShardTestBench(BEFORE);
         moving.storage.isSlow = true;
-        moving.put("value", Level.QUORUM);
-        moving.get(Level.QUORUM);
+        moving.put("value", Consistency.QUORUM);
+        moving.get(Consistency.QUORUM);
         Write previousWrite = moving.lastTo(SECOND, Write.class);
         ReadDigest previousRead = moving.lastTo(SECOND, ReadDigest.class);
         moving.adopt(JOINT);
@@ -363,7 +363,7 @@ class RingChangeTest {
     @Test
     void doesNotCombineAcksAcrossRings() {
         ShardTestBench moving = new ShardTestBench(BEFORE);
-        moving.put("value", Level.ALL);
+        moving.put("value", Consistency.ALL);
         moving.acknowledge(SECOND);
         moving.adopt(JOINT);
 
@@ -379,8 +379,8 @@ class RingChangeTest {
 
     @Test
     void doesNotRerouteIfPartitionIsUnchanged() {
-        bench.put("value", Level.ALL);
-        bench.get(Level.QUORUM);
+        bench.put("value", Consistency.ALL);
+        bench.get(Consistency.QUORUM);
         int sent = bench.sent.size();
 
         bench.adopt(later(5, JOINT));
@@ -396,7 +396,7 @@ class RingChangeTest {
     /** The partition is unchanged in the newer ring, so rerouting cannot help. */
     @Test
     void staleRejectionIsFinalIfNewerRingLeavesPartitionUnchanged() {
-        bench.put("value", Level.ALL);
+        bench.put("value", Consistency.ALL);
         bench.rejectAsStale(SECOND, 5);
         assertThat(bench.replies).isEmpty();
 
@@ -408,7 +408,7 @@ class RingChangeTest {
 
     @Test
     void staleRejectionWithoutNewerEpochFailsImmediately() {
-        bench.get(Level.ALL);
+        bench.get(Consistency.ALL);
 
         bench.rejectAsStale(SECOND, 2);
 
@@ -430,8 +430,8 @@ class RingChangeTest {
     @Test
     void requestSurvivesDelayedRingNotification() {
         ShardTestBench moving = new ShardTestBench(BEFORE);
-        moving.put("value", Level.ALL);
-        moving.get(Level.ALL);
+        moving.put("value", Consistency.ALL);
+        moving.get(Consistency.ALL);
         Write write = moving.lastTo(SECOND, Write.class);
         ReadDigest read = moving.lastTo(SECOND, ReadDigest.class);
         for (PeerRequest request : List.of(write, read)) {
@@ -453,7 +453,7 @@ class RingChangeTest {
     void repairSurvivesDelayedRingNotification() {
         ShardTestBench moving = new ShardTestBench(BEFORE);
         moving.storage.held.put(ShardTestBench.KEY, NEWER);
-        moving.get(Level.QUORUM);
+        moving.get(Consistency.QUORUM);
         moving.respond(SECOND, OLDER);
         moving.rejectAsStale(SECOND, 2);
 
@@ -468,7 +468,7 @@ class RingChangeTest {
     @Test
     void reroutesDoNotCountTowardsRestampLimit() {
         ShardTestBench moving = new ShardTestBench(BEFORE);
-        moving.put("value", Level.ALL);
+        moving.put("value", Consistency.ALL);
         for (int epoch = 2; epoch < 30; epoch++) {
             moving.adopt(Layouts.atEpoch(epoch, BEFORE));
         }
@@ -489,7 +489,7 @@ class RingChangeTest {
         leaving.shard.ringChanged();
         leaving.adopt(Layouts.owning(3, stay, nodes(2, 3, 4)));
 
-        leaving.put("value", Level.LOCAL_QUORUM);
+        leaving.put("value", Consistency.LOCAL_QUORUM);
         leaving.acknowledge(SECOND);
         leaving.acknowledge(THIRD);
 
@@ -499,8 +499,8 @@ class RingChangeTest {
     @Test
     void reroutedRequestKeepsDeadline() {
         ShardTestBench moving = new ShardTestBench(BEFORE);
-        moving.get(Level.QUORUM);
-        moving.put("value", Level.QUORUM);
+        moving.get(Consistency.QUORUM);
+        moving.put("value", Consistency.QUORUM);
         moving.advance(Duration.ofMillis(400));
         moving.adopt(JOINT);
 
@@ -515,7 +515,7 @@ class RingChangeTest {
     @Test
     void restampsSupersededWriteWhenRerouting() {
         ShardTestBench moving = new ShardTestBench(BEFORE);
-        moving.put("value", Level.QUORUM);
+        moving.put("value", Consistency.QUORUM);
         Version greater = ShardTestBench.version(WALL_MILLIS + 300, SECOND);
         moving.supersede(SECOND, greater);
 
@@ -528,7 +528,7 @@ class RingChangeTest {
     @Test
     void requestSurvivesCompleteRingTransition() {
         ShardTestBench moving = new ShardTestBench(BEFORE);
-        moving.put("value", Level.QUORUM);
+        moving.put("value", Consistency.QUORUM);
         moving.adopt(JOINT);
         moving.adopt(later(3, JOINT));
         moving.adopt(Layouts.atEpoch(4, AFTER));
@@ -549,7 +549,7 @@ class RingChangeTest {
     void localReplicaRejectsRequestOfPreviousRing() {
         ShardTestBench moving = new ShardTestBench(BEFORE);
         moving.dead.add(THIRD);
-        moving.get(Level.QUORUM);
+        moving.get(Consistency.QUORUM);
         moving.respond(SECOND, moving.lastTo(SECOND, ReadDigest.class), NEWER);
         moving.ring = AFTER;
         moving.respond(SECOND, moving.lastTo(SECOND, Read.class), NEWER);

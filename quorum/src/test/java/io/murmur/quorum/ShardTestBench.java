@@ -14,10 +14,10 @@ import io.murmur.cluster.message.StoreWrites;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
+import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.Limits;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
@@ -52,8 +52,8 @@ import org.jspecify.annotations.Nullable;
 public class ShardTestBench {
 
     public static final CacheSettings CACHE = CacheSettings.named("cache");
-    public static final CacheSettings BRIEF =
-            new CacheSettings("brief", 3, Level.QUORUM, Level.QUORUM, Durability.INTERVAL, Duration.ofMinutes(1));
+    public static final CacheSettings BRIEF = new CacheSettings(
+            "brief", 3, Consistency.QUORUM, Consistency.QUORUM, Durability.INTERVAL, Duration.ofMinutes(1));
     public static final Key KEY = Key.of("cache", "key");
     public static final NodeId SELF = Layouts.node(1);
     public static final NodeId SECOND = Layouts.node(2);
@@ -167,14 +167,14 @@ public class ShardTestBench {
                 callback.accept(new ScanOutcome.Refused(fault, "injected fault"));
                 return;
             }
-            callback.accept(new ScanOutcome.Page(
+            callback.accept(new ScanOutcome.CellPage(
                     held.entrySet().stream()
                             .filter(entry -> entry.getKey().slot() >= firstSlot
                                     && entry.getKey().slot() <= lastSlot
                                     && (after == null || entry.getKey().compareTo(after) > 0))
                             .sorted(Map.Entry.comparingByKey())
                             .limit(limit)
-                            .map(entry -> new Entry(entry.getKey(), entry.getValue()))
+                            .map(entry -> new KeyedCell(entry.getKey(), entry.getValue()))
                             .toList(),
                     true));
         }
@@ -355,32 +355,32 @@ public class ShardTestBench {
         if (request instanceof ClientRequest.Put
                 || request instanceof ClientRequest.PutAll
                 || request instanceof ClientRequest.Delete
-                || request instanceof ClientRequest.Change) {
+                || request instanceof ClientRequest.AtomicUpdate) {
             time.runIteration(() -> shard.coordinate(request, replies::add));
         } else {
             shard.coordinate(request, replies::add);
         }
     }
 
-    public void put(String value, @Nullable Level level) {
+    public void put(String value, @Nullable Consistency level) {
         submit(new ClientRequest.Put(++lastRequestId, 1, inFiveSeconds(), KEY, bytes(value), 0, level));
     }
 
-    public void putSloppy(String value, @Nullable Level level) {
+    public void putSloppy(String value, @Nullable Consistency level) {
         submit(new ClientRequest.Put(
                 ++lastRequestId, 1, inFiveSeconds(), KEY, bytes(value), 0, level, true, false, null));
     }
 
-    public void putTraced(String value, @Nullable Level level, boolean sloppy) {
+    public void putTraced(String value, @Nullable Consistency level, boolean sloppy) {
         submit(new ClientRequest.Put(
                 ++lastRequestId, 1, inFiveSeconds(), KEY, bytes(value), 0, level, sloppy, true, null));
     }
 
-    public void getTraced(@Nullable Level level) {
+    public void getTraced(@Nullable Consistency level) {
         submit(new ClientRequest.Get(++lastRequestId, 1, inFiveSeconds(), KEY, level, true));
     }
 
-    public void get(@Nullable Level level) {
+    public void get(@Nullable Consistency level) {
         submit(new ClientRequest.Get(++lastRequestId, 1, inFiveSeconds(), KEY, level));
     }
 

@@ -3,12 +3,12 @@ package io.murmur.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -36,8 +36,9 @@ class StalledCoordinatorTest {
 
     static Stream<LongFunction<ClientRequest>> writes() {
         return Stream.of(
-                deadline -> new ClientRequest.Put(1, 1, deadline, ShardTestBench.KEY, new byte[1], 0, Level.QUORUM),
-                deadline -> new ClientRequest.Delete(1, 1, deadline, ShardTestBench.KEY, Level.QUORUM));
+                deadline ->
+                        new ClientRequest.Put(1, 1, deadline, ShardTestBench.KEY, new byte[1], 0, Consistency.QUORUM),
+                deadline -> new ClientRequest.Delete(1, 1, deadline, ShardTestBench.KEY, Consistency.QUORUM));
     }
 
     @ParameterizedTest
@@ -70,16 +71,16 @@ class StalledCoordinatorTest {
                 List.of(Key.of(ShardTestBench.KEY.cache(), "{t}a"), Key.of(ShardTestBench.KEY.cache(), "{t}b"));
         bench.freeze(Duration.ofSeconds(15));
 
-        bench.shard.change(
+        bench.shard.update(
                 ShardTestBench.KEY,
-                Level.SERIAL,
+                Consistency.SERIAL,
                 arrivedNanos,
                 deadlineNanos,
-                (current, now) -> new ChangeFunction.Step.Put<>(new byte[1], Cell.NEVER, true),
+                (current, now) -> new UpdateFunction.Update.Put<>(new byte[1], Cell.NEVER, true),
                 outcomes::add);
-        bench.shard.changeAll(
+        bench.shard.transact(
                 keys,
-                Level.SERIAL,
+                Consistency.SERIAL,
                 arrivedNanos,
                 deadlineNanos,
                 (current, now) -> new TransactionFunction.Changed<>(current, true),

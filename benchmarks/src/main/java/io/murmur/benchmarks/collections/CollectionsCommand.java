@@ -3,7 +3,7 @@ package io.murmur.benchmarks.collections;
 import io.murmur.benchmarks.common.ClusterOptions;
 import io.murmur.benchmarks.common.ResultOptions;
 import io.murmur.benchmarks.common.Results;
-import io.murmur.node.demo.LocalCluster;
+import io.murmur.cli.demo.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumSet;

@@ -1,7 +1,7 @@
 package io.murmur.benchmarks.common;
 
+import io.murmur.cli.demo.LocalCluster;
 import io.murmur.client.MurmurClient;
-import io.murmur.node.demo.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import io.murmur.benchmarks.common.RedisProcesses;
 import io.murmur.benchmarks.common.RedisProcesses.Appending;
 import io.murmur.benchmarks.common.ResultOptions;
 import io.murmur.benchmarks.common.Results;
-import io.murmur.node.demo.LocalCluster;
+import io.murmur.cli.demo.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.murmur.benchmarks.cost;
 
 import io.murmur.benchmarks.common.RedisProcesses;
 import io.murmur.benchmarks.memory.ProcessMemory;
-import io.murmur.node.demo.LocalCluster;
+import io.murmur.cli.demo.LocalCluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

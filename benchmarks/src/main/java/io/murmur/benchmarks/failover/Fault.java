@@ -1,6 +1,6 @@
 package io.murmur.benchmarks.failover;
 
-import io.murmur.node.demo.LocalCluster;
+import io.murmur.cli.demo.LocalCluster;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -1,7 +1,7 @@
 package io.murmur.benchmarks.failover;
 
 import io.murmur.benchmarks.failover.WriteGapProbe.Phase;
-import io.murmur.node.demo.LocalCluster;
+import io.murmur.cli.demo.LocalCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

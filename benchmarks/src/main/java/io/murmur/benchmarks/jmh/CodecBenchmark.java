@@ -5,8 +5,8 @@ import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientRequest;
@@ -62,10 +62,10 @@ public class CodecBenchmark {
         Version version = new Version(clock.wallMillis() << 16, new NodeId(7, 42));
         long deadlineNanos = clock.monotonicNanos() + TimeUnit.HOURS.toNanos(1);
         message = switch (kind) {
-            case GET -> new ClientRequest.Get(123_456, 1, deadlineNanos, key, Level.QUORUM);
+            case GET -> new ClientRequest.Get(123_456, 1, deadlineNanos, key, Consistency.QUORUM);
             case PUT ->
                 new ClientRequest.Put(
-                        123_456, 1, deadlineNanos, key, value, ClientRequest.TTL_CACHE_DEFAULT, Level.QUORUM);
+                        123_456, 1, deadlineNanos, key, value, ClientRequest.TTL_CACHE_DEFAULT, Consistency.QUORUM);
             case WRITE ->
                 new PeerRequest.Write(123_456, 1, deadlineNanos, key, new Cell.Live(version, Cell.NEVER, value));
             case WRITTEN -> new PeerReply.WriteReply(123_456, 1, null);

@@ -1,8 +1,8 @@
 package io.murmur.benchmarks.peers;
 
 import io.murmur.benchmarks.peers.Contender.Client;
-import io.murmur.model.Level;
-import io.murmur.node.demo.LocalCluster;
+import io.murmur.cli.demo.LocalCluster;
+import io.murmur.model.Consistency;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ final class MurmurServers implements Servers {
     /** Returns a contender for the Java client at each consistency level, and one for Lettuce at QUORUM. */
     static List<Contender> contenders() {
         Servers servers = new MurmurServers();
-        Stream<Contender> javaClients = Stream.of(Level.QUORUM, Level.ONE, Level.ALL)
+        Stream<Contender> javaClients = Stream.of(Consistency.QUORUM, Consistency.ONE, Consistency.ALL)
                 .map(level -> {
                     String name = NAME + "-" + level.toString().toLowerCase(Locale.ROOT);
                     return new Contender(
@@ -43,7 +43,7 @@ final class MurmurServers implements Servers {
         return Stream.concat(javaClients, Stream.of(lettuce)).toList();
     }
 
-    private static List<String> arguments(Level level, Running running) {
+    private static List<String> arguments(Consistency level, Running running) {
         List<String> arguments = new ArrayList<>(List.of(level.toString()));
         arguments.addAll(running.addresses());
         return arguments;

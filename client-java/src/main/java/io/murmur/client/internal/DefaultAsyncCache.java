@@ -46,12 +46,12 @@ final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
     private final BatchOperations<K, V> batches;
     private final ComputeOperations<K, V> computations;
 
-    DefaultAsyncCache(CacheRequests requests, Codec<K> keyCodec, Codec<V> valueCodec, boolean seesMarkers) {
+    DefaultAsyncCache(CacheRequests requests, Codec<K> keyCodec, Codec<V> valueCodec, boolean seesPlaceholders) {
         this.requests = requests;
         this.keyCodec = keyCodec;
         this.valueCodec = valueCodec;
         this.codec = new CacheCodec<>(
-                requests.cacheName(), keyCodec, valueCodec, seesMarkers, requests.router()::leadMillis);
+                requests.cacheName(), keyCodec, valueCodec, seesPlaceholders, requests.router()::leadMillis);
         this.plain = new KeyOperations<>(requests, codec);
         this.atomics = new AtomicOperations<>(requests, codec);
         this.batches = new BatchOperations<>(requests, codec);

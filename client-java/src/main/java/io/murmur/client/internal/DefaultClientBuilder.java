@@ -14,7 +14,7 @@ import io.murmur.client.internal.options.DefaultConsistencyLevel;
 import io.murmur.client.internal.options.DefaultCredentials;
 import io.murmur.client.internal.options.Durations;
 import io.murmur.model.Clock;
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.wire.MessageCodec;
@@ -55,7 +55,7 @@ public final class DefaultClientBuilder implements MurmurClient.Builder {
     private String clientName = "java";
     private @Nullable String zone;
     private @Nullable String region;
-    private Level serialLevel = Level.SERIAL;
+    private Consistency serialLevel = Consistency.SERIAL;
     private @Nullable CredentialsProvider credentials;
     private @Nullable EventLoopGroup sharedGroup;
     private @Nullable ClientTlsFactory tls;

@@ -16,10 +16,10 @@ import io.murmur.client.internal.cache.CacheNames;
 import io.murmur.client.internal.cache.CacheRequests;
 import io.murmur.client.internal.connection.ClientLoop;
 import io.murmur.client.internal.connection.Router;
+import io.murmur.client.internal.lock.ClientPermits;
 import io.murmur.client.internal.options.DefaultConsistencyLevel;
-import io.murmur.client.internal.permit.ClientPermits;
 import io.murmur.model.Clock;
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientRequest.ManageCache.Action;
@@ -41,9 +41,9 @@ public final class DefaultMurmurClient implements MurmurClient {
     private final ClientPermits clientPermits;
     private final Clock clock;
     private final Duration requestTimeout;
-    private final Level serialLevel;
+    private final Consistency serialLevel;
 
-    DefaultMurmurClient(ClientLoop loop, Router router, Clock clock, Duration requestTimeout, Level serialLevel) {
+    DefaultMurmurClient(ClientLoop loop, Router router, Clock clock, Duration requestTimeout, Consistency serialLevel) {
         this.loop = loop;
         this.router = router;
         this.admin = new AdminOperations(router, clock, requestTimeout);

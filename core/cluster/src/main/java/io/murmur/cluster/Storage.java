@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Reads respect arrival order.</b> A read waits for and sees all earlier writes of its key, except rejected ones.
  *
- * <p><b>A clear is also a cell.</b> Once a {@link io.murmur.model.ClearMark} is visible, the cells it covers are hidden
+ * <p><b>A clear is also a cell.</b> Once a {@link io.murmur.model.RangeTombstone} is visible, the cells it covers are hidden
  * from reads, scans and writes. Reading such a key returns a tombstone with the mark's version.
  *
  * <p>Methods and callbacks run on the shard's thread and never block. Each callback runs exactly once, possibly before
@@ -113,13 +113,13 @@ public interface Storage {
     /** The result of a scan. */
     sealed interface ScanOutcome {
         /** One page of entries in key order. {@code more} is true if further entries may follow. */
-        record Page(List<Entry> entries, boolean more) implements ScanOutcome {}
+        record CellPage(List<KeyedCell> entries, boolean more) implements ScanOutcome {}
 
         record Refused(StorageFault fault, String detail) implements ScanOutcome {}
     }
 
     /** A key and its cell. */
-    record Entry(Key key, Cell cell) {}
+    record KeyedCell(Key key, Cell cell) {}
 
     /** The reason why the storage rejected an operation. */
     enum StorageFault {

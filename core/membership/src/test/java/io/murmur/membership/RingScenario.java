@@ -2,8 +2,8 @@ package io.murmur.membership;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit;
+import io.murmur.model.Consistency;
 import io.murmur.model.Durability;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.CacheChange;
 import io.murmur.model.ring.ClusterVersion;
@@ -252,8 +252,9 @@ final class RingScenario {
         Ring ring = process == null ? null : process.ring();
         CacheSettings there = ring == null ? null : ring.caches().get(name);
         CacheSizeLimit budget = new CacheSizeLimit(Long.MAX_VALUE, weights++, CacheSizeLimit.Eviction.LRU);
-        CacheSettings wanted =
-                new CacheSettings(name, 1, Level.QUORUM, Level.QUORUM, Durability.FSYNC, null).withSizeLimit(budget);
+        CacheSettings wanted = new CacheSettings(
+                        name, 1, Consistency.QUORUM, Consistency.QUORUM, Durability.FSYNC, null)
+                .withSizeLimit(budget);
         CacheChange change = there == null
                 ? new CacheChange.Create(wanted)
                 : switch (random.nextInt(4)) {

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The definition of a named cache (a keyspace in Cassandra), with the defaults for its requests.
  *
- * @param name 1 to 64 characters from {@code a-z A-Z 0-9 . _ -}, or the name of a {@link CompanionCache}
+ * @param name 1 to 64 characters from {@code a-z A-Z 0-9 . _ -}, or the name of a {@link SystemCache}
  * @param replicas the replication factor per region, from 1 to that of the ring
  * @param readLevel the default consistency level for reads
  * @param writeLevel the default consistency level for writes
@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 public record CacheSettings(
         String name,
         int replicas,
-        Level readLevel,
-        Level writeLevel,
+        Consistency readLevel,
+        Consistency writeLevel,
         Durability durability,
         @Nullable Duration timeToLive,
         CacheSizeLimit sizeLimit,
@@ -38,8 +38,8 @@ public record CacheSettings(
     public CacheSettings(
             String name,
             int replicas,
-            Level readLevel,
-            Level writeLevel,
+            Consistency readLevel,
+            Consistency writeLevel,
             Durability durability,
             @Nullable Duration timeToLive) {
         this(name, replicas, readLevel, writeLevel, durability, timeToLive, CacheSizeLimit.NONE, Set.of());
@@ -49,18 +49,18 @@ public record CacheSettings(
         // Every request compares its cache name several times, which is fastest for the same instance.
         name = name.intern();
         events = Set.copyOf(events);
-        if (!isValidName(CompanionCache.parentOf(name))) {
+        if (!isValidName(SystemCache.parentOf(name))) {
             throw new IllegalArgumentException(
                     "cache name must be 1 to 64 characters from a-z A-Z 0-9 . _ - but was '" + name + "'");
         }
         if (replicas < 1) {
             throw new IllegalArgumentException("replicas of cache '" + name + "' must be at least 1: " + replicas);
         }
-        if (readLevel.equals(Level.ANY)) {
+        if (readLevel.equals(Consistency.ANY)) {
             throw new IllegalArgumentException(
                     "read level of cache '" + name + "' cannot be ANY: it is for writes only");
         }
-        if (readLevel.equals(Level.LOCAL_SERIAL) || writeLevel.equals(Level.LOCAL_SERIAL)) {
+        if (readLevel.equals(Consistency.LOCAL_SERIAL) || writeLevel.equals(Consistency.LOCAL_SERIAL)) {
             throw new IllegalArgumentException("LOCAL_SERIAL cannot be a default level of cache '" + name
                     + "'; select it in the client, or set resp.serial-level");
         }
@@ -71,7 +71,7 @@ public record CacheSettings(
 
     /** Returns the default settings: three replicas, LOCAL_QUORUM for reads and writes, fsync, and no expiry. */
     public static CacheSettings named(String name) {
-        return new CacheSettings(name, 3, Level.LOCAL_QUORUM, Level.LOCAL_QUORUM, Durability.FSYNC, null);
+        return new CacheSettings(name, 3, Consistency.LOCAL_QUORUM, Consistency.LOCAL_QUORUM, Durability.FSYNC, null);
     }
 
     /** Returns a copy with a different name. */

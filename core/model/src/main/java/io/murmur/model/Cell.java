@@ -134,18 +134,18 @@ public sealed interface Cell {
     }
 
     /**
-     * Returns the expiry time for a ghost entry, the empty value that replaces an individually evicted value. The
+     * Returns the expiry time for an eviction tombstone, the empty value that replaces an individually evicted value. The
      * result is the negated write time of the evicted value, so readers see the entry as expired and change feeds can
      * still determine when the key last changed.
      */
-    static long ghostExpiry(Version evicted) {
+    static long evictionTombstoneExpiry(Version evicted) {
         return -evicted.wallMillis();
     }
 
     /**
-     * Returns whether a cell is a {@linkplain #ghostExpiry ghost entry}, the empty placeholder for an evicted value.
+     * Returns whether a cell is an {@linkplain #evictionTombstoneExpiry eviction tombstone}, the empty placeholder for an evicted value.
      */
-    static boolean isGhost(@Nullable Cell cell) {
+    static boolean isEvictionTombstone(@Nullable Cell cell) {
         return cell instanceof Live live && live.expiresAtMillis < 0 && live.value.length == 0;
     }
 }

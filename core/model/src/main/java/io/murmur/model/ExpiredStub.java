@@ -17,7 +17,7 @@ public final class ExpiredStub {
     /** Size of a stub's value, in bytes. */
     public static final int VALUE_BYTES = Long.BYTES + Integer.BYTES;
 
-    /** Lower than the expiry of any ghost entry, but high enough that time differences do not overflow. */
+    /** Lower than the expiry of any eviction tombstone, but high enough that time differences do not overflow. */
     private static final long MARKER_EXPIRY = Long.MIN_VALUE / 2;
 
     private ExpiredStub() {}

@@ -28,17 +28,17 @@ public final class Key implements Comparable<Key> {
         this.hash = hash(cache, Arrays.hashCode(bytes));
     }
 
-    /** Returns whether the name is that of a cache, of its {@link CompanionCache}, or of their {@link ClearMark}s. */
+    /** Returns whether the name is that of a cache, of its {@link SystemCache}, or of their {@link RangeTombstone}s. */
     public static boolean isValidCache(String name) {
         return CacheSettings.isValidName(name) || (name.length() > 1 && CacheSettings.isValidName(baseCache(name)));
     }
 
     /**
-     * Strips the suffixes of a {@link ClearMark} and a {@link CompanionCache} from a key's cache name. The resulting
+     * Strips the suffixes of a {@link RangeTombstone} and a {@link SystemCache} from a key's cache name. The resulting
      * cache determines the key's replicas.
      */
     public static String baseCache(String name) {
-        return CompanionCache.parentOf(ClearMark.cacheOf(name));
+        return SystemCache.parentOf(RangeTombstone.cacheOf(name));
     }
 
     public static Key of(String cache, String text) {

@@ -8,13 +8,13 @@ public sealed interface AtomicOperation {
 
     /**
      * The TTL that keeps the expiry time of the overwritten value. It selects the cache's default TTL if the key is
-     * absent or holds a {@link io.murmur.model.Marker}, so a loaded value never inherits the TTL of its load lease.
+     * absent or holds a {@link io.murmur.model.Placeholder}, so a loaded value never inherits the TTL of its load lease.
      */
     long TTL_KEEP = -2;
 
     /**
      * An operation on a lock, a semaphore or a rate limiter. A lock is a semaphore with one permit. The package
-     * {@code io.murmur.protocol.permit} defines the keys, the valid ranges and the result.
+     * {@code io.murmur.protocol.lock} defines the keys, the valid ranges and the result.
      */
     sealed interface PermitOperation extends AtomicOperation {}
 
@@ -48,7 +48,7 @@ public sealed interface AtomicOperation {
     /** Stores the value if the key is absent. Otherwise returns the current value. */
     record PutIfAbsent(byte[] value, long timeToLiveMillis) implements AtomicOperation {}
 
-    /** Stores the value if the key has a value that is not a marker. Does not return the previous value. */
+    /** Stores the value if the key has a value that is not a placeholder. Does not return the previous value. */
     record Replace(byte[] value, long timeToLiveMillis) implements AtomicOperation {}
 
     /** Stores the value if the current value equals {@code expected}. Otherwise returns the current value. */
@@ -63,7 +63,7 @@ public sealed interface AtomicOperation {
     /** Deletes the key and returns its previous value. */
     record GetAndRemove() implements AtomicOperation {}
 
-    /** Sets the TTL if the key has a value that is not a marker. */
+    /** Sets the TTL if the key has a value that is not a placeholder. */
     record Expire(long timeToLiveMillis) implements AtomicOperation {}
 
     /**
@@ -74,7 +74,7 @@ public sealed interface AtomicOperation {
 
     /**
      * Adds {@code delta} to a counter and returns the sum. As with Redis' INCR, the counter is a signed 64-bit decimal
-     * string without leading zeros, and an absent key or a marker counts as 0. Any other value, or an overflow, is a
+     * string without leading zeros, and an absent key or a placeholder counts as 0. Any other value, or an overflow, is a
      * bad request.
      *
      * @param timeToLiveMillis the TTL of a new counter; an existing counter keeps its expiry time

@@ -1,9 +1,9 @@
 package io.murmur.protocol;
 
-import io.murmur.model.ClearMark;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
-import io.murmur.model.Marker;
+import io.murmur.model.Placeholder;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
 import io.murmur.protocol.ClientReply.ChangedKeys;
 import io.murmur.protocol.ClientReply.Keys;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * consumer reads each changed key at QUORUM, so versions never go backwards.
  *
  * <p>The consumer must discard its state and restart from a full scan if the cache was cleared, or if it lags so far
- * (hours) that tombstones may have been purged. A {@link ClearMark} key among the changed keys signals either case.
+ * (hours) that tombstones may have been purged. A {@link RangeTombstone} key among the changed keys signals either case.
  *
  * @param journal the journal's id, or 0 if there is none yet
  * @param number the sequence number of the last change read from the journal
@@ -83,10 +83,10 @@ public record ChangePosition(
      *     or discard it
      * @param next the position after these keys have been processed
      */
-    public record Step(
+    public record PollResult(
             @Nullable Restart restart, List<Key> keys, Map<Key, ClientReply.Value> values, ChangePosition next) {
 
-        Step(@Nullable Restart restart, List<Key> keys, ChangePosition next) {
+        PollResult(@Nullable Restart restart, List<Key> keys, ChangePosition next) {
             this(restart, keys, Map.of(), next);
         }
 
@@ -98,7 +98,7 @@ public record ChangePosition(
         /** Returns the distinct changed keys, excluding internal refresh lease keys. */
         public List<Key> entryKeys() {
             return keys.stream()
-                    .filter(key -> !Marker.isRefreshLeaseKey(key.bytes()))
+                    .filter(key -> !Placeholder.isRefreshLeaseKey(key.bytes()))
                     .distinct()
                     .toList();
         }
@@ -112,7 +112,7 @@ public record ChangePosition(
     public ClientRequest request(long id, long epoch, long deadlineNanos, String cache, int limit, int shares) {
         return isScanning()
                 ? new ClientRequest.GetKeys(
-                        id, epoch, deadlineNanos, cache, slot, after, limit, Level.QUORUM, sinceMillis, null)
+                        id, epoch, deadlineNanos, cache, slot, after, limit, Consistency.QUORUM, sinceMillis, null)
                 : new ClientRequest.GetChanges(id, epoch, deadlineNanos, cache, journal, number, limit, shares, false);
     }
 
@@ -142,7 +142,7 @@ public record ChangePosition(
     }
 
     /** Processes the reply to {@link #request}, and returns the changed keys and the next position. */
-    public Step advance(ClientReply.Result reply) {
+    public PollResult advance(ClientReply.Result reply) {
         if (reply instanceof ChangedKeys changed) {
             return advance(changed);
         }
@@ -152,25 +152,25 @@ public record ChangePosition(
         throw new IllegalArgumentException("unexpected reply to a change-feed request: " + reply);
     }
 
-    private Step advance(ChangedKeys changed) {
+    private PollResult advance(ChangedKeys changed) {
         if (changed.journal() == 0) {
-            return new Step(null, List.of(), this);
+            return new PollResult(null, List.of(), this);
         }
         ChangePosition position = reading(changed.journal(), changed.number(), changed.watermarkMillis());
         if (changed.isContiguous()) {
             return isCleared(changed.keys())
                     ? restart(Restart.CLEARED, position)
-                    : new Step(null, changed.keys(), values(changed), position);
+                    : new PollResult(null, changed.keys(), values(changed), position);
         }
         if (watermarkMillis == FROM_NOW) {
-            return new Step(null, List.of(), position);
+            return new PollResult(null, List.of(), position);
         }
         if (watermarkMillis == LOST_BY_CLEAR) {
             return restart(Restart.CLEARED, position);
         }
         return watermarkMillis == 0
                 ? restart(Restart.NEW, position)
-                : new Step(null, List.of(), position.scanningSince(watermarkMillis));
+                : new PollResult(null, List.of(), position.scanningSince(watermarkMillis));
     }
 
     private static Map<Key, ClientReply.Value> values(ChangedKeys changed) {
@@ -182,24 +182,24 @@ public record ChangePosition(
         return values;
     }
 
-    private Step advance(Keys keys) {
+    private PollResult advance(Keys keys) {
         if (isCleared(keys.live())) {
             Key first = keys.live().get(0);
-            boolean isPurged = first.equals(ClearMark.purgedTombstonesKey(ClearMark.cacheOf(first.cache())));
+            boolean isPurged = first.equals(RangeTombstone.purgedTombstonesKey(RangeTombstone.cacheOf(first.cache())));
             return restart(isPurged ? Restart.FELL_BEHIND : Restart.CLEARED, this);
         }
         ChangePosition next = keys.nextSlot() == Keys.NO_SLOT
                 ? reading(journal, number, watermarkMillis)
                 : new ChangePosition(journal, number, watermarkMillis, keys.nextSlot(), keys.after(), sinceMillis);
-        return new Step(null, keys.live(), next);
+        return new PollResult(null, keys.live(), next);
     }
 
     private static boolean isCleared(List<Key> keys) {
-        return keys.stream().anyMatch(ClearMark::isKey);
+        return keys.stream().anyMatch(RangeTombstone::isKey);
     }
 
-    private static Step restart(Restart reason, ChangePosition position) {
-        return new Step(reason, List.of(), position.scanningSince(0));
+    private static PollResult restart(Restart reason, ChangePosition position) {
+        return new PollResult(reason, List.of(), position.scanningSince(0));
     }
 
     private ChangePosition scanningSince(long changedSinceMillis) {

@@ -2,8 +2,8 @@ package io.murmur.protocol;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.Version;
 import io.murmur.model.ring.ClusterVersion;
@@ -32,7 +32,9 @@ public sealed interface ClientReply extends Message.Reply {
             if (result instanceof Elements) {
                 return ClusterVersion.V3;
             }
-            return trace != null && trace.level().equals(Level.LOCAL_SERIAL) ? ClusterVersion.V2 : ClusterVersion.V1;
+            return trace != null && trace.level().equals(Consistency.LOCAL_SERIAL)
+                    ? ClusterVersion.V2
+                    : ClusterVersion.V1;
         }
 
         /** Creates a reply without a trace. */
@@ -86,7 +88,7 @@ public sealed interface ClientReply extends Message.Reply {
      *     was met
      * @param required the number of acknowledgements that the level requires
      * @param hintedAcks how many acknowledgements were hints on fallback nodes, which reads do not see. It is 0 unless
-     *     the write used a sloppy quorum or {@link io.murmur.model.Level#ANY}.
+     *     the write used a sloppy quorum or {@link io.murmur.model.Consistency#ANY}.
      */
     record Written(Version version, int acknowledged, int required, int hintedAcks) implements Result {}
 
@@ -156,7 +158,7 @@ public sealed interface ClientReply extends Message.Reply {
      *     epoch; used when switching journals
      * @param isContiguous false if the journal does not cover the requested position; the reply then has no keys and
      *     gives a new starting position
-     * @param keys the changed keys, possibly with duplicates; includes a {@link io.murmur.model.ClearMark} key if the
+     * @param keys the changed keys, possibly with duplicates; includes a {@link io.murmur.model.RangeTombstone} key if the
      *     cache was cleared
      * @param values for each key, the result of a QUORUM read made after the request arrived, or empty if the consumer
      *     must read it
@@ -192,7 +194,7 @@ public sealed interface ClientReply extends Message.Reply {
      * @param confirmedPoll all changes stored before the node sent this poll have now been delivered; 0 if unknown
      * @param wallMillis the cluster time in milliseconds since the Unix epoch
      * @param versions at most {@link ClientRequest#MAX_BATCH} keys, each with a version that some replica has stored;
-     *     includes reserved keys and {@link io.murmur.model.ClearMark} keys
+     *     includes reserved keys and {@link io.murmur.model.RangeTombstone} keys
      */
     record Invalidations(
             long log,

@@ -1,7 +1,7 @@
 package io.murmur.protocol;
 
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
 import io.murmur.model.ring.ClusterVersion;
@@ -27,13 +27,13 @@ public sealed interface ClientRequest extends Message.Request {
     int MAX_LISTED_KEYS = 1 << 12;
 
     /** Returns the requested consistency level, or null for the default or if the request has none. */
-    default @Nullable Level level() {
+    default @Nullable Consistency level() {
         return null;
     }
 
     @Override
     default int sinceVersion() {
-        return Level.LOCAL_SERIAL.equals(level()) ? ClusterVersion.V2 : ClusterVersion.V1;
+        return Consistency.LOCAL_SERIAL.equals(level()) ? ClusterVersion.V2 : ClusterVersion.V1;
     }
 
     /**
@@ -46,11 +46,11 @@ public sealed interface ClientRequest extends Message.Request {
             long epoch,
             long deadlineNanos,
             Key key,
-            @Nullable Level level,
+            @Nullable Consistency level,
             boolean traced) implements ClientRequest {
 
         /** Creates an untraced read. */
-        public Get(long id, long epoch, long deadlineNanos, Key key, @Nullable Level level) {
+        public Get(long id, long epoch, long deadlineNanos, Key key, @Nullable Consistency level) {
             this(id, epoch, deadlineNanos, key, level, false);
         }
 
@@ -77,10 +77,10 @@ public sealed interface ClientRequest extends Message.Request {
             Key key,
             byte[] value,
             long timeToLiveMillis,
-            @Nullable Level level,
+            @Nullable Consistency level,
             boolean sloppy,
             boolean traced,
-            @Nullable Origin origin,
+            @Nullable IdempotencyKey origin,
             List<TagGeneration> tags)
             implements ClientRequest {
 
@@ -92,10 +92,10 @@ public sealed interface ClientRequest extends Message.Request {
                 Key key,
                 byte[] value,
                 long timeToLiveMillis,
-                @Nullable Level level,
+                @Nullable Consistency level,
                 boolean sloppy,
                 boolean traced,
-                @Nullable Origin origin) {
+                @Nullable IdempotencyKey origin) {
             this(id, epoch, deadlineNanos, key, value, timeToLiveMillis, level, sloppy, traced, origin, List.of());
         }
 
@@ -107,7 +107,7 @@ public sealed interface ClientRequest extends Message.Request {
                 Key key,
                 byte[] value,
                 long timeToLiveMillis,
-                @Nullable Level level) {
+                @Nullable Consistency level) {
             this(id, epoch, deadlineNanos, key, value, timeToLiveMillis, level, false, false, null);
         }
 
@@ -123,14 +123,14 @@ public sealed interface ClientRequest extends Message.Request {
             long epoch,
             long deadlineNanos,
             Key key,
-            @Nullable Level level,
+            @Nullable Consistency level,
             boolean sloppy,
             boolean traced,
-            @Nullable Origin origin)
+            @Nullable IdempotencyKey origin)
             implements ClientRequest {
 
         /** Creates an untraced delete with a strict quorum. */
-        public Delete(long id, long epoch, long deadlineNanos, Key key, @Nullable Level level) {
+        public Delete(long id, long epoch, long deadlineNanos, Key key, @Nullable Consistency level) {
             this(id, epoch, deadlineNanos, key, level, false, false, null);
         }
 
@@ -151,11 +151,12 @@ public sealed interface ClientRequest extends Message.Request {
             long epoch,
             long deadlineNanos,
             List<Key> keys,
-            @Nullable Level level,
-            boolean countsAsAccess) implements ClientRequest {
+            @Nullable Consistency level,
+            boolean countsAsAccess)
+            implements ClientRequest {
 
         /** Creates a request whose reads count as accesses. */
-        public GetAll(long id, long epoch, long deadlineNanos, List<Key> keys, @Nullable Level level) {
+        public GetAll(long id, long epoch, long deadlineNanos, List<Key> keys, @Nullable Consistency level) {
             this(id, epoch, deadlineNanos, keys, level, true);
         }
 
@@ -182,11 +183,11 @@ public sealed interface ClientRequest extends Message.Request {
             long id,
             long epoch,
             long deadlineNanos,
-            List<Entry> entries,
+            List<PutEntry> entries,
             long timeToLiveMillis,
-            @Nullable Level level,
+            @Nullable Consistency level,
             boolean sloppy,
-            @Nullable Origin origin,
+            @Nullable IdempotencyKey origin,
             List<TagGeneration> tags)
             implements ClientRequest {
 
@@ -195,11 +196,11 @@ public sealed interface ClientRequest extends Message.Request {
                 long id,
                 long epoch,
                 long deadlineNanos,
-                List<Entry> entries,
+                List<PutEntry> entries,
                 long timeToLiveMillis,
-                @Nullable Level level,
+                @Nullable Consistency level,
                 boolean sloppy,
-                @Nullable Origin origin) {
+                @Nullable IdempotencyKey origin) {
             this(id, epoch, deadlineNanos, entries, timeToLiveMillis, level, sloppy, origin, List.of());
         }
 
@@ -208,15 +209,15 @@ public sealed interface ClientRequest extends Message.Request {
                 long id,
                 long epoch,
                 long deadlineNanos,
-                List<Entry> entries,
+                List<PutEntry> entries,
                 long timeToLiveMillis,
-                @Nullable Level level) {
+                @Nullable Consistency level) {
             this(id, epoch, deadlineNanos, entries, timeToLiveMillis, level, false, null);
         }
 
         /** Returns the keys of all entries, in their order. */
         public List<Key> keys() {
-            return entries.stream().map(Entry::key).toList();
+            return entries.stream().map(PutEntry::key).toList();
         }
 
         /** Returns a copy that contains only the entries at the given indexes. */
@@ -235,7 +236,7 @@ public sealed interface ClientRequest extends Message.Request {
 
         @Override
         public List<Key> orderingKeys() {
-            return entries.stream().map(Entry::key).toList();
+            return entries.stream().map(PutEntry::key).toList();
         }
     }
 
@@ -245,9 +246,9 @@ public sealed interface ClientRequest extends Message.Request {
             long epoch,
             long deadlineNanos,
             List<Key> keys,
-            @Nullable Level level,
+            @Nullable Consistency level,
             boolean sloppy,
-            @Nullable Origin origin)
+            @Nullable IdempotencyKey origin)
             implements ClientRequest {
 
         /** Returns a copy that contains only the keys at the given indexes. */
@@ -275,51 +276,51 @@ public sealed interface ClientRequest extends Message.Request {
      * @param tags see {@link Put}; if empty, an operation that modifies an entry keeps its tags
      * @param level SERIAL or LOCAL_SERIAL
      */
-    record Change(
+    record AtomicUpdate(
             long id,
             long epoch,
             long deadlineNanos,
             Key key,
             AtomicOperation operation,
             boolean traced,
-            @Nullable Origin origin,
+            @Nullable IdempotencyKey origin,
             List<TagGeneration> tags,
-            Level level)
+            Consistency level)
             implements ClientRequest {
 
-        public Change {
+        public AtomicUpdate {
             if (!level.isSerial()) {
                 throw new IllegalArgumentException("an atomic operation needs SERIAL or LOCAL_SERIAL, not " + level);
             }
         }
 
         /** Creates a request at SERIAL. */
-        public Change(
+        public AtomicUpdate(
                 long id,
                 long epoch,
                 long deadlineNanos,
                 Key key,
                 AtomicOperation operation,
                 boolean traced,
-                @Nullable Origin origin,
+                @Nullable IdempotencyKey origin,
                 List<TagGeneration> tags) {
-            this(id, epoch, deadlineNanos, key, operation, traced, origin, tags, Level.SERIAL);
+            this(id, epoch, deadlineNanos, key, operation, traced, origin, tags, Consistency.SERIAL);
         }
 
         /** Creates a request without tags. */
-        public Change(
+        public AtomicUpdate(
                 long id,
                 long epoch,
                 long deadlineNanos,
                 Key key,
                 AtomicOperation operation,
                 boolean traced,
-                @Nullable Origin origin) {
+                @Nullable IdempotencyKey origin) {
             this(id, epoch, deadlineNanos, key, operation, traced, origin, List.of());
         }
 
         /** Creates an untraced request that must not be retried. */
-        public Change(long id, long epoch, long deadlineNanos, Key key, AtomicOperation operation) {
+        public AtomicUpdate(long id, long epoch, long deadlineNanos, Key key, AtomicOperation operation) {
             this(id, epoch, deadlineNanos, key, operation, false, null);
         }
 
@@ -334,7 +335,7 @@ public sealed interface ClientRequest extends Message.Request {
      *
      * @param timeToLiveMillis the TTL of a new collection, as in {@link Put}; an existing one keeps its expiry time
      * @param level the level of a read; SERIAL or LOCAL_SERIAL for a change
-     * @param origin see {@link Change}
+     * @param origin see {@link AtomicUpdate}
      */
     record View(
             long id,
@@ -343,8 +344,8 @@ public sealed interface ClientRequest extends Message.Request {
             Key key,
             ViewOperation operation,
             long timeToLiveMillis,
-            @Nullable Level level,
-            @Nullable Origin origin)
+            @Nullable Consistency level,
+            @Nullable IdempotencyKey origin)
             implements ClientRequest {
         @Override
         public int sinceVersion() {
@@ -369,17 +370,18 @@ public sealed interface ClientRequest extends Message.Request {
             long epoch,
             long deadlineNanos,
             String cache,
-            @Nullable Origin origin,
-            @Nullable Level level) implements ClientRequest {
+            @Nullable IdempotencyKey origin,
+            @Nullable Consistency level)
+            implements ClientRequest {
 
         /** Creates a request at QUORUM. */
-        public Clear(long id, long epoch, long deadlineNanos, String cache, @Nullable Origin origin) {
-            this(id, epoch, deadlineNanos, cache, origin, Level.QUORUM);
+        public Clear(long id, long epoch, long deadlineNanos, String cache, @Nullable IdempotencyKey origin) {
+            this(id, epoch, deadlineNanos, cache, origin, Consistency.QUORUM);
         }
 
         @Override
         public int sinceVersion() {
-            return Level.QUORUM.equals(level) ? ClusterVersion.V1 : ClusterVersion.V2;
+            return Consistency.QUORUM.equals(level) ? ClusterVersion.V1 : ClusterVersion.V2;
         }
     }
 
@@ -409,8 +411,8 @@ public sealed interface ClientRequest extends Message.Request {
      * @param after the exclusive start key, or null to start at the first key
      * @param limit the approximate maximum number of keys, at least 1
      * @param changedSinceMillis 0 lists all keys that have a value. Otherwise lists the keys written, deleted or
-     *     expired since this time, in milliseconds since the Unix epoch, and a {@link io.murmur.model.ClearMark} key if
-     *     the cache was cleared. Returns only {@link io.murmur.model.ClearMark#purgedTombstonesKey} if tombstones of
+     *     expired since this time, in milliseconds since the Unix epoch, and a {@link io.murmur.model.RangeTombstone} key if
+     *     the cache was cleared. Returns only {@link io.murmur.model.RangeTombstone#purgedTombstonesKey} if tombstones of
      *     that age may have been purged
      * @param prefix the bytes that the returned keys start with, or null for all keys. Other keys may count towards
      *     {@code limit}
@@ -423,7 +425,7 @@ public sealed interface ClientRequest extends Message.Request {
             int slot,
             @Nullable Key after,
             int limit,
-            @Nullable Level level,
+            @Nullable Consistency level,
             long changedSinceMillis,
             byte @Nullable [] prefix)
             implements ClientRequest {
@@ -437,7 +439,7 @@ public sealed interface ClientRequest extends Message.Request {
                 int slot,
                 @Nullable Key after,
                 int limit,
-                @Nullable Level level) {
+                @Nullable Consistency level) {
             this(id, epoch, deadlineNanos, cache, slot, after, limit, level, 0, null);
         }
     }
@@ -503,17 +505,17 @@ public sealed interface ClientRequest extends Message.Request {
             String cache,
             String tag,
             long timeToLiveMillis,
-            @Nullable Level level)
+            @Nullable Consistency level)
             implements ClientRequest {
 
         /** Creates a request at QUORUM. */
         public AcquireTag(long id, long epoch, long deadlineNanos, String cache, String tag, long timeToLiveMillis) {
-            this(id, epoch, deadlineNanos, cache, tag, timeToLiveMillis, Level.QUORUM);
+            this(id, epoch, deadlineNanos, cache, tag, timeToLiveMillis, Consistency.QUORUM);
         }
 
         @Override
         public int sinceVersion() {
-            return Level.QUORUM.equals(level) ? ClusterVersion.V1 : ClusterVersion.V2;
+            return Consistency.QUORUM.equals(level) ? ClusterVersion.V1 : ClusterVersion.V2;
         }
 
         /** Returns the key of the tag's record. */
@@ -526,5 +528,5 @@ public sealed interface ClientRequest extends Message.Request {
     record GetRing(long id, long epoch, long deadlineNanos) implements ClientRequest {}
 
     /** A key and the value to be put. */
-    record Entry(Key key, byte[] value) {}
+    record PutEntry(Key key, byte[] value) {}
 }

@@ -1,7 +1,7 @@
 package io.murmur.protocol;
 
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import java.util.List;
 import java.util.Locale;
@@ -27,11 +27,11 @@ public record Trace(
         Key key,
         int partition,
         NodeId coordinator,
-        Level level,
+        Consistency level,
         long startedAtMillis,
         int micros,
-        Outcome outcome,
-        List<Step> steps,
+        RequestOutcome outcome,
+        List<TracedCall> steps,
         int omitted) {
 
     /** Maximum number of recorded steps, which bounds the trace of a request with many retries. */
@@ -45,12 +45,12 @@ public record Trace(
 
     /** Returns the number of attempts, at least 1. Restamping a write or a ring change starts a new attempt. */
     public int attempts() {
-        return steps.stream().mapToInt(Step::attempt).max().orElse(1);
+        return steps.stream().mapToInt(TracedCall::attempt).max().orElse(1);
     }
 
     /** Returns whether a step's response arrived after the request had completed. */
-    public boolean isLate(Step step) {
-        return !(outcome instanceof Outcome.InFlight) && step.respondedMicros() > micros;
+    public boolean isLate(TracedCall step) {
+        return !(outcome instanceof RequestOutcome.InFlight) && step.respondedMicros() > micros;
     }
 
     /** Returns a constant's display name, such as {@code ring-change}. */
@@ -97,19 +97,19 @@ public record Trace(
     }
 
     /** The outcome of the traced request. */
-    public sealed interface Outcome {
+    public sealed interface RequestOutcome {
         /** The request is still in flight. */
-        record InFlight() implements Outcome {}
+        record InFlight() implements RequestOutcome {}
 
         /**
          * The consistency level was met.
          *
          * @param owners the number of replicas and fallback nodes that confirmed the result
          */
-        record Done(int owners) implements Outcome {}
+        record Done(int owners) implements RequestOutcome {}
 
         /** The request failed or timed out. */
-        record Failed(Failure failure) implements Outcome {}
+        record Failed(Failure failure) implements RequestOutcome {}
     }
 
     /** The action that the coordinator requests from a node. */
@@ -239,7 +239,7 @@ public record Trace(
      * @param respondedMicros the response time, or {@link #NEVER}; it may be after the request completed
      * @param response the node's response
      */
-    public record Step(
+    public record TracedCall(
             NodeId node,
             Action action,
             @Nullable NodeId target,

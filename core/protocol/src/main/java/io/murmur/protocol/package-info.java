@@ -6,7 +6,7 @@
  *   <li>{@link Handshake}: opens every connection, with a client's {@link WireCredentials} or a node's
  *       {@link IdentityClaim}.
  *   <li>{@link ClientRequest}, {@link ClientReply}: operations and their results, with {@link AtomicOperation},
- *       {@link Origin} and {@link ChangePosition}.
+ *       {@link IdempotencyKey} and {@link ChangePosition}.
  *   <li>{@link Failure}: why a request failed, and what is known about its effect.
  *   <li>{@link Trace}: the steps that a request took at its coordinator.
  * </ul>

@@ -3,11 +3,11 @@ package io.murmur.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.model.ClearMark;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
+import io.murmur.model.RangeTombstone;
+import io.murmur.protocol.ChangePosition.PollResult;
 import io.murmur.protocol.ChangePosition.Restart;
-import io.murmur.protocol.ChangePosition.Step;
 import io.murmur.protocol.ClientReply.ChangedKeys;
 import io.murmur.protocol.ClientReply.Keys;
 import java.util.List;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class ChangePositionTest {
 
     private static final Key KEY = Key.of("sessions", "a key");
-    private static final Key CLEARED = ClearMark.key("sessions", 0, 99);
+    private static final Key CLEARED = RangeTombstone.key("sessions", 0, 99);
     private static final ChangePosition READING = new ChangePosition(7, 40, 5_000, Keys.NO_SLOT, null, 0);
     private static final ChangedKeys OTHER_JOURNAL = new ChangedKeys(8, 3, 9_000, false, List.of());
 
@@ -25,14 +25,15 @@ class ChangePositionTest {
     }
 
     private static ClientRequest scanSince(long millis) {
-        return new ClientRequest.GetKeys(1, 1, 1, "sessions", 0, null, 10, Level.QUORUM, millis, null);
+        return new ClientRequest.GetKeys(1, 1, 1, "sessions", 0, null, 10, Consistency.QUORUM, millis, null);
     }
 
     @Test
     void startingNowSkipsExistingEntries() {
-        Step step = ChangePosition.NOW.advance(OTHER_JOURNAL);
+        PollResult step = ChangePosition.NOW.advance(OTHER_JOURNAL);
 
-        assertThat(step).isEqualTo(new Step(null, List.of(), new ChangePosition(8, 3, 9_000, Keys.NO_SLOT, null, 0)));
+        assertThat(step)
+                .isEqualTo(new PollResult(null, List.of(), new ChangePosition(8, 3, 9_000, Keys.NO_SLOT, null, 0)));
         assertThat(next(step.next()))
                 .isEqualTo(new ClientRequest.GetChanges(
                         1, 1, 1, "sessions", 8, 3, 10, ClientRequest.GetChanges.ALL_SHARES, false));
@@ -40,13 +41,13 @@ class ChangePositionTest {
 
     @Test
     void newConsumerScansAllKeysThenReadsJournal() {
-        Step start = ChangePosition.START.advance(OTHER_JOURNAL);
+        PollResult start = ChangePosition.START.advance(OTHER_JOURNAL);
         assertThat(start.restart()).isEqualTo(Restart.NEW);
         assertThat(next(start.next())).isEqualTo(scanSince(0));
 
-        Step middle = start.next().advance(new Keys(List.of(KEY), 64, KEY));
+        PollResult middle = start.next().advance(new Keys(List.of(KEY), 64, KEY));
         assertThat(middle.keys()).containsExactly(KEY);
-        Step end = middle.next().advance(new Keys(List.of(), Keys.NO_SLOT, null));
+        PollResult end = middle.next().advance(new Keys(List.of(), Keys.NO_SLOT, null));
 
         assertThat(next(end.next()))
                 .isEqualTo(new ClientRequest.GetChanges(
@@ -57,12 +58,12 @@ class ChangePositionTest {
     void keepsPositionWhileJournalStarts() {
         ChangedKeys begins = new ChangedKeys(0, 0, 0, false, List.of());
 
-        assertThat(READING.advance(begins)).isEqualTo(new Step(null, List.of(), READING));
+        assertThat(READING.advance(begins)).isEqualTo(new PollResult(null, List.of(), READING));
     }
 
     @Test
     void scansFromWatermarkWhenJournalIsLost() {
-        Step step = READING.advance(OTHER_JOURNAL);
+        PollResult step = READING.advance(OTHER_JOURNAL);
 
         assertThat(step.isRestart()).isFalse();
         assertThat(next(step.next())).isEqualTo(scanSince(5_000));
@@ -77,7 +78,7 @@ class ChangePositionTest {
                 .advance(new Keys(List.of(KEY), Keys.NO_SLOT, null))
                 .next();
 
-        Step step = done.advance(new ChangedKeys(9, 0, 9_500, false, List.of()));
+        PollResult step = done.advance(new ChangedKeys(9, 0, 9_500, false, List.of()));
 
         assertThat(step.isRestart()).isFalse();
         assertThat(next(step.next())).isEqualTo(scanSince(9_000));
@@ -88,7 +89,7 @@ class ChangePositionTest {
         ChangedKeys cleared = new ChangedKeys(7, 42, 6_000, true, List.of(KEY, CLEARED));
         ChangePosition scanning = READING.advance(OTHER_JOURNAL).next();
 
-        for (Step step : List.of(
+        for (PollResult step : List.of(
                 READING.advance(cleared),
                 ChangePosition.AFTER_CLEAR.advance(OTHER_JOURNAL),
                 scanning.advance(new Keys(List.of(CLEARED, KEY), 64, null)))) {
@@ -102,7 +103,7 @@ class ChangePositionTest {
     void restartsWhenTombstonesWerePurged() {
         ChangePosition scanning = READING.advance(OTHER_JOURNAL).next();
 
-        Step step = scanning.advance(new Keys(List.of(ClearMark.purgedTombstonesKey("sessions")), 64, null));
+        PollResult step = scanning.advance(new Keys(List.of(RangeTombstone.purgedTombstonesKey("sessions")), 64, null));
 
         assertThat(step.restart()).isEqualTo(Restart.FELL_BEHIND);
         assertThat(next(step.next())).isEqualTo(scanSince(0));

@@ -2,12 +2,12 @@ package io.murmur.storage;
 
 import com.google.common.collect.Iterators;
 import io.murmur.cluster.Disk;
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
-import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
-import io.murmur.storage.compaction.ClearMarkIndex;
+import io.murmur.model.RangeTombstone;
+import io.murmur.storage.compaction.RangeTombstoneIndex;
 import io.murmur.storage.sstable.MergingIterator;
 import io.murmur.storage.sstable.SsTable;
 import io.murmur.storage.sstable.SsTableKey;
@@ -28,7 +28,7 @@ public final class BackupSsTables implements AutoCloseable {
 
     private final List<SsTable> tables;
     private final Ownership ownership;
-    private final ClearMarkIndex clears = new ClearMarkIndex();
+    private final RangeTombstoneIndex clears = new RangeTombstoneIndex();
 
     /** Decides which SSTables come from a replica of a key. */
     public interface Ownership {
@@ -70,7 +70,7 @@ public final class BackupSsTables implements AutoCloseable {
 
     /** Receives the entries of a backup. */
     public interface EntryVisitor {
-        void visit(Entry entry) throws IOException, InterruptedException;
+        void visit(KeyedCell entry) throws IOException, InterruptedException;
     }
 
     /** Visits all entries in key order, including tombstones and expired values. */
@@ -82,8 +82,8 @@ public final class BackupSsTables implements AutoCloseable {
                             entry -> ownership.owns(table.number(), entry.key())))
                     .toList());
             while (merged.hasNext()) {
-                Entry entry = merged.next();
-                if (!ClearMark.isKey(entry.key()) && !clears.hides(entry)) {
+                KeyedCell entry = merged.next();
+                if (!RangeTombstone.isKey(entry.key()) && !clears.hides(entry)) {
                     forEach.visit(entry);
                 }
             }

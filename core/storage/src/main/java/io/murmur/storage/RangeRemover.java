@@ -88,7 +88,7 @@ public final class RangeRemover {
     /**
      * Starts a removal. The previous one must have ended or been cancelled.
      *
-     * @param ranges ranges without clear marks
+     * @param ranges ranges without range tombstones
      * @param callback receives the number of freed bytes once the removal has finished, failed or been cancelled
      * @return cancels the removal; see {@link RangeRemoval#stop}. The ranges can be used as soon as it returns.
      */

@@ -9,9 +9,9 @@ import io.murmur.cluster.Storage;
 import io.murmur.model.Clock;
 import io.murmur.model.Slots;
 import io.murmur.storage.cell.Timestamps;
-import io.murmur.storage.compaction.ClearMarkIndex;
 import io.murmur.storage.compaction.CompactionStrategy;
 import io.murmur.storage.compaction.Garbage;
+import io.murmur.storage.compaction.RangeTombstoneIndex;
 import io.murmur.storage.compaction.TombstonePurge;
 import io.murmur.storage.log.CommitLog;
 import io.murmur.storage.log.LogBatch;
@@ -64,7 +64,7 @@ public final class ReplicaStore implements AutoCloseable {
     private final List<ShardStore> shards = new ArrayList<>();
     private final StoreCounters counters = new StoreCounters();
     private final SlotMetadata slotMetadata;
-    private final ClearMarkIndex clears = new ClearMarkIndex();
+    private final RangeTombstoneIndex clears = new RangeTombstoneIndex();
     private final TombstonePurge purge = new TombstonePurge(clears);
     private final PurgeCycle purgeCycle;
     private final IdleFlush idleFlush;
@@ -103,7 +103,7 @@ public final class ReplicaStore implements AutoCloseable {
                     clears,
                     counters));
         }
-        // Load clear marks first, because log replay may flush memtables.
+        // Load range tombstones first, because log replay may flush memtables.
         for (SsTable table : tables.tables()) {
             table.stats().caches().marks().forEach(mark -> clears.add(mark.key(), mark.cell()));
         }
@@ -329,7 +329,7 @@ public final class ReplicaStore implements AutoCloseable {
     }
 
     /**
-     * Schedules a compaction after a cache was cleared or evicted by age. It is delayed because the clear marks of
+     * Schedules a compaction after a cache was cleared or evicted by age. It is delayed because the range tombstones of
      * other partitions usually follow. Thread-safe.
      */
     private void onCleared(boolean isEviction) {

@@ -2,7 +2,7 @@ package io.murmur.storage;
 
 import io.murmur.cluster.AccessCounters;
 import io.murmur.model.Key;
-import io.murmur.storage.compaction.ClearMarkIndex;
+import io.murmur.storage.compaction.RangeTombstoneIndex;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -18,10 +18,10 @@ final class RowCacheUses implements AccessCounters {
     private static final int SEGMENTS_PER_STEP = 8;
 
     private final CellLookup cells;
-    private final ClearMarkIndex clears;
+    private final RangeTombstoneIndex clears;
     private final Executor shardThread;
 
-    RowCacheUses(CellLookup cells, ClearMarkIndex clears, Executor shardThread) {
+    RowCacheUses(CellLookup cells, RangeTombstoneIndex clears, Executor shardThread) {
         this.clears = clears;
         this.cells = cells;
         this.shardThread = shardThread;

@@ -1,6 +1,6 @@
 package io.murmur.storage;
 
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.ScanOutcome;
 import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.model.Key;
@@ -135,8 +135,8 @@ final class ShardScans {
                     (fault, detail) -> complete(new ScanOutcome.Refused(fault, detail)));
         }
 
-        private List<Entry> mergeWithMemtables(SsTableSet.Page inTables, @Nullable Key from) {
-            List<Entry> found = memtables.mergeWith(inTables.entries(), firstSlot, lastSlot, from, limit);
+        private List<KeyedCell> mergeWithMemtables(SsTableSet.TableScanPage inTables, @Nullable Key from) {
+            List<KeyedCell> found = memtables.mergeWith(inTables.entries(), firstSlot, lastSlot, from, limit);
             if (!inTables.isTruncated()) {
                 return found;
             }
@@ -148,9 +148,9 @@ final class ShardScans {
         }
 
         /** Completes the scan with the visible entries, or continues it if all entries found are hidden. */
-        private void onEntries(List<Entry> found, boolean isTruncated) {
-            List<Entry> visible = new ArrayList<>(found.size());
-            for (Entry entry : found) {
+        private void onEntries(List<KeyedCell> found, boolean isTruncated) {
+            List<KeyedCell> visible = new ArrayList<>(found.size());
+            for (KeyedCell entry : found) {
                 cursor = entry.key();
                 if (!visibility.isHidden(entry.key(), entry.cell())) {
                     visible.add(entry);
@@ -158,7 +158,7 @@ final class ShardScans {
             }
             boolean mayBeMore = isTruncated || found.size() == limit;
             if (!visible.isEmpty() || !mayBeMore) {
-                complete(new ScanOutcome.Page(visible, mayBeMore));
+                complete(new ScanOutcome.CellPage(visible, mayBeMore));
             } else {
                 if (!skippingScans.contains(this)) {
                     skippingScans.add(this);

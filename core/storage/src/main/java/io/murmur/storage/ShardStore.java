@@ -6,16 +6,16 @@ import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.cluster.Rebuild;
 import io.murmur.cluster.Storage;
 import io.murmur.model.Cell;
-import io.murmur.model.ClearMark;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
 import io.murmur.protocol.wire.WireWriter;
 import io.murmur.storage.cell.PackedCells;
 import io.murmur.storage.cell.Timestamps;
-import io.murmur.storage.compaction.ClearMarkIndex;
 import io.murmur.storage.compaction.Flush;
 import io.murmur.storage.compaction.RangeRemoval;
+import io.murmur.storage.compaction.RangeTombstoneIndex;
 import io.murmur.storage.compaction.TombstonePurge;
 import io.murmur.storage.log.CommitLog;
 import io.murmur.storage.log.LogBatch;
@@ -64,7 +64,7 @@ final class ShardStore implements Storage {
     private final SsTableReads reads;
     private final SlotMetadataWriter metadataWriter;
     private final SlotMetadata slotMetadata;
-    private final ClearMarkIndex clears;
+    private final RangeTombstoneIndex clears;
     private final StoreCounters counters;
     private final Memtables memtables;
     private final CellLookup cells;
@@ -95,7 +95,7 @@ final class ShardStore implements Storage {
             SlotMetadataWriter metadataWriter,
             DamageHandler damageHandler,
             TombstonePurge purge,
-            ClearMarkIndex clears,
+            RangeTombstoneIndex clears,
             StoreCounters counters) {
         this.index = index;
         this.settings = settings;
@@ -129,11 +129,11 @@ final class ShardStore implements Storage {
     // ---- recovery
 
     /** Applies a write from the commit log. Blocks to flush a full memtable. */
-    void replay(long segment, Entry write) {
+    void replay(long segment, KeyedCell write) {
         greatestReplayedTimestamp =
                 Timestamps.max(greatestReplayedTimestamp, write.cell().version().timestamp());
         memtables.write(write.key(), write.cell(), segment);
-        if (ClearMark.isKey(write.key())) {
+        if (RangeTombstone.isKey(write.key())) {
             clears.add(write.key(), write.cell());
         }
         if (memtables.activeBytes() >= settings.memtableBytes()) {
@@ -244,7 +244,7 @@ final class ShardStore implements Storage {
         if (slotMetadata.isDamaged(key.slot())) {
             reject(callback, StorageFault.DAMAGED, slotMetadata.damageMessage(key.slot()));
         } else if (admit(key, cell, callback)) {
-            if (purgeBoundaries.isOlder(key.slot(), cell) && !ClearMark.isKey(key)) {
+            if (purgeBoundaries.isOlder(key.slot(), cell) && !RangeTombstone.isKey(key)) {
                 lateWrites.submit(
                         key,
                         ticket -> cells.find(
@@ -372,8 +372,8 @@ final class ShardStore implements Storage {
         }
         Cell previous = cached == null && observer != null ? memtables.get(key) : cached;
         Cell merged = memtables.write(key, write.cell(), segment);
-        if (ClearMark.isKey(key) && clears.add(key, merged)) {
-            onCleared(key, ClearMark.isEviction(key, merged.version()));
+        if (RangeTombstone.isKey(key) && clears.add(key, merged)) {
+            onCleared(key, RangeTombstone.isEviction(key, merged.version()));
         }
         // The candidates for the previous cell include every SSTable that may have a cell newer than the written one.
         List<SsTable> candidates = cached == null
@@ -402,10 +402,10 @@ final class ShardStore implements Storage {
         }
     }
 
-    /** Notifies the store and the observer that a clear mark has taken effect. */
+    /** Notifies the store and the observer that a range tombstone has taken effect. */
     private void onCleared(Key mark, boolean isEviction) {
         whenCleared.accept(isEviction);
-        notifySlotsChanged(mark.slot(), ClearMark.lastSlot(mark));
+        notifySlotsChanged(mark.slot(), RangeTombstone.lastSlot(mark));
     }
 
     /** Notifies the observer that any key in these slots may have changed. */

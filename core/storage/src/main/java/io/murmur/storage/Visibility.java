@@ -6,7 +6,7 @@ import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
-import io.murmur.storage.compaction.ClearMarkIndex;
+import io.murmur.storage.compaction.RangeTombstoneIndex;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 final class Visibility {
 
     private final ShardPurgeBoundaries purgeBoundaries;
-    private final ClearMarkIndex clears;
+    private final RangeTombstoneIndex clears;
 
-    Visibility(ShardPurgeBoundaries purgeBoundaries, ClearMarkIndex clears) {
+    Visibility(ShardPurgeBoundaries purgeBoundaries, RangeTombstoneIndex clears) {
         this.purgeBoundaries = purgeBoundaries;
         this.clears = clears;
     }

@@ -3,14 +3,14 @@ package io.murmur.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.Storage;
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Cell;
-import io.murmur.model.ClearMark;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
 import java.io.IOException;
@@ -26,7 +26,7 @@ class ClearTest {
 
     private static final NodeId NODE = new NodeId(1, 2);
     private static final int HALF = Slots.COUNT / 2;
-    private static final Key MARK = ClearMark.key("cache", 0, HALF - 1);
+    private static final Key MARK = RangeTombstone.key("cache", 0, HALF - 1);
 
     /** A key in the cleared slots. The next two are in other slots and in another cache. */
     private static final Key CLEARED = keyIn("cache", 0, HALF - 1);
@@ -63,7 +63,7 @@ class ClearTest {
     }
 
     private void clear(long millis) {
-        Cell mark = ClearMark.cell(version(millis));
+        Cell mark = RangeTombstone.cell(version(millis));
         assertThat(bench.write(MARK, mark)).isEqualTo(new WriteOutcome.Stored(mark));
     }
 
@@ -92,7 +92,7 @@ class ClearTest {
             assertThat(read(NOT_CLEARED)).isEqualTo(live(10));
             assertThat(read(OTHER)).isEqualTo(live(10));
             assertThat(bench.scanAll())
-                    .extracting(Entry::key)
+                    .extracting(KeyedCell::key)
                     .contains(MARK, NOT_CLEARED, OTHER)
                     .doesNotContain(CLEARED);
             // The mark is recovered first from the log, then from a flushed SSTable, then from a compacted one.
@@ -123,7 +123,7 @@ class ClearTest {
 
         bench.threads.shard(0).execute(() -> {
             Storage storage = bench.store.shard(0);
-            storage.write(MARK, ClearMark.cell(version(20)), Durability.FSYNC, ignored -> {});
+            storage.write(MARK, RangeTombstone.cell(version(20)), Durability.FSYNC, ignored -> {});
             assertThat(storage.readFromMemory(CLEARED)).isNull();
             storage.read(CLEARED, outcomes::add);
         });
@@ -138,8 +138,8 @@ class ClearTest {
         clear(20);
         bench.write(CLEARED, live(25));
 
-        Cell late = ClearMark.cell(version(15));
-        assertThat(bench.write(MARK, late)).isEqualTo(new WriteOutcome.Stored(ClearMark.cell(version(20))));
+        Cell late = RangeTombstone.cell(version(15));
+        assertThat(bench.write(MARK, late)).isEqualTo(new WriteOutcome.Stored(RangeTombstone.cell(version(20))));
 
         assertThat(read(CLEARED)).isEqualTo(live(25));
         assertThat(bench.write(CLEARED, live(18))).isEqualTo(new WriteOutcome.Stored(live(25)));
@@ -154,7 +154,7 @@ class ClearTest {
 
         for (int run = 0; run < 2; run++) {
             assertThat(read(CLEARED)).isNull();
-            assertThat(bench.scanAll()).extracting(Entry::key).containsExactly(MARK);
+            assertThat(bench.scanAll()).extracting(KeyedCell::key).containsExactly(MARK);
             bench.powerCut();
         }
     }
@@ -165,7 +165,7 @@ class ClearTest {
         bench.write(NOT_CLEARED, live(12));
         bench.raise(30);
 
-        bench.write(MARK, ClearMark.evicting(version(11).timestamp()));
+        bench.write(MARK, RangeTombstone.evicting(version(11).timestamp()));
 
         for (int run = 0; run < 2; run++) {
             assertThat(read(CLEARED))
@@ -185,7 +185,7 @@ class ClearTest {
         long before = bench.store.counters().tableBytes();
 
         clear(20);
-        bench.write(ClearMark.key("cache", HALF, Slots.COUNT - 1), ClearMark.cell(version(20)));
+        bench.write(RangeTombstone.key("cache", HALF, Slots.COUNT - 1), RangeTombstone.cell(version(20)));
         bench.purge();
 
         // The smallest SSTable takes 1 MiB.

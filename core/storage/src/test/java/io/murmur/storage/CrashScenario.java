@@ -217,8 +217,8 @@ final class CrashScenario {
     }
 
     private void checkScan(ScanOutcome outcome) {
-        assertThat(outcome).as("seed %d", seed).isInstanceOf(ScanOutcome.Page.class);
-        for (Storage.Entry entry : ((ScanOutcome.Page) outcome).entries()) {
+        assertThat(outcome).as("seed %d", seed).isInstanceOf(ScanOutcome.CellPage.class);
+        for (Storage.KeyedCell entry : ((ScanOutcome.CellPage) outcome).entries()) {
             checkStored(entry.key(), entry.cell());
             recordObserved(entry.key(), entry.key().cache().equals("interval"), entry.cell());
         }

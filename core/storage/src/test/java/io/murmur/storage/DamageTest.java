@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.cluster.Rebuild;
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Storage.ScanOutcome;
 import io.murmur.cluster.Storage.StorageFault;
@@ -70,11 +70,11 @@ class DamageTest {
         return outcomes.get(0);
     }
 
-    private List<Entry> rebuildScan() {
+    private List<KeyedCell> rebuildScan() {
         List<ScanOutcome> outcomes = new ArrayList<>();
         bench.threads.shard(0).execute(() -> rebuild().scan(0, LAST_SLOT, null, 10_000, outcomes::add));
         bench.threads.runUntil(() -> !outcomes.isEmpty());
-        return ((ScanOutcome.Page) outcomes.get(0)).entries();
+        return ((ScanOutcome.CellPage) outcomes.get(0)).entries();
     }
 
     private void done(int firstSlot, int lastSlot) {
@@ -196,7 +196,7 @@ class DamageTest {
         fillAll();
         corruptSsTable(0);
         bench.powerCut();
-        List<Entry> left = rebuildScan();
+        List<KeyedCell> left = rebuildScan();
         assertThat(left.size()).isBetween(1, KEYS - 1);
 
         rebuildAll();
@@ -393,7 +393,7 @@ class DamageTest {
             bench.threads.runUntilIdle();
 
             for (ScanOutcome page : pages) {
-                if (page instanceof ScanOutcome.Page whole) {
+                if (page instanceof ScanOutcome.CellPage whole) {
                     assertThat(whole.entries()).as("seed %d", seed).hasSize(KEYS);
                 }
             }
@@ -576,6 +576,6 @@ class DamageTest {
 
         assertThat(outcomes).containsExactly(new WriteOutcome.Stored(live(9_000, 10)));
         bench.powerCut();
-        assertThat(rebuildScan()).contains(new Entry(key(1), live(9_000, 10)));
+        assertThat(rebuildScan()).contains(new KeyedCell(key(1), live(9_000, 10)));
     }
 }

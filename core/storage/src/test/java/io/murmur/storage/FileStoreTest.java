@@ -151,10 +151,10 @@ class FileStoreTest {
             }
 
             List<Key> found = new ArrayList<>();
-            ScanOutcome.Page page;
+            ScanOutcome.CellPage page;
             do {
                 Key last = found.isEmpty() ? null : found.getLast();
-                page = (ScanOutcome.Page) bench.<ScanOutcome>execute(
+                page = (ScanOutcome.CellPage) bench.<ScanOutcome>execute(
                         (storage, callback) -> storage.scan(0, Slots.COUNT - 1, last, 1_000, callback));
                 assertThat(page.entries().stream().filter(entry -> entry.cell().weightBytes() > 1 << 20))
                         .hasSizeLessThanOrEqualTo(2);

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.model.Cell;
-import io.murmur.model.ClearMark;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
 import java.io.IOException;
@@ -66,14 +66,15 @@ class GarbageTest {
         idle(3);
         assertThat(bench.store.counters().tableBytes()).isGreaterThan(LARGE_KEYS * (long) LARGE.length);
 
-        Key mark = ClearMark.key("cache", 0, Slots.COUNT - 1);
+        Key mark = RangeTombstone.key("cache", 0, Slots.COUNT - 1);
         switch (removal) {
             case DELETE -> writeLargeKeys(() -> new Cell.Tombstone(nextVersion()));
             case SHRINK -> writeLargeKeys(() -> new Cell.Live(nextVersion(), Cell.NEVER, new byte[10]));
             case EVICT_BY_KEY ->
-                writeLargeKeys(() -> new Cell.Live(nextVersion(), Cell.ghostExpiry(afterLarge), new byte[0]));
-            case CLEAR -> bench.write(mark, ClearMark.cell(afterLarge));
-            case EVICT_BY_AGE -> bench.write(mark, ClearMark.evicting(afterLarge.timestamp()));
+                writeLargeKeys(
+                        () -> new Cell.Live(nextVersion(), Cell.evictionTombstoneExpiry(afterLarge), new byte[0]));
+            case CLEAR -> bench.write(mark, RangeTombstone.cell(afterLarge));
+            case EVICT_BY_AGE -> bench.write(mark, RangeTombstone.evicting(afterLarge.timestamp()));
             case EXPIRE -> {}
         }
         List<Digest> before = digests();

@@ -6,7 +6,7 @@ import static io.murmur.storage.StorageContract.tombstone;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.CellObserver;
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.ScanOutcome;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
@@ -65,7 +65,7 @@ class ObserverTest {
                     .forEach(unknown::add);
         }
 
-        void compare(@Nullable Key after, ScanOutcome.Page page) {
+        void compare(@Nullable Key after, ScanOutcome.CellPage page) {
             TreeMap<Key, Cell> scanned = new TreeMap<>();
             page.entries().forEach(entry -> scanned.put(entry.key(), entry.cell()));
             var notified = after == null ? cells : cells.tailMap(after, false);
@@ -80,7 +80,7 @@ class ObserverTest {
                     unknown.remove(key);
                 }
             }
-            for (Entry entry : page.entries()) {
+            for (KeyedCell entry : page.entries()) {
                 if (unknown.remove(entry.key())) {
                     cells.put(entry.key(), entry.cell());
                 }
@@ -105,7 +105,7 @@ class ObserverTest {
                                 Slots.COUNT - 1,
                                 after,
                                 limit,
-                                outcome -> mirror.compare(after, (ScanOutcome.Page) outcome)));
+                                outcome -> mirror.compare(after, (ScanOutcome.CellPage) outcome)));
     }
 
     @Test

@@ -44,8 +44,8 @@ final class PurgeScenario {
 
     private final Map<Key, Cell> acknowledged = new TreeMap<>();
     private final Map<Key, Set<Cell>> attempted = new HashMap<>();
-    private final List<Storage.Entry> unacknowledged = new ArrayList<>();
-    private final List<Storage.Entry> old = new ArrayList<>();
+    private final List<Storage.KeyedCell> unacknowledged = new ArrayList<>();
+    private final List<Storage.KeyedCell> old = new ArrayList<>();
     private final long[] requestedBoundaries = new long[SHARDS];
     private final long[] effectiveBoundaries = new long[SHARDS];
     private long nowMillis = 1;
@@ -187,7 +187,7 @@ final class PurgeScenario {
             }
             case 7, 8 -> {
                 if (!old.isEmpty()) {
-                    Storage.Entry redelivered = old.get(random.nextInt(old.size()));
+                    Storage.KeyedCell redelivered = old.get(random.nextInt(old.size()));
                     late++;
                     write(redelivered.key(), redelivered.cell());
                 }
@@ -195,7 +195,7 @@ final class PurgeScenario {
             default -> {
                 Cell cell = cell();
                 attempted.computeIfAbsent(key, any -> new HashSet<>()).add(cell);
-                unacknowledged.add(new Storage.Entry(key, cell));
+                unacknowledged.add(new Storage.KeyedCell(key, cell));
                 write(key, cell);
             }
         }
@@ -215,7 +215,7 @@ final class PurgeScenario {
     private void raise() {
         int shard = random.nextInt(SHARDS);
         long purgeBoundary = nowMillis + 1;
-        for (Storage.Entry entry : unacknowledged) {
+        for (Storage.KeyedCell entry : unacknowledged) {
             purgeBoundary = Math.min(purgeBoundary, entry.cell().version().wallMillis());
         }
         purgeBoundary = Math.max(1, purgeBoundary - random.nextInt(20));
@@ -239,8 +239,8 @@ final class PurgeScenario {
         switch (outcome) {
             case WriteOutcome.Stored held -> {
                 assertThat(Cell.compare(held.cell(), cell)).as("seed %d", seed).isGreaterThanOrEqualTo(0);
-                if (unacknowledged.remove(new Storage.Entry(key, cell))) {
-                    old.add(new Storage.Entry(key, cell));
+                if (unacknowledged.remove(new Storage.KeyedCell(key, cell))) {
+                    old.add(new Storage.KeyedCell(key, cell));
                 }
                 acknowledged.merge(key, cell, Cell::mergePresent);
                 if (attempted.get(key) != null && attempted.get(key).contains(held.cell())) {
@@ -260,8 +260,8 @@ final class PurgeScenario {
     }
 
     private void checkScan(int shard, int limit, ScanOutcome outcome) {
-        assertThat(outcome).as("seed %d", seed).isInstanceOf(ScanOutcome.Page.class);
-        ScanOutcome.Page page = (ScanOutcome.Page) outcome;
+        assertThat(outcome).as("seed %d", seed).isInstanceOf(ScanOutcome.CellPage.class);
+        ScanOutcome.CellPage page = (ScanOutcome.CellPage) outcome;
         assertThat(page.entries().size()).isBetween(page.more() ? 1 : 0, limit);
         Map<Key, Cell> seen = new TreeMap<>();
         page.entries().forEach(entry -> seen.put(entry.key(), entry.cell()));

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.PurgeBoundaries;
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Storage.ScanOutcome;
 import io.murmur.cluster.Storage.WriteOutcome;
@@ -87,7 +87,7 @@ class PurgeTest {
             assertThat(read(key(3))).isEqualTo(live(10));
             assertThat(read(key(4))).isEqualTo(expiring(10, 30));
             assertThat(read(key(5))).isEqualTo(tombstone(20));
-            assertThat(bench.scanAll()).extracting(Entry::key).containsExactlyInAnyOrder(key(3), key(4), key(5));
+            assertThat(bench.scanAll()).extracting(KeyedCell::key).containsExactlyInAnyOrder(key(3), key(4), key(5));
             bench.powerCut();
         }
     }
@@ -118,7 +118,10 @@ class PurgeTest {
         for (int run = 0; run < 2; run++) {
             assertThat(read(key(1))).isNull();
             assertThat(read(key(2))).isEqualTo(live(10));
-            assertThat(bench.scanAll()).extracting(Entry::key).contains(key(2)).doesNotContain(key(1));
+            assertThat(bench.scanAll())
+                    .extracting(KeyedCell::key)
+                    .contains(key(2))
+                    .doesNotContain(key(1));
             bench.powerCut();
         }
     }
@@ -130,11 +133,11 @@ class PurgeTest {
         }
         bench.raise(20);
         List<Key> found = new ArrayList<>();
-        ScanOutcome.Page page = (ScanOutcome.Page) bench.scan(null, 3);
+        ScanOutcome.CellPage page = (ScanOutcome.CellPage) bench.scan(null, 3);
         while (page.more()) {
             assertThat(page.entries()).isNotEmpty();
             page.entries().forEach(entry -> found.add(entry.key()));
-            page = (ScanOutcome.Page) bench.scan(found.get(found.size() - 1), 3);
+            page = (ScanOutcome.CellPage) bench.scan(found.get(found.size() - 1), 3);
         }
         page.entries().forEach(entry -> found.add(entry.key()));
 
@@ -180,8 +183,8 @@ class PurgeTest {
                     .execute(() -> bench.store.shard(0).write(keys.first(), live(30), Durability.FSYNC, outcomes::add));
             bench.threads.runUntilIdle();
 
-            List<Entry> expected = wasWritten.get(0) ? List.of(new Entry(keys.first(), live(30))) : List.of();
-            assertThat(((ScanOutcome.Page) pages.get(0)).entries()).isEqualTo(expected);
+            List<KeyedCell> expected = wasWritten.get(0) ? List.of(new KeyedCell(keys.first(), live(30))) : List.of();
+            assertThat(((ScanOutcome.CellPage) pages.get(0)).entries()).isEqualTo(expected);
             writtenFirst += wasWritten.get(0) ? 1 : 0;
         }
         assertThat(writtenFirst).isGreaterThan(10 / stride);

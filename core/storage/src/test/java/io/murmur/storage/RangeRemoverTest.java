@@ -2,7 +2,7 @@ package io.murmur.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.CacheRange;
 import io.murmur.model.Cell;
@@ -67,7 +67,7 @@ class RangeRemoverTest {
 
         assertThat(stored(bench)).isEmpty();
         assertThat(bench.scanAll())
-                .extracting(Entry::key)
+                .extracting(KeyedCell::key)
                 .hasSize(KEYS.size() - REMOVED.size())
                 .doesNotContainAnyElementsOf(REMOVED);
     }
@@ -157,8 +157,8 @@ class RangeRemoverTest {
             // A catch-up writes cells that this store has had before.
             Key returned = REMOVED.getFirst();
             assertThat(bench.write(returned, NEW)).isEqualTo(new WriteOutcome.Stored(NEW));
-            List<Entry> afterReturn = bench.scanAll();
-            assertThat(afterReturn).contains(new Entry(returned, NEW));
+            List<KeyedCell> afterReturn = bench.scanAll();
+            assertThat(afterReturn).contains(new KeyedCell(returned, NEW));
             bench.purge();
             bench.powerCut();
             assertThat(bench.scanAll()).as("after %d steps", steps).isEqualTo(afterReturn);

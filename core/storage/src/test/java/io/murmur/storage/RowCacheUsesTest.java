@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cluster.AccessCounters;
 import io.murmur.cluster.Storage;
 import io.murmur.model.Cell;
-import io.murmur.model.ClearMark;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
 import java.io.IOException;
@@ -111,7 +111,7 @@ class RowCacheUsesTest {
         }
 
         write("soon", 40, "value".repeat(20));
-        store(ClearMark.key("cache", 0, Slots.COUNT - 1), ClearMark.evicting(30));
+        store(RangeTombstone.key("cache", 0, Slots.COUNT - 1), RangeTombstone.evicting(30));
         write("late", 40, "value".repeat(20));
 
         assertThat(isOnProbation("soon")).isFalse();

@@ -1,6 +1,6 @@
 package io.murmur.storage;
 
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Storage.ScanOutcome;
 import io.murmur.cluster.Storage.WriteOutcome;
@@ -95,8 +95,8 @@ final class SeededStore {
     }
 
     /** Returns the visible entries of all slots. */
-    List<Entry> scanAll() {
-        return ((ScanOutcome.Page) scan(null, 100_000)).entries();
+    List<KeyedCell> scanAll() {
+        return ((ScanOutcome.CellPage) scan(null, 100_000)).entries();
     }
 
     /** Raises the purge boundaries of all slots, and waits until they take effect. */

@@ -2,7 +2,7 @@ package io.murmur.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.PromiseOutcome;
 import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Storage.ScanOutcome;
@@ -83,16 +83,16 @@ public abstract class StorageContract {
         return ((ReadOutcome.Found) outcome).cell();
     }
 
-    private ScanOutcome.Page scan(int firstSlot, int lastSlot, @Nullable Key after, int limit) {
+    private ScanOutcome.CellPage scan(int firstSlot, int lastSlot, @Nullable Key after, int limit) {
         ScanOutcome outcome =
                 bench().execute((storage, callback) -> storage.scan(firstSlot, lastSlot, after, limit, callback));
-        assertThat(outcome).isInstanceOf(ScanOutcome.Page.class);
-        return (ScanOutcome.Page) outcome;
+        assertThat(outcome).isInstanceOf(ScanOutcome.CellPage.class);
+        return (ScanOutcome.CellPage) outcome;
     }
 
-    private List<Entry> scanAll(int firstSlot, int lastSlot, int limit) {
-        List<Entry> all = new ArrayList<>();
-        ScanOutcome.Page page = scan(firstSlot, lastSlot, null, limit);
+    private List<KeyedCell> scanAll(int firstSlot, int lastSlot, int limit) {
+        List<KeyedCell> all = new ArrayList<>();
+        ScanOutcome.CellPage page = scan(firstSlot, lastSlot, null, limit);
         all.addAll(page.entries());
         while (page.more()) {
             assertThat(page.entries()).hasSizeLessThanOrEqualTo(limit).isNotEmpty();
@@ -258,11 +258,11 @@ public abstract class StorageContract {
         assertThat(scanAll(one, one, 1)).isEqualTo(entries(expected, one, one));
     }
 
-    private static List<Entry> entries(TreeMap<Key, Cell> cells, int firstSlot, int lastSlot) {
+    private static List<KeyedCell> entries(TreeMap<Key, Cell> cells, int firstSlot, int lastSlot) {
         return cells.entrySet().stream()
                 .filter(entry ->
                         entry.getKey().slot() >= firstSlot && entry.getKey().slot() <= lastSlot)
-                .map(entry -> new Entry(entry.getKey(), entry.getValue()))
+                .map(entry -> new KeyedCell(entry.getKey(), entry.getValue()))
                 .toList();
     }
 

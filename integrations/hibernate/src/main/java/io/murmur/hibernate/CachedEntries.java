@@ -26,13 +26,13 @@ final class CachedEntries {
     private static final long WARNING_INTERVAL_MILLIS = 60_000;
 
     private final Cache<String, byte[]> cache;
-    private final Codec<Entry> codec;
+    private final Codec<TimestampedValue> codec;
     private final Guards guards;
     private final InstantSource clock;
     private volatile long failedAtMillis;
     private volatile long warnedAtMillis;
 
-    private record Entry(long timestamp, Object value) implements Serializable {}
+    private record TimestampedValue(long timestamp, Object value) implements Serializable {}
 
     /** The logical time of the last change to a key's data, and the cached value if it was loaded after that change. */
     private record Lookup(long changedAt, @Nullable Object value) {}
@@ -72,7 +72,7 @@ final class CachedEntries {
         }
         try {
             // A commit may come between the lookup and this write. Its stamp then invalidates the entry.
-            cache.put(key.name(), codec.encode(new Entry(session.getCachingTimestamp(), value)));
+            cache.put(key.name(), codec.encode(new TimestampedValue(session.getCachingTimestamp(), value)));
             return true;
         } catch (RuntimeException e) {
             warn("cannot store an entry of " + key.group(), e);
@@ -93,13 +93,14 @@ final class CachedEntries {
                 () -> {
                     CompletableFuture<Optional<byte[]>> stored = cache.async().get(key.name());
                     long changedAt = guards.changedAt(key.group(), key.row());
-                    Entry entry = stored.join().map(bytes -> decode(key, bytes)).orElse(null);
+                    TimestampedValue entry =
+                            stored.join().map(bytes -> decode(key, bytes)).orElse(null);
                     return new Lookup(changedAt, entry != null && changedAt < entry.timestamp() ? entry.value() : null);
                 },
                 new Lookup(Guard.LOCKED, null));
     }
 
-    private @Nullable Entry decode(EntryKey key, byte[] bytes) {
+    private @Nullable TimestampedValue decode(EntryKey key, byte[] bytes) {
         try {
             return codec.decode(bytes);
         } catch (RuntimeException e) {

@@ -21,7 +21,7 @@ final class BulkLoads<K, V> {
 
     private final StoredEntries<K, V> entries;
     private final LoaderAndWriter<K, V> integration;
-    private final EntryChanges<K, V> changes;
+    private final EntryUpdates<K, V> changes;
     private final LeasedLoads<K, V> loads;
     private final Executor background;
 
@@ -33,7 +33,7 @@ final class BulkLoads<K, V> {
     BulkLoads(
             StoredEntries<K, V> entries,
             LoaderAndWriter<K, V> integration,
-            EntryChanges<K, V> changes,
+            EntryUpdates<K, V> changes,
             LeasedLoads<K, V> loads,
             Executor background) {
         this.entries = entries;
@@ -85,7 +85,7 @@ final class BulkLoads<K, V> {
 
     /** Stores a loaded value unless the entry was changed or removed during the load. */
     private void replace(K key, @Nullable EntrySnapshot<V> previous, V value) {
-        changes.change(
+        changes.update(
                 key,
                 false,
                 current -> current != null && previous != null && Arrays.equals(current.bytes(), previous.bytes())

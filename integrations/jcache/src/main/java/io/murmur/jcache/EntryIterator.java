@@ -12,7 +12,7 @@ final class EntryIterator<K, V> implements Iterator<Cache.Entry<K, V>> {
 
     private final Iterator<K> keys;
     private final StoredEntries<K, V> entries;
-    private final EntryChanges<K, V> changes;
+    private final EntryUpdates<K, V> changes;
     private final CacheCounters counters;
     private final Consumer<K> removal;
     private @Nullable K nextKey;
@@ -21,7 +21,7 @@ final class EntryIterator<K, V> implements Iterator<Cache.Entry<K, V>> {
 
     /** Creates an iterator whose {@code remove} method passes the last returned key to {@code removal}. */
     EntryIterator(
-            StoredEntries<K, V> entries, EntryChanges<K, V> changes, CacheCounters counters, Consumer<K> removal) {
+            StoredEntries<K, V> entries, EntryUpdates<K, V> changes, CacheCounters counters, Consumer<K> removal) {
         this.keys = entries.keys();
         this.entries = entries;
         this.changes = changes;

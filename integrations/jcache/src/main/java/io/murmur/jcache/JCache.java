@@ -28,7 +28,7 @@ import javax.cache.processor.EntryProcessorException;
 import javax.cache.processor.EntryProcessorResult;
 import org.jspecify.annotations.Nullable;
 
-/** Implements a JSR-107 cache. {@link EntryChanges} applies the updates to its entries. Thread-safe. */
+/** Implements a JSR-107 cache. {@link EntryUpdates} applies the updates to its entries. Thread-safe. */
 @SuppressWarnings("NullAway") // The JCache API returns null for absent values.
 final class JCache<K, V> implements Cache<K, V> {
 
@@ -41,7 +41,7 @@ final class JCache<K, V> implements Cache<K, V> {
     private final ExpiryRules expiry;
     private final LoaderAndWriter<K, V> integration;
     private final EntryListeners<K, V> listeners;
-    private final EntryChanges<K, V> changes;
+    private final EntryUpdates<K, V> changes;
     private final CacheCounters counters = new CacheCounters();
     private final ManagementBeans beans = new ManagementBeans(this);
     private final BulkLoads<K, V> bulkLoads;
@@ -81,7 +81,7 @@ final class JCache<K, V> implements Cache<K, V> {
             listeners.unsubscribe();
             throw e;
         }
-        this.changes = new EntryChanges<>(entries, expiry, integration, listeners, counters);
+        this.changes = new EntryUpdates<>(entries, expiry, integration, listeners, counters);
         this.loads = new LeasedLoads<>(
                 client.cache(clusterCacheName, keys, values), entries, integration, expiry, listeners, counters);
         this.bulkLoads = new BulkLoads<>(entries, integration, changes, loads, background);
@@ -192,7 +192,7 @@ final class JCache<K, V> implements Cache<K, V> {
             counters.recordPut();
         } else {
             integration.write(key, value);
-            changes.change(key, false, held -> EntryStep.put(value, null));
+            changes.update(key, false, held -> EntryStep.put(value, null));
         }
         counters.recordPutTime(start);
     }
@@ -209,7 +209,7 @@ final class JCache<K, V> implements Cache<K, V> {
         require(key, value);
         long start = System.nanoTime();
         integration.write(key, value);
-        V previous = changes.change(key, false, held -> EntryStep.put(value, valueOf(held)));
+        V previous = changes.update(key, false, held -> EntryStep.put(value, valueOf(held)));
         counters.recordLookup(previous != null);
         counters.recordGetTime(start);
         counters.recordPutTime(start);
@@ -228,7 +228,7 @@ final class JCache<K, V> implements Cache<K, V> {
         LoaderAndWriter.BulkWriteResult<K> written = integration.writeAll(map);
         for (K key : written.keys()) {
             V value = map.get(key);
-            changes.change(key, false, held -> EntryStep.put(value, null));
+            changes.update(key, false, held -> EntryStep.put(value, null));
         }
         counters.recordPutTime(start);
         written.throwIfFailed();
@@ -239,7 +239,7 @@ final class JCache<K, V> implements Cache<K, V> {
         require(key, value);
         long start = System.nanoTime();
         boolean isPut =
-                changes.change(key, true, held -> held == null ? EntryStep.put(value, true) : EntryStep.keep(false));
+                changes.update(key, true, held -> held == null ? EntryStep.put(value, true) : EntryStep.keep(false));
         counters.recordLookup(!isPut);
         counters.recordPutTime(start);
         return isPut;
@@ -251,7 +251,7 @@ final class JCache<K, V> implements Cache<K, V> {
         Objects.requireNonNull(expected, "value must not be null");
         long start = System.nanoTime();
         boolean[] wasPresent = {false};
-        boolean isReplaced = changes.change(key, true, held -> {
+        boolean isReplaced = changes.update(key, true, held -> {
             wasPresent[0] = held != null;
             if (held == null) {
                 return EntryStep.keep(false);
@@ -272,7 +272,7 @@ final class JCache<K, V> implements Cache<K, V> {
     public V getAndReplace(K key, V value) {
         require(key, value);
         long start = System.nanoTime();
-        V previous = changes.change(
+        V previous = changes.update(
                 key, true, held -> held == null ? EntryStep.keep(null) : EntryStep.put(value, held.value()));
         counters.recordLookup(previous != null);
         counters.recordGetTime(start);
@@ -287,7 +287,7 @@ final class JCache<K, V> implements Cache<K, V> {
         require(key);
         long start = System.nanoTime();
         integration.delete(key);
-        boolean isRemoved = changes.change(key, false, held -> EntryStep.remove(held != null));
+        boolean isRemoved = changes.update(key, false, held -> EntryStep.remove(held != null));
         counters.recordRemoveTime(start);
         return isRemoved;
     }
@@ -297,7 +297,7 @@ final class JCache<K, V> implements Cache<K, V> {
         require(key, expected);
         long start = System.nanoTime();
         boolean[] wasPresent = {false};
-        boolean isRemoved = changes.change(key, true, held -> {
+        boolean isRemoved = changes.update(key, true, held -> {
             wasPresent[0] = held != null;
             if (held == null) {
                 return EntryStep.keep(false);
@@ -314,7 +314,7 @@ final class JCache<K, V> implements Cache<K, V> {
         require(key);
         long start = System.nanoTime();
         integration.delete(key);
-        V previous = changes.change(key, false, held -> EntryStep.remove(valueOf(held)));
+        V previous = changes.update(key, false, held -> EntryStep.remove(valueOf(held)));
         counters.recordLookup(previous != null);
         counters.recordGetTime(start);
         counters.recordRemoveTime(start);
@@ -327,7 +327,7 @@ final class JCache<K, V> implements Cache<K, V> {
         long start = System.nanoTime();
         LoaderAndWriter.BulkWriteResult<K> written = integration.deleteAll(keys);
         for (K key : written.keys()) {
-            changes.change(key, false, held -> EntryStep.remove(null));
+            changes.update(key, false, held -> EntryStep.remove(null));
         }
         counters.recordRemoveTime(start);
         written.throwIfFailed();
@@ -359,7 +359,7 @@ final class JCache<K, V> implements Cache<K, V> {
         require(key);
         Objects.requireNonNull(processor, "entry processor must not be null");
         boolean[] wasPresent = {false};
-        T result = changes.change(key, true, held -> {
+        T result = changes.update(key, true, held -> {
             wasPresent[0] = held != null;
             ProcessedEntry<K, V> entry = new ProcessedEntry<>(key, valueOf(held), integration);
             try {

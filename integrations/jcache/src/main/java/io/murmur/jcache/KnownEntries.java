@@ -1,7 +1,7 @@
 package io.murmur.jcache;
 
 import io.murmur.model.Key;
-import io.murmur.model.Marker;
+import io.murmur.model.Placeholder;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -35,7 +35,7 @@ final class KnownEntries {
     private final AtomicLong pollNumber = new AtomicLong();
     private volatile boolean keepsValues;
 
-    /** A value or a {@link Marker}, as it is stored. */
+    /** A value or a {@link Placeholder}, as it is stored. */
     record Stored(byte[] bytes, Optional<Instant> expiresAt) {}
 
     /**
@@ -133,7 +133,7 @@ final class KnownEntries {
                 stored = readAgain.get();
                 now = known(stored);
             }
-            if (stored != null && Marker.isLease(stored.bytes())) {
+            if (stored != null && Placeholder.isLease(stored.bytes())) {
                 return null;
             }
             store(key, now);
@@ -148,7 +148,7 @@ final class KnownEntries {
     }
 
     private static Difference difference(@Nullable Known before, @Nullable Stored now) {
-        byte[] value = now == null || Marker.isMarker(now.bytes()) ? null : now.bytes();
+        byte[] value = now == null || Placeholder.isPlaceholder(now.bytes()) ? null : now.bytes();
         if (before == null) {
             return new Difference(EventType.CREATED, value, null);
         }
@@ -174,7 +174,7 @@ final class KnownEntries {
     }
 
     private @Nullable Known known(@Nullable Stored stored) {
-        return stored == null || Marker.isMarker(stored.bytes())
+        return stored == null || Placeholder.isPlaceholder(stored.bytes())
                 ? null
                 : new Known(digest(stored.bytes()), keepsValues ? stored.bytes() : null, stored.expiresAt());
     }

@@ -12,7 +12,7 @@ import io.murmur.client.RequestOptions;
 import io.murmur.jcache.KnownEntries.Difference;
 import io.murmur.jcache.KnownEntries.Stored;
 import io.murmur.model.Key;
-import io.murmur.model.Marker;
+import io.murmur.model.Placeholder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -213,8 +213,8 @@ final class StoredEntries<K, V> {
     /** Prevents an in-flight load of the key from being stored. Returns false if the key has a value. */
     boolean cancelLoad(K key) {
         byte[] entry = call(() -> withLeases.get(key)).orElse(null);
-        if (entry == null || !Marker.isLease(entry)) {
-            return entry == null || Marker.isMarker(entry);
+        if (entry == null || !Placeholder.isLease(entry)) {
+            return entry == null || Placeholder.isPlaceholder(entry);
         }
         return call(() -> withLeases.compareAndDelete(key, entry)).applied() || cancelLoad(key);
     }

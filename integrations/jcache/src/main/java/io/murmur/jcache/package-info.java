@@ -3,7 +3,7 @@
  *
  * <ul>
  *   <li>{@link io.murmur.jcache.MurmurCachingProvider} and {@code JCacheManager}: manage connections and caches.
- *   <li>{@code JCache}: expresses each operation as an {@code EntryStep}, which {@code EntryChanges} applies
+ *   <li>{@code JCache}: expresses each operation as an {@code EntryStep}, which {@code EntryUpdates} applies
  *       atomically.
  *   <li>{@code StoredEntries}: reads and writes entries in the cluster.
  *   <li>{@code ExpiryRules}, {@code EntryListeners}, {@code CacheCounters}, {@code LoaderAndWriter}: expiry, events,

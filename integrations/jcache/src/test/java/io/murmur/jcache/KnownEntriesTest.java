@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.jcache.KnownEntries.Stored;
 import io.murmur.model.Key;
-import io.murmur.model.Marker;
+import io.murmur.model.Placeholder;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -34,7 +34,7 @@ class KnownEntriesTest {
     void doesNotReportLoadLeaseAsRemoval() {
         known.change(KEY, value("loaded"), () -> true);
         known.startPoll();
-        Stored lease = new Stored(Marker.lease(UUID.randomUUID()), Optional.empty());
+        Stored lease = new Stored(Placeholder.lease(UUID.randomUUID()), Optional.empty());
 
         assertThat(known.compare(KEY, lease, () -> lease)).isNull();
         assertThat(known.keys()).containsExactly(KEY);

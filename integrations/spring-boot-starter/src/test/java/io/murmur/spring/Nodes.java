@@ -2,7 +2,7 @@ package io.murmur.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.node.cli.TrainingRun;
+import io.murmur.node.net.FreePorts;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -14,7 +14,7 @@ final class Nodes {
 
     /** Returns a reserved port below the ephemeral range, so that no connection takes it while its node is down. */
     static String freePort() {
-        return Integer.toString(TrainingRun.freePort());
+        return Integer.toString(FreePorts.reserve());
     }
 
     /** Waits until a condition holds, and fails the test after 20 s. */

@@ -3,10 +3,9 @@ package io.murmur.testsupport;
 import io.murmur.client.MurmurClient;
 import io.murmur.node.Node;
 import io.murmur.node.config.ConfigurationReader;
+import io.murmur.node.net.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -61,7 +60,7 @@ public final class EmbeddedMurmur implements AutoCloseable {
         checkJavaVersion(Runtime.version().feature());
         try {
             Path folder = Files.createTempDirectory("murmur");
-            int port = freePort();
+            int port = FreePorts.reserve();
             Node node = Node.start(
                     ConfigurationReader.read(null, Map.of(), flags(folder, port, settings)), (reason, cause) -> {
                         throw new IllegalStateException(reason, cause);
@@ -108,12 +107,6 @@ public final class EmbeddedMurmur implements AutoCloseable {
         flags.put("storage.row-cache-bytes", "16MiB");
         flags.putAll(settings);
         return flags;
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     /** Returns the seed address for Java clients, as {@code host:port}. */

@@ -2,9 +2,9 @@ package io.murmur.node.config;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit;
+import io.murmur.model.Consistency;
 import io.murmur.model.Durability;
 import io.murmur.model.KeyEvent;
-import io.murmur.model.Level;
 import io.murmur.model.ring.Caches;
 import java.time.Duration;
 import java.util.List;
@@ -36,8 +36,8 @@ public final class CacheSettingsParser {
         if (Caches.isInternal(name)) {
             throw new IllegalArgumentException("the name '" + name + "' is reserved for internal use; choose another");
         }
-        CacheSettings defaults =
-                new CacheSettings(name, ringReplicas, Level.LOCAL_QUORUM, Level.LOCAL_QUORUM, Durability.FSYNC, null);
+        CacheSettings defaults = new CacheSettings(
+                name, ringReplicas, Consistency.LOCAL_QUORUM, Consistency.LOCAL_QUORUM, Durability.FSYNC, null);
         return override(defaults, assignments, ringReplicas);
     }
 
@@ -68,8 +68,8 @@ public final class CacheSettingsParser {
         private final CacheSettings previous;
         private final int ringReplicas;
         private int replicas;
-        private Level read;
-        private Level write;
+        private Consistency read;
+        private Consistency write;
         private Durability durability;
         private @Nullable Duration timeToLive;
         private long maxBytes;
@@ -94,8 +94,8 @@ public final class CacheSettingsParser {
             boolean isNone = value.equals(NONE);
             switch (key) {
                 case "replicas" -> replicas = (int) Setting.number(value, 1, ringReplicas);
-                case "read" -> read = Level.parse(value);
-                case "write" -> write = Level.parse(value);
+                case "read" -> read = Consistency.parse(value);
+                case "write" -> write = Consistency.parse(value);
                 case "durability" -> durability = durability(value);
                 case "ttl" -> timeToLive = isNone ? null : timeToLive(value);
                 case "max-bytes" -> maxBytes = isNone ? Long.MAX_VALUE : maxBytes(value);

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.google.common.net.InetAddresses;
 import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.model.CacheSettings;
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.model.Limits;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.CacheSteps;
@@ -317,7 +317,7 @@ public final class ConfigurationReader {
                 get(Setting.RESP_CACHE_BY_PREFIX, Setting::parseBoolean),
                 get(Setting.RESP_HOLD_SOCKETS, Setting::parseBoolean),
                 get(Setting.RESP_SERIAL_LEVEL, text -> {
-                    Level level = Level.parse(text);
+                    Consistency level = Consistency.parse(text);
                     if (!level.isSerial()) {
                         throw new IllegalArgumentException("it must be SERIAL or LOCAL_SERIAL");
                     }

@@ -2,7 +2,7 @@ package io.murmur.node.control;
 
 import com.google.common.collect.Sets;
 import io.murmur.model.CacheSettings;
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Member;
@@ -126,7 +126,7 @@ public final class Availability {
                     partition,
                     cache,
                     ring.member(self) == null ? ring.owners(partition).getFirst() : self);
-            for (Level level : List.of(cache.readLevel(), cache.writeLevel())) {
+            for (Consistency level : List.of(cache.readLevel(), cache.writeLevel())) {
                 if (!isMet(level, plan, reachable)) {
                     return describe(cache, level, plan, reachable);
                 }
@@ -167,7 +167,7 @@ public final class Availability {
                 continue;
             }
             ReplicaPlan plan = plan(partition, cache, node);
-            for (Level level : List.of(cache.readLevel(), cache.writeLevel())) {
+            for (Consistency level : List.of(cache.readLevel(), cache.writeLevel())) {
                 if (!isMet(level, plan, others)) {
                     return describe(cache, level, plan, others);
                 }
@@ -184,8 +184,9 @@ public final class Availability {
     /** Ignores atomic operations that fail already, as during the outage of another region. */
     private @Nullable String lostAtomicQuorum(CacheSettings cache, ReplicaPlan plan, Set<NodeId> others) {
         // LOCAL_SERIAL is optional, so it must not permanently block a region with fewer than three replicas.
-        boolean hasLocalSpare = plan.rule(Level.LOCAL_SERIAL).isMetBy(plan.all() & ~plan.localMask(), plan);
-        for (Level level : hasLocalSpare ? List.of(Level.SERIAL, Level.LOCAL_SERIAL) : List.of(Level.SERIAL)) {
+        boolean hasLocalSpare = plan.rule(Consistency.LOCAL_SERIAL).isMetBy(plan.all() & ~plan.localMask(), plan);
+        for (Consistency level :
+                hasLocalSpare ? List.of(Consistency.SERIAL, Consistency.LOCAL_SERIAL) : List.of(Consistency.SERIAL)) {
             if (isMet(level, plan, reachable) && !isMet(level, plan, others)) {
                 return describe(cache, level, plan, others);
             }
@@ -197,7 +198,7 @@ public final class Availability {
         return new ReplicaPlan(ring, partition, ring.replication(cache), coordinator);
     }
 
-    private static boolean isMet(Level level, ReplicaPlan plan, Set<NodeId> nodes) {
+    private static boolean isMet(Consistency level, ReplicaPlan plan, Set<NodeId> nodes) {
         return plan.rule(level).isMetBy(mask(plan, nodes), plan);
     }
 
@@ -208,7 +209,7 @@ public final class Availability {
                 .sum();
     }
 
-    private static String describe(CacheSettings cache, Level level, ReplicaPlan plan, Set<NodeId> nodes) {
+    private static String describe(CacheSettings cache, Consistency level, ReplicaPlan plan, Set<NodeId> nodes) {
         return "cache '" + cache.name() + "' cannot be served at " + level + ": of the " + plan.size()
                 + " owners of partition " + plan.partition() + ", only " + Integer.bitCount(mask(plan, nodes))
                 + " can be reached";

@@ -4,10 +4,10 @@ import io.murmur.engine.ClusterView;
 import io.murmur.engine.Engine;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Clock;
-import io.murmur.model.CompanionCache;
+import io.murmur.model.Consistency;
 import io.murmur.model.Database;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
+import io.murmur.model.SystemCache;
 import io.murmur.model.ring.CacheChange;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Replication;
@@ -147,7 +147,7 @@ public final class CacheAdmin {
         return Caches.isInternal(name) ? unknown(name) : clear(name, null);
     }
 
-    private CompletableFuture<Void> clear(String name, @Nullable Level level) {
+    private CompletableFuture<Void> clear(String name, @Nullable Consistency level) {
         if (caches.getIncludingClosed(name) == null) {
             return unknown(name);
         }
@@ -157,7 +157,7 @@ public final class CacheAdmin {
         engine.call(clear, now, loop, reply -> {
             if (((ClientReply.One) reply).result() instanceof ClientReply.Failed failed) {
                 cleared.completeExceptionally(new Refused(
-                        "cache '" + CompanionCache.parentOf(name) + "' may still contain old values ("
+                        "cache '" + SystemCache.parentOf(name) + "' may still contain old values ("
                                 + failed.failure().message() + "); retry when enough nodes are reachable",
                         false));
             } else {
@@ -179,18 +179,18 @@ public final class CacheAdmin {
                     ? unknown(name)
                     : propose(new CacheChange.Close(name))
                             .thenCompose(ignored -> dropDatabases(name))
-                            .thenCompose(ignored -> clear(name, Level.QUORUM))
-                            .thenCompose(ignored -> clearCompanion(name))
+                            .thenCompose(ignored -> clear(name, Consistency.QUORUM))
+                            .thenCompose(ignored -> clearSystemCache(name))
                             .thenCompose(ignored -> propose(new CacheChange.Drop(name)))
                             .thenApply(ignored -> null);
         });
     }
 
-    private CompletableFuture<Void> clearCompanion(String parent) {
-        String name = CompanionCache.of(parent);
+    private CompletableFuture<Void> clearSystemCache(String parent) {
+        String name = SystemCache.of(parent);
         return caches.getIncludingClosed(name) == null
                 ? CompletableFuture.completedFuture(null)
-                : clear(name, Level.QUORUM);
+                : clear(name, Consistency.QUORUM);
     }
 
     private CompletableFuture<Void> dropDatabases(String parent) {

@@ -146,7 +146,7 @@ public final class PrefixRemovals {
                     loop,
                     outcome -> {
                         switch (outcome) {
-                            case KeysOutcome.Page page -> delete(page);
+                            case KeysOutcome.ListedKeys page -> delete(page);
                             case KeysOutcome.Failed failed -> failed(failed.failure());
                         }
                     });
@@ -156,7 +156,7 @@ public final class PrefixRemovals {
             return clock.monotonicNanos() + REQUEST_TIMEOUT.toNanos();
         }
 
-        private void delete(KeysOutcome.Page page) {
+        private void delete(KeysOutcome.ListedKeys page) {
             List<Key> matching = page.startingWith(prefix);
             Deletions deletions = new Deletions(page.last(), matching.size());
             if (matching.isEmpty()) {

@@ -71,9 +71,9 @@ sealed interface Authorization {
             case ClientRequest.ManageCache list when list.action() == ClientRequest.ManageCache.Action.LIST -> ALLOWED;
             case ClientRequest.ManageCache manage ->
                 single(manage, Key.of(manage.cache(), ""), List.of(Permission.ADMIN), user);
-            case ClientRequest.Change change
+            case ClientRequest.AtomicUpdate change
             when TransferRequest.isKey(change.key()) -> single(change, change.key(), List.of(Permission.ADMIN), user);
-            case ClientRequest.Change change ->
+            case ClientRequest.AtomicUpdate change ->
                 single(change, change.key(), requiredPermissions(change.operation()), user);
             case ClientRequest.View view -> single(view, view.key(), requiredPermissions(view.operation()), user);
             case ClientRequest.GetAll all -> batch(all, all.keys(), Permission.READ, user, all::subset);

@@ -2,14 +2,14 @@ package io.murmur.node.redis;
 
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.message.SyncRequest;
-import io.murmur.datatypes.store.PageOperation;
+import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineShard;
 import io.murmur.engine.ReplicaInspector;
 import io.murmur.model.Cell;
-import io.murmur.model.ClearMark;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.ReservedKey;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
@@ -64,7 +64,7 @@ public final class DataAdapter implements DataBackend {
     }
 
     @Override
-    public PageOperation newOperation(Executor callerLoop) {
+    public AtomicExecutor newOperation(Executor callerLoop) {
         return engine.pages().newOperation(callerLoop);
     }
 
@@ -81,7 +81,7 @@ public final class DataAdapter implements DataBackend {
                 query.pattern());
         engine.keys(call, callerLoop, outcome -> {
             switch (outcome) {
-                case KeysOutcome.Page page -> onPage.accept(new KeyPage(page.live(), page.last()));
+                case KeysOutcome.ListedKeys page -> onPage.accept(new KeyPage(page.live(), page.last()));
                 case KeysOutcome.Failed failed -> onFailure.accept(failed.failure());
             }
         });
@@ -152,16 +152,16 @@ public final class DataAdapter implements DataBackend {
             shard.loop()
                     .execute(() -> engine.store().shard(shard.index()).scan(slot, slot, after, SCAN_PAGE, outcome -> {
                         switch (outcome) {
-                            case Storage.ScanOutcome.Page page -> visit(page);
+                            case Storage.ScanOutcome.CellPage page -> visit(page);
                             case Storage.ScanOutcome.Refused refused ->
                                 done.completeExceptionally(new IllegalStateException(refused.detail()));
                         }
                     }));
         }
 
-        private void visit(Storage.ScanOutcome.Page page) {
+        private void visit(Storage.ScanOutcome.CellPage page) {
             long now = clock.wallMillis();
-            for (Storage.Entry entry : page.entries()) {
+            for (Storage.KeyedCell entry : page.entries()) {
                 TransactionLock lock = TransactionLock.of(entry.cell());
                 if (entry.key().cache().equals(cache)
                         && !ReservedKey.isReserved(entry.key())
@@ -172,7 +172,8 @@ public final class DataAdapter implements DataBackend {
                 }
             }
             if (page.more() && !page.entries().isEmpty()) {
-                continueAfter(ClearMark.skipCompanion(page.entries().getLast().key()));
+                continueAfter(
+                        RangeTombstone.skipSystemCache(page.entries().getLast().key()));
             } else {
                 done.complete(true);
             }

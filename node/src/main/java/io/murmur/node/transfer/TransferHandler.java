@@ -2,16 +2,16 @@ package io.murmur.node.transfer;
 
 import com.google.common.base.Preconditions;
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.ChangeFunction;
-import io.murmur.datatypes.store.PageOperation;
+import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.DamagedCollectionException;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.engine.Engine;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.Limits;
 import io.murmur.model.Slots;
 import io.murmur.model.TypedValue;
@@ -35,15 +35,15 @@ import org.jspecify.annotations.Nullable;
 /** Serves one {@link TransferRequest} on a node. Use it only on the event loop of the client's connection. */
 public final class TransferHandler {
 
-    /** How long {@link TransferRequest.Step#RETAIN} keeps pages. */
+    /** How long {@link TransferRequest.TransferStep#RETAIN} keeps pages. */
     private static final Duration RETENTION = Duration.ofMinutes(1);
 
     private static final int MAX_READ_BYTES = 4 << 20;
     private static final byte[] EMPTY = {};
 
     private final Engine engine;
-    private final PageOperation operation;
-    private final ClientRequest.Change carrier;
+    private final AtomicExecutor operation;
+    private final ClientRequest.AtomicUpdate carrier;
     private final Consumer<ClientReply> callback;
 
     /**
@@ -51,7 +51,8 @@ public final class TransferHandler {
      *
      * @param carrier an operation on a key for which {@link TransferRequest#isKey} is true
      */
-    public TransferHandler(Engine engine, ClientRequest.Change carrier, Executor loop, Consumer<ClientReply> callback) {
+    public TransferHandler(
+            Engine engine, ClientRequest.AtomicUpdate carrier, Executor loop, Consumer<ClientReply> callback) {
         this.engine = engine;
         this.operation = engine.pages().newOperation(loop);
         this.carrier = carrier;
@@ -66,7 +67,7 @@ public final class TransferHandler {
     public void start(long sinceNanos) {
         Ring ring = engine.ring();
         if (ring == null || ring.version() < ClusterVersion.V3) {
-            complete(new Failure.BadRequest(TransferClient.NOT_FINALIZED));
+            complete(new Failure.BadRequest(TransferRequest.NOT_FINALIZED));
         } else if (carrier.operation() instanceof AtomicOperation.GetAndPut put) {
             try {
                 serve(TransferRequest.decode(new TransferRequest.Encoded(carrier.key(), put.value())), sinceNanos);
@@ -83,7 +84,7 @@ public final class TransferHandler {
 
     private void serve(TransferRequest request, long sinceNanos) {
         Key key = request.key();
-        Level level = carrier.level();
+        Consistency level = carrier.level();
         long deadline = carrier.deadlineNanos();
         ByteBuffer body = ByteBuffer.wrap(request.body());
         switch (request.step()) {
@@ -96,7 +97,7 @@ public final class TransferHandler {
                 operation.writePages(key, level, pages, deadline, this::complete);
             }
             case COMMIT ->
-                operation.change(key, level, sinceNanos, deadline, null, commit(body), replyWith(reply -> reply));
+                operation.update(key, level, sinceNanos, deadline, null, commit(body), replyWith(reply -> reply));
             case RETAIN ->
                 operation.retain(key, level, checked(CollectionId.read(body)), RETENTION, deadline, this::complete);
             case READ ->
@@ -114,7 +115,7 @@ public final class TransferHandler {
     }
 
     /** Stores a root, unless an earlier attempt has: that collection may have changed and lost pages since. */
-    private static ChangeFunction<byte[]> commit(ByteBuffer body) {
+    private static UpdateFunction<byte[]> commit(ByteBuffer body) {
         long expiresAtMillis = body.getLong();
         Preconditions.checkArgument(expiresAtMillis > 0, "invalid expiry time");
         byte[] root = new byte[body.remaining()];
@@ -123,8 +124,8 @@ public final class TransferHandler {
         return (current, wallMillis) -> current != null
                         && TypedValue.isPaged(current.value())
                         && StoredRoot.of(current.value()).id().equals(id)
-                ? new ChangeFunction.Step.Keep<>(EMPTY)
-                : new ChangeFunction.Step.Put<>(root, expiresAtMillis, EMPTY);
+                ? new UpdateFunction.Update.Keep<>(EMPTY)
+                : new UpdateFunction.Update.Put<>(root, expiresAtMillis, EMPTY);
     }
 
     private static List<PageName> names(ByteBuffer body) {
@@ -132,7 +133,7 @@ public final class TransferHandler {
         while (body.hasRemaining()) {
             names.add(PageName.read(body));
         }
-        Preconditions.checkArgument(names.size() <= TransferClient.MAX_READ_PAGES, "too many pages");
+        Preconditions.checkArgument(names.size() <= TransferRequest.MAX_READ_PAGES, "too many pages");
         checkOneCollection(names);
         return names;
     }

@@ -6,6 +6,7 @@ import io.murmur.datatypes.tree.PageName;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
 import io.murmur.model.ReservedKey;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import java.nio.ByteBuffer;
@@ -23,12 +24,19 @@ import java.util.List;
  *
  * @param key the key of the collection
  */
-public record TransferRequest(Step step, Key key, byte[] body) {
+public record TransferRequest(TransferStep step, Key key, byte[] body) {
+
+    /** The reason why a cluster with an older version cannot receive a paged collection. */
+    public static final String NOT_FINALIZED =
+            ClusterVersion.notFinalized("a stream or a large collection", ClusterVersion.V3);
+
+    /** Maximum number of names in one {@link TransferStep#READ}. */
+    public static final int MAX_READ_PAGES = 256;
 
     private static final String KEY_PREFIX = "transfer ";
 
     /** The steps, each with its body and reply. */
-    public enum Step {
+    public enum TransferStep {
         /** Starts an upload. Replies with a new collection id. */
         BEGIN,
         /** Stores a list of pages of an upload. */
@@ -44,7 +52,7 @@ public record TransferRequest(Step step, Key key, byte[] body) {
     }
 
     /** The key and value of the operation that carries a request. */
-    record Encoded(Key key, byte[] value) {}
+    public record Encoded(Key key, byte[] value) {}
 
     /** Returns whether an operation on this key carries a request. */
     public static boolean isKey(Key key) {
@@ -52,7 +60,7 @@ public record TransferRequest(Step step, Key key, byte[] body) {
     }
 
     /** Encodes the request. One page can be as large as a value, so the bytes that do not fit go into the key. */
-    Encoded encode() {
+    public Encoded encode() {
         WireWriter out = new WireWriter();
         out.writeText(step.name(), Byte.MAX_VALUE);
         out.writeBytes(key.bytes(), Limits.KEY_CEILING_BYTES);
@@ -69,12 +77,12 @@ public record TransferRequest(Step step, Key key, byte[] body) {
         byte[] excess = HexFormat.of().parseHex(ReservedKey.name(encoded.key).substring(KEY_PREFIX.length()));
         WireReader in = new WireReader(Bytes.concat(excess, encoded.value));
         return new TransferRequest(
-                Step.valueOf(in.readText(Byte.MAX_VALUE)),
+                TransferStep.valueOf(in.readText(Byte.MAX_VALUE)),
                 new Key(encoded.key.cache(), in.readBytes(Limits.KEY_CEILING_BYTES)),
                 in.readBytes(in.remaining()));
     }
 
-    static byte[] encodePages(List<Page> pages) {
+    public static byte[] encodePages(List<Page> pages) {
         WireWriter out = new WireWriter();
         for (Page page : pages) {
             out.writeBytes(page.name().bytes(), PageName.BYTES);
@@ -83,7 +91,7 @@ public record TransferRequest(Step step, Key key, byte[] body) {
         return out.toByteArray();
     }
 
-    static List<Page> decodePages(byte[] encoded) {
+    public static List<Page> decodePages(byte[] encoded) {
         WireReader in = new WireReader(encoded);
         List<Page> pages = new ArrayList<>();
         while (in.remaining() > 0) {

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.model.CacheSizeLimit;
+import io.murmur.model.Consistency;
 import io.murmur.model.Durability;
-import io.murmur.model.Level;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -117,8 +117,8 @@ class ConfigurationReaderTest {
         assertThat(configuration.caches()).containsOnlyKeys("default", "sessions", "plain");
         var sessions = Objects.requireNonNull(configuration.caches().get("sessions"));
         assertThat(sessions.replicas()).isEqualTo(2);
-        assertThat(sessions.readLevel()).isEqualTo(Level.ONE);
-        assertThat(sessions.writeLevel()).isEqualTo(Level.QUORUM);
+        assertThat(sessions.readLevel()).isEqualTo(Consistency.ONE);
+        assertThat(sessions.writeLevel()).isEqualTo(Consistency.QUORUM);
         assertThat(sessions.durability()).isEqualTo(Durability.INTERVAL);
         assertThat(sessions.timeToLive()).isEqualTo(Duration.ofMinutes(30));
     }
@@ -132,7 +132,7 @@ class ConfigurationReaderTest {
     void theDefaultCacheCanBeChangedButNotRemoved() {
         var caches = flags("caches", "default:read=ALL,other").caches();
 
-        assertThat(Objects.requireNonNull(caches.get("default")).readLevel()).isEqualTo(Level.ALL);
+        assertThat(Objects.requireNonNull(caches.get("default")).readLevel()).isEqualTo(Consistency.ALL);
         assertThat(flags("caches", "other").caches()).containsOnlyKeys("default", "other");
     }
 

@@ -10,9 +10,9 @@ import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
-import io.murmur.protocol.Origin;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.ViewOperation;
-import io.murmur.protocol.permit.Permits;
+import io.murmur.protocol.lock.Permits;
 import io.murmur.security.Permission;
 import io.murmur.security.SecretHash;
 import io.murmur.security.User;
@@ -68,7 +68,7 @@ class AuthorizationTest {
     private static Authorization transfer(String cache) {
         Key key = ReservedKey.of(cache, 0, "transfer ");
         return Authorization.of(
-                new ClientRequest.Change(1, 1, 0, key, new AtomicOperation.GetAndPut(new byte[0], 0)), USER);
+                new ClientRequest.AtomicUpdate(1, 1, 0, key, new AtomicOperation.GetAndPut(new byte[0], 0)), USER);
     }
 
     @Test
@@ -139,7 +139,7 @@ class AuthorizationTest {
     }
 
     private static Authorization change(String cache, AtomicOperation operation) {
-        return Authorization.of(new ClientRequest.Change(1, 1, 0, Key.of(cache, "key"), operation), USER);
+        return Authorization.of(new ClientRequest.AtomicUpdate(1, 1, 0, Key.of(cache, "key"), operation), USER);
     }
 
     static Stream<AtomicOperation> operations() {
@@ -191,9 +191,9 @@ class AuthorizationTest {
 
     @Test
     void forwardsOnlyPermittedWritesOfBatch() {
-        ClientRequest.Entry mine = new ClientRequest.Entry(Key.of("own", "1"), new byte[] {1});
-        ClientRequest.Entry others = new ClientRequest.Entry(Key.of("readable", "2"), new byte[] {2});
-        Origin origin = new Origin(new Version(1, new NodeId(1, 2)), 8, true);
+        ClientRequest.PutEntry mine = new ClientRequest.PutEntry(Key.of("own", "1"), new byte[] {1});
+        ClientRequest.PutEntry others = new ClientRequest.PutEntry(Key.of("readable", "2"), new byte[] {2});
+        IdempotencyKey origin = new IdempotencyKey(new Version(1, new NodeId(1, 2)), 8, true);
         ClientRequest.PutAll all = new ClientRequest.PutAll(7, 3, 9, List.of(others, mine), 5, null, true, origin);
 
         Authorization.PartlyAllowed some = (Authorization.PartlyAllowed) Authorization.of(all, USER);
@@ -227,7 +227,7 @@ class AuthorizationTest {
     @Test
     void locksRequireWritePermissionOnTheirInternalCache() {
         ClientRequest request =
-                new ClientRequest.Change(1, 1, 0, Permits.lockKey("own"), new AtomicOperation.RenewLease(1));
+                new ClientRequest.AtomicUpdate(1, 1, 0, Permits.lockKey("own"), new AtomicOperation.RenewLease(1));
         User locker = new User("bob", USER.secret(), Map.of("murmur.locks", Set.of(Permission.WRITE)));
 
         assertThat(Authorization.of(request, USER)).isInstanceOf(Authorization.Denied.class);

@@ -19,7 +19,7 @@ class TransferRequestTest {
         Page page = new Page(new PageName(new CollectionId(1, 2, 3), 4, 5), new byte[Limits.VALUE_CEILING_BYTES]);
         byte[] body = TransferRequest.encodePages(List.of(page));
 
-        TransferRequest.Encoded encoded = new TransferRequest(TransferRequest.Step.WRITE, key, body).encode();
+        TransferRequest.Encoded encoded = new TransferRequest(TransferRequest.TransferStep.WRITE, key, body).encode();
 
         assertThat(encoded.value().length).isEqualTo(Limits.VALUE_CEILING_BYTES);
         assertThat(TransferRequest.isKey(encoded.key())).isTrue();

@@ -20,7 +20,7 @@ public interface AccessListener {
     /**
      * Called before {@link #onRead} when a read finds no visible value.
      *
-     * @param found the tombstone, ghost or expired value that the read found instead, or null
+     * @param found the tombstone, eviction tombstone or expired value that the read found instead, or null
      */
     default void onMiss(Key key, @Nullable Cell found) {}
 

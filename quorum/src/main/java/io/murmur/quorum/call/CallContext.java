@@ -3,9 +3,9 @@ package io.murmur.quorum.call;
 import io.murmur.cluster.Timers;
 import io.murmur.cluster.message.PeerCalls;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.Consistency;
 import io.murmur.model.HybridClock;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Trace;
@@ -176,7 +176,7 @@ public final class CallContext {
             long sinceNanos,
             long callerDeadlineNanos,
             Key key,
-            Level level,
+            Consistency level,
             ReplicaPlan plan,
             long timeoutNanos,
             Caller caller) {

@@ -3,11 +3,11 @@ package io.murmur.quorum.call;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit.Eviction;
 import io.murmur.model.Cell;
-import io.murmur.model.CompanionCache;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
-import io.murmur.model.Marker;
+import io.murmur.model.Placeholder;
 import io.murmur.model.ReservedKey;
+import io.murmur.model.SystemCache;
 import io.murmur.model.TagRecord;
 import io.murmur.model.TypedValue;
 import io.murmur.protocol.AtomicOperation;
@@ -91,7 +91,7 @@ public final class CallLimits {
 
     /** Returns whether a value is internal data, to which the configured limits do not apply. */
     private static boolean isExempt(String cache, byte[] value) {
-        return CompanionCache.is(cache) && value.length <= Limits.VALUE_CEILING_BYTES;
+        return SystemCache.is(cache) && value.length <= Limits.VALUE_CEILING_BYTES;
     }
 
     /** Returns a failure if a value in its stored form exceeds the size limit, otherwise null. */
@@ -138,7 +138,9 @@ public final class CallLimits {
         }
         // Write-behind writes neither leases nor Redis collections, and both depend on their expiry times.
         byte[] value = TagEnvelope.unwrap(next).value();
-        return Marker.isMarker(value) || TypedValue.isCollection(value) || Arrays.equals(previous.value(), next.value())
+        return Placeholder.isPlaceholder(value)
+                        || TypedValue.isCollection(value)
+                        || Arrays.equals(previous.value(), next.value())
                 ? next
                 : new Cell.Live(next.version(), Cell.NEVER, next.value(), next.lastChange());
     }
@@ -180,7 +182,7 @@ public final class CallLimits {
         if (cache == null) {
             return QuorumFailures.unknownCache(key.cache());
         }
-        if (key.bytes().length > settings.limits().maxKeyBytes() && !CompanionCache.is(key.cache())) {
+        if (key.bytes().length > settings.limits().maxKeyBytes() && !SystemCache.is(key.cache())) {
             return new Failure.BadRequest("key too large: " + key.bytes().length + " bytes; at most "
                     + settings.limits().maxKeyBytes() + " are allowed (limits.max-key-bytes)");
         }

@@ -5,7 +5,7 @@ import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.Clock;
 import io.murmur.model.HybridClock;
 import io.murmur.protocol.Failure;
-import io.murmur.protocol.Origin;
+import io.murmur.protocol.IdempotencyKey;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +57,7 @@ public final class CallTimes {
      *
      * @return a failure if the version is too far in the future, otherwise null
      */
-    public @Nullable Failure observe(@Nullable Origin clientOrigin) {
+    public @Nullable Failure observe(@Nullable IdempotencyKey clientOrigin) {
         long tooFarAhead = clientOrigin == null ? 0 : hybridClock.millisTooFarAhead(clientOrigin.version());
         if (tooFarAhead > 0) {
             return new Failure.ClockDrift(tooFarAhead, Failure.Effect.NONE);
@@ -72,12 +72,12 @@ public final class CallTimes {
      * Returns the request's origin, marked as a possible retry if the request arrived late. Its client may have resent
      * it to another node meanwhile, for example while this node was stalled.
      */
-    public @Nullable Origin markRetryIfDelayed(@Nullable Origin clientOrigin) {
+    public @Nullable IdempotencyKey markRetryIfDelayed(@Nullable IdempotencyKey clientOrigin) {
         return clientOrigin == null
                         || clientOrigin.isRetry()
                         || clock.wallMillis() - clientOrigin.version().wallMillis() < POSSIBLE_RETRY_AGE_MILLIS
                 ? clientOrigin
-                : new Origin(clientOrigin.version(), clientOrigin.sinceNanos(), true);
+                : new IdempotencyKey(clientOrigin.version(), clientOrigin.sinceNanos(), true);
     }
 
     /**
@@ -85,7 +85,7 @@ public final class CallTimes {
      * write's version shows how long the request sat in the socket, for example during a stall. Delays within the
      * allowed clock skew are ignored.
      */
-    public long deadline(long reportedDeadlineNanos, @Nullable Origin clientOrigin) {
+    public long deadline(long reportedDeadlineNanos, @Nullable IdempotencyKey clientOrigin) {
         if (clientOrigin == null) {
             return reportedDeadlineNanos;
         }

@@ -1,7 +1,7 @@
 package io.murmur.quorum.call;
 
 import io.murmur.cluster.ClockStatus;
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.model.ring.Member;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.common.QuorumEnvironment;
@@ -72,14 +72,14 @@ public final class ClockGate {
     }
 
     /** Returns why a write must be rejected, or null if it may start. Call it before issuing or observing a version. */
-    public @Nullable Failure writeRejection(Level level, ReplicaPlan plan) {
+    public @Nullable Failure writeRejection(Consistency level, ReplicaPlan plan) {
         return switch (status.state()) {
             case TRUSTED -> null;
             case OUTVOTED, DISPUTED -> drift();
             case STARTING, UNCHECKED -> {
                 // A write that needs a peer would fail anyway, but its version would raise the high-water mark.
                 int self = plan.self() < 0 ? 0 : 1 << plan.self();
-                yield level.equals(Level.ANY) || plan.rule(level).isMetBy(self, plan)
+                yield level.equals(Consistency.ANY) || plan.rule(level).isMetBy(self, plan)
                         ? readRejection()
                         : new Failure.Unavailable(
                                 Integer.bitCount(self), plan.rule(level).required(self, plan));

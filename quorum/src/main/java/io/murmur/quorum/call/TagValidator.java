@@ -2,8 +2,8 @@ package io.murmur.quorum.call;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
 import io.murmur.protocol.ClientReply;
@@ -42,7 +42,7 @@ public final class TagValidator {
     public void validate(
             Key key,
             Cell.Live entry,
-            Level level,
+            Consistency level,
             long deadlineNanos,
             Consumer<Boolean> onResult,
             Consumer<Failure> onFailure) {

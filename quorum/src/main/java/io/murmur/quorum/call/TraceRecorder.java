@@ -2,8 +2,8 @@ package io.murmur.quorum.call;
 
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Changed;
@@ -14,10 +14,10 @@ import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Trace;
 import io.murmur.protocol.Trace.Action;
-import io.murmur.protocol.Trace.Outcome;
 import io.murmur.protocol.Trace.Reason;
-import io.murmur.protocol.Trace.Step;
+import io.murmur.protocol.Trace.RequestOutcome;
 import io.murmur.protocol.Trace.StepResponse;
+import io.murmur.protocol.Trace.TracedCall;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.plan.ReplicaPlan;
 import java.util.ArrayList;
@@ -78,7 +78,7 @@ public final class TraceRecorder {
     private static final StepResponse.Plain[] RESPONSES = StepResponse.Plain.values();
 
     private final Key key;
-    private final Level level;
+    private final Consistency level;
     private final long startedNanos;
     private final long deadlineNanos;
     private final CallContext context;
@@ -112,7 +112,7 @@ public final class TraceRecorder {
             CallContext context,
             Trace.Kind kind,
             Key key,
-            Level level,
+            Consistency level,
             ReplicaPlan plan,
             long startedNanos,
             long deadlineNanos,
@@ -134,7 +134,7 @@ public final class TraceRecorder {
         return key;
     }
 
-    public Level level() {
+    public Consistency level() {
         return level;
     }
 
@@ -260,7 +260,7 @@ public final class TraceRecorder {
         int at = size * INTS_PER_STEP;
         nodes[size++] = node;
         stepData[at] = atMicros;
-        stepData[at + 1] = Step.NEVER;
+        stepData[at + 1] = TracedCall.NEVER;
         stepData[at + 2] = action.code()
                 | cause.code() << REASON_SHIFT
                 | response.code() << RESPONSE_SHIFT
@@ -431,10 +431,10 @@ public final class TraceRecorder {
     /** Returns a snapshot of the steps so far. */
     public Trace snapshot() {
         long now = context.now();
-        List<Step> steps = new ArrayList<>(size);
+        List<TracedCall> steps = new ArrayList<>(size);
         for (int step = 0; step < size; step++) {
             int bits = stepData[step * INTS_PER_STEP + 2];
-            steps.add(new Step(
+            steps.add(new TracedCall(
                     nodes[step],
                     constant(ACTIONS, bits),
                     targets.get(step),
@@ -458,11 +458,11 @@ public final class TraceRecorder {
                 omitted);
     }
 
-    private Outcome outcome() {
+    private RequestOutcome outcome() {
         if (isInFlight()) {
-            return new Outcome.InFlight();
+            return new RequestOutcome.InFlight();
         }
-        return failure == null ? new Outcome.Done(replicaCount) : new Outcome.Failed(failure);
+        return failure == null ? new RequestOutcome.Done(replicaCount) : new RequestOutcome.Failed(failure);
     }
 
     private StepResponse response(int code, int step) {

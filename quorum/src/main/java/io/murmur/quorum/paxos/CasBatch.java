@@ -1,14 +1,14 @@
 package io.murmur.quorum.paxos;
 
 import com.google.common.collect.Iterables;
-import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerReply.Link;
+import io.murmur.cluster.message.PeerReply.ProposalRecord;
 import io.murmur.model.Cell;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
-import io.murmur.protocol.Origin;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.quorum.paxos.CasCall.Applied;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * effect.
  *
  * <p>A client that gets no reply retries through another node with the same operation id. With each cell, replicas
- * record the operations that produced it ({@link Link#operations}) and their results. The prepare phase asks whether
+ * record the operations that produced it ({@link ProposalRecord#operations}) and their results. The prepare phase asks whether
  * the current cell includes any queued operation. Such an operation gets its original result and is not applied again.
  * A retry records its result even if it changes nothing, because the previous attempt could otherwise still take
  * effect. The outcome is unknown if a plain write has replaced a cell that may contain the operation
@@ -77,12 +77,12 @@ final class CasBatch {
         switch (doubts.resolve(current, promised)) {
             case InDoubtProposals.Resolution.NotDone ignored -> {}
             case InDoubtProposals.Resolution.Done done -> alreadyApplied.addAll(done.applied());
-            // A plain write replaced the cell, or its lineage has been discarded.
+            // A plain write replaced the cell, or its ancestry has been discarded.
             case InDoubtProposals.Resolution.Unknown forgotten ->
                 forgotten.calls().forEach(call -> queue.fail(call, unknown));
         }
         for (CasCall<?> call : queue.all()) {
-            Origin origin = call.origin();
+            IdempotencyKey origin = call.origin();
             if (origin == null || current == null || call.isCompleted() || isAlreadyApplied(call)) {
                 continue;
             }
@@ -158,7 +158,7 @@ final class CasBatch {
 
     /** Adds the operation's id to {@code operationIds}, and returns whether the id is new or the operation has none. */
     private static boolean isFirst(CasCall<?> call, Set<Version> operationIds) {
-        Origin origin = call.origin();
+        IdempotencyKey origin = call.origin();
         return origin == null || operationIds.add(origin.version());
     }
 
@@ -166,7 +166,7 @@ final class CasBatch {
     private boolean apply(CasCall<?> call, long nowNanos) {
         Cell.Live held = Cell.visible(state, wallMillis);
         Applied<?> operation = call.apply(Cell.valueOrTombstone(state, wallMillis), wallMillis, nowNanos);
-        Failure rejection = !call.isTransactionStep() && operation.step() instanceof ChangeFunction.Step.Put<?> put
+        Failure rejection = !call.isTransactionStep() && operation.step() instanceof UpdateFunction.Update.Put<?> put
                 ? context.limits().replacementRejection(call.trace().key(), put.value(), held)
                 : null;
         if (rejection != null) {
@@ -178,13 +178,13 @@ final class CasBatch {
         applied.add(operation);
         Version lastChange = call.isRewrite() ? state.lastChange() : ballot;
         switch (operation.step()) {
-            case ChangeFunction.Step.Keep<?> ignored -> {}
-            case ChangeFunction.Step.Put<?> put -> {
+            case UpdateFunction.Update.Keep<?> ignored -> {}
+            case UpdateFunction.Update.Put<?> put -> {
                 Cell.Live next = new Cell.Live(ballot, put.expiresAtMillis(), put.value(), lastChange);
                 state = context.limits().updatedCell(call.trace().key(), held, next);
                 isChanged = true;
             }
-            case ChangeFunction.Step.Remove<?> remove -> {
+            case UpdateFunction.Update.Remove<?> remove -> {
                 boolean removes = state instanceof Cell.Live || remove.isAlwaysChange();
                 isChanged |= removes || current instanceof Cell.Live;
                 state = new Cell.Tombstone(ballot, removes ? lastChange : state.lastChange());
@@ -219,7 +219,7 @@ final class CasBatch {
         return Iterables.any(
                 applied,
                 operation ->
-                        operation.call().origin() != null && operation.step() instanceof ChangeFunction.Step.Keep<?>);
+                        operation.call().origin() != null && operation.step() instanceof UpdateFunction.Update.Keep<?>);
     }
 
     boolean hasFence() {
@@ -257,8 +257,8 @@ final class CasBatch {
 
     /** Returns the unchanged value with the ballot as its version. */
     Cell unchangedCell() {
-        // Preserve a ghost entry: a tombstone would be reported as a deletion.
-        Cell.Live visible = Cell.isGhost(current) ? (Cell.Live) current : Cell.visible(current, wallMillis);
+        // Preserve an eviction tombstone: a tombstone would be reported as a deletion.
+        Cell.Live visible = Cell.isEvictionTombstone(current) ? (Cell.Live) current : Cell.visible(current, wallMillis);
         return visible == null
                 ? new Cell.Tombstone(ballot, state.lastChange())
                 : new Cell.Live(ballot, visible.expiresAtMillis(), visible.value(), visible.lastChange());
@@ -270,7 +270,7 @@ final class CasBatch {
      *
      * @param ancestors returns the link of an ancestor, or null if it is unknown or not needed
      */
-    List<Link> lineage(Cell result, Function<Version, @Nullable Link> ancestors) {
+    List<ProposalRecord> ancestry(Cell result, Function<Version, @Nullable ProposalRecord> ancestors) {
         List<PeerReply.AppliedOperation> records = new ArrayList<>();
         for (Applied<?> operation : operations()) {
             PeerReply.AppliedOperation done = operation.deduplicationRecord();
@@ -280,12 +280,12 @@ final class CasBatch {
         }
         List<PeerReply.AppliedOperation> done =
                 records.isEmpty() ? List.of() : PeerReply.AppliedOperation.fitInMessage(records.iterator(), result);
-        List<Link> lineage = new ArrayList<>(1);
-        Link link = new Link(result.version(), current == null ? null : current.version(), done);
-        while (link != null && lineage.size() <= CasAcceptor.MAX_ANCESTOR_LINKS) {
-            lineage.add(link);
+        List<ProposalRecord> ancestry = new ArrayList<>(1);
+        ProposalRecord link = new ProposalRecord(result.version(), current == null ? null : current.version(), done);
+        while (link != null && ancestry.size() <= CasAcceptor.MAX_ANCESTOR_LINKS) {
+            ancestry.add(link);
             link = link.basis() == null ? null : ancestors.apply(link.basis());
         }
-        return List.copyOf(lineage);
+        return List.copyOf(ancestry);
     }
 }

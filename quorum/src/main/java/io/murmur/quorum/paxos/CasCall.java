@@ -1,13 +1,13 @@
 package io.murmur.quorum.paxos;
 
 import io.murmur.cluster.Timers.Timer;
-import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.model.Cell;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
-import io.murmur.protocol.Origin;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.quorum.call.CallTimes;
 import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.quorum.call.TraceRecorder;
@@ -41,16 +41,16 @@ public final class CasCall<R> {
     private static final Logger LOG = LoggerFactory.getLogger(CasCall.class);
 
     private final TraceRecorder trace;
-    private final ChangeFunction<R> change;
+    private final UpdateFunction<R> change;
     private final Callback<R> callback;
     private final List<Runnable> completionListeners = new ArrayList<>(0);
     /** Identifies the operation across retries; null if the client supplied no id. */
-    private @Nullable Origin origin;
+    private @Nullable IdempotencyKey origin;
 
     private boolean isCompleted;
     private @Nullable Timer deadline;
 
-    CasCall(TraceRecorder trace, ChangeFunction<R> change, Callback<R> callback, @Nullable Origin origin) {
+    CasCall(TraceRecorder trace, UpdateFunction<R> change, Callback<R> callback, @Nullable IdempotencyKey origin) {
         this.trace = trace;
         this.change = change;
         this.callback = callback;
@@ -68,7 +68,7 @@ public final class CasCall<R> {
 
     /**
      * Returns whether the operation preserves the version of the key's last change; see
-     * {@link ChangeFunction#isRewrite}.
+     * {@link UpdateFunction#isRewrite}.
      */
     boolean isRewrite() {
         return change.isRewrite();
@@ -96,14 +96,14 @@ public final class CasCall<R> {
     }
 
     @Nullable
-    Origin origin() {
+    IdempotencyKey origin() {
         return origin;
     }
 
     /** Marks the operation as a possible retry, so that replicas check whether it has already been applied. */
     void markPossibleRetry() {
         if (origin != null && !origin.isRetry()) {
-            origin = new Origin(origin.version(), origin.sinceNanos(), true);
+            origin = new IdempotencyKey(origin.version(), origin.sinceNanos(), true);
         }
     }
 
@@ -117,7 +117,7 @@ public final class CasCall<R> {
 
     /** Restores the result of an earlier attempt, made through this or another coordinator. */
     Applied<R> restoreResult(PeerReply.AppliedOperation done) {
-        return new Applied<>(this, new ChangeFunction.Step.Remove<>(change.decodeResult(done.value())), false);
+        return new Applied<>(this, new UpdateFunction.Update.Remove<>(change.decodeResult(done.value())), false);
     }
 
     /**
@@ -126,13 +126,13 @@ public final class CasCall<R> {
      * @param isTooLate whether the change was suppressed because the client may have retried; the operation fails once
      *     no earlier proposal can take effect
      */
-    record Applied<R>(CasCall<R> call, ChangeFunction.Step<R> step, boolean isTooLate) {
+    record Applied<R>(CasCall<R> call, UpdateFunction.Update<R> step, boolean isTooLate) {
 
         /** Returns the record that replicas store to deduplicate retries, or null if none is needed. */
         PeerReply.@Nullable AppliedOperation deduplicationRecord() {
-            Origin origin = call.origin;
+            IdempotencyKey origin = call.origin;
             if (origin == null
-                    || (step instanceof ChangeFunction.Step.Keep<?> && !origin.isRetry())
+                    || (step instanceof UpdateFunction.Update.Keep<?> && !origin.isRetry())
                     || !call.change.isFinal(step.result())) {
                 return null;
             }
@@ -154,21 +154,21 @@ public final class CasCall<R> {
      * has no id for deduplication and has waited so long that its client may have retried it.
      */
     Applied<R> apply(Cell current, long wallMillis, long nowNanos) {
-        ChangeFunction.Step<R> step =
+        UpdateFunction.Update<R> step =
                 change.usesStoredForm() ? change.applyToCell(current, wallMillis) : applyToValue(current, wallMillis);
         boolean isTooLate = origin == null
                 && !isTransactionStep()
                 && nowNanos - trace.startedNanos() > CallTimes.MAX_START_DELAY_NANOS;
-        return new Applied<>(this, isTooLate ? new ChangeFunction.Step.Keep<>(step.result()) : step, isTooLate);
+        return new Applied<>(this, isTooLate ? new UpdateFunction.Update.Keep<>(step.result()) : step, isTooLate);
     }
 
     /** Applies the function to the value without its tags, and adds the tags to the result. */
-    private ChangeFunction.Step<R> applyToValue(Cell current, long wallMillis) {
-        ChangeFunction.Step<R> step = change.applyToCell(TagEnvelope.unwrap(current), wallMillis);
+    private UpdateFunction.Update<R> applyToValue(Cell current, long wallMillis) {
+        UpdateFunction.Update<R> step = change.applyToCell(TagEnvelope.unwrap(current), wallMillis);
         List<TagGeneration> tags = change.nextTags(TagEnvelope.tags(current));
-        // A ghost entry has a negative expiry time, and must stay empty.
-        return !tags.isEmpty() && step instanceof ChangeFunction.Step.Put<R> put && put.expiresAtMillis() >= 0
-                ? new ChangeFunction.Step.Put<>(
+        // An eviction tombstone has a negative expiry time, and must stay empty.
+        return !tags.isEmpty() && step instanceof UpdateFunction.Update.Put<R> put && put.expiresAtMillis() >= 0
+                ? new UpdateFunction.Update.Put<>(
                         TagEnvelope.wrap(put.value(), tags), put.expiresAtMillis(), put.result())
                 : step;
     }

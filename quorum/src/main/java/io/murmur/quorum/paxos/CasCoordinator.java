@@ -1,17 +1,17 @@
 package io.murmur.quorum.paxos;
 
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
-import io.murmur.protocol.Origin;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Trace;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.SlowCalls;
@@ -58,13 +58,13 @@ public final class CasCoordinator {
      * @param level see {@link ReplicaPlan#paxosLevel}
      * @param origin the identity of the operation if its client may retry it, otherwise null
      */
-    public <R> void change(
+    public <R> void update(
             Key key,
-            Level level,
+            Consistency level,
             long sinceNanos,
             long deadlineNanos,
-            ChangeFunction<R> change,
-            @Nullable Origin origin,
+            UpdateFunction<R> change,
+            @Nullable IdempotencyKey origin,
             Consumer<CasOutcome<R>> callback) {
         CacheSettings cache = context.settings().caches().get(key.cache());
         // Urgent transaction steps bypass the overload limit, because other operations wait for them.
@@ -86,7 +86,7 @@ public final class CasCoordinator {
                 plan,
                 writeTimeoutNanos,
                 operation);
-        change(
+        update(
                 trace,
                 plan,
                 level,
@@ -96,7 +96,7 @@ public final class CasCoordinator {
     }
 
     /** Runs a client's atomic operation. */
-    public void change(ClientRequest.Change request, Caller caller) {
+    public void update(ClientRequest.AtomicUpdate request, Caller caller) {
         Key key = request.key();
         CacheSettings cache = context.settings().caches().get(key.cache());
         Failure rejection = context.rejection(key, cache);
@@ -111,15 +111,18 @@ public final class CasCoordinator {
         long deadlineNanos = context.times().deadline(request.deadlineNanos(), request.origin());
         TraceRecorder trace = context.startTrace(
                 Trace.Kind.CHANGE, context.now(), deadlineNanos, key, request.level(), plan, writeTimeoutNanos, caller);
-        change(
+        update(
                 trace,
                 plan,
                 request.level(),
                 new ClientOperation(request.operation(), cache.timeToLive(), request.tags()),
-                new CasCall.Callback<ClientOperation.Outcome>() {
+                new CasCall.Callback<ClientOperation.OperationOutcome>() {
                     @Override
                     public void onSuccess(
-                            ClientOperation.Outcome result, @Nullable Version version, int holders, int required) {
+                            ClientOperation.OperationOutcome result,
+                            @Nullable Version version,
+                            int holders,
+                            int required) {
                         context.counters().countChange();
                         trace.setReplicaCount(holders);
                         trace.end(result.result(version));
@@ -135,15 +138,15 @@ public final class CasCoordinator {
     }
 
     /** Queues an atomic operation behind the others of its key and level, using a trace that the caller has started. */
-    public <R> void change(
+    public <R> void update(
             TraceRecorder trace,
             ReplicaPlan plan,
-            Level requestedLevel,
-            ChangeFunction<R> change,
+            Consistency requestedLevel,
+            UpdateFunction<R> change,
             CasCall.Callback<R> callback,
-            @Nullable Origin origin) {
-        Level level = plan.paxosLevel(requestedLevel);
-        ChangeFunction<R> function = plan.staysInRegion(level) && change.isDeletion()
+            @Nullable IdempotencyKey origin) {
+        Consistency level = plan.paxosLevel(requestedLevel);
+        UpdateFunction<R> function = plan.staysInRegion(level) && change.isDeletion()
                 ? new RegionalDeletion<>(change, context.plans().localRegion())
                 : change;
         CasCall<R> call = new CasCall<>(trace, function, callback, origin);
@@ -174,7 +177,7 @@ public final class CasCoordinator {
         }
     }
 
-    private @Nullable CasProposer proposer(Key key, Level level) {
+    private @Nullable CasProposer proposer(Key key, Consistency level) {
         for (CasProposer proposer : proposers.getOrDefault(key, List.of())) {
             if (proposer.level().equals(level)) {
                 return proposer;
@@ -191,9 +194,9 @@ public final class CasCoordinator {
     }
 
     /** Returns the level for a read that needs Paxos. The read joins SERIAL operations instead of preempting them. */
-    public Level readLevel(Key key, ReplicaPlan plan) {
-        return proposer(key, Level.SERIAL) != null
-                ? Level.SERIAL
+    public Consistency readLevel(Key key, ReplicaPlan plan) {
+        return proposer(key, Consistency.SERIAL) != null
+                ? Consistency.SERIAL
                 : context.plans().rewriteLevel(plan);
     }
 
@@ -208,7 +211,7 @@ public final class CasCoordinator {
         return ofKey == null ? null : ofKey.getLast().last();
     }
 
-    /** Forgets the ballot that was prepared in advance for {@code key}, or for all keys that a clear mark covers. */
+    /** Forgets the ballot that was prepared in advance for {@code key}, or for all keys that a range tombstone covers. */
     public void dropPreparedBallot(Key key) {
         shared.preparedBallots().drop(key);
     }

@@ -3,17 +3,17 @@ package io.murmur.quorum.paxos;
 import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerReply.Link;
+import io.murmur.cluster.message.PeerReply.ProposalRecord;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.Version;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
-import io.murmur.protocol.Origin;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Trace.Action;
 import io.murmur.protocol.Trace.Reason;
 import io.murmur.quorum.call.CallContext;
@@ -126,7 +126,7 @@ final class CasProposer implements PendingOperation {
     private final CallContext context;
     private final Shared shared;
     private final Key key;
-    private final Level level;
+    private final Consistency level;
     private final CasQueue queue;
     private final InDoubtProposals doubts = new InDoubtProposals();
     private final CasTimer timer;
@@ -148,7 +148,7 @@ final class CasProposer implements PendingOperation {
     private @Nullable CasBatch unconfirmed;
 
     /** Creates a proposer for {@code key}, and queues its first operation. */
-    CasProposer(CallContext context, Shared shared, Key key, Level level, ReplicaPlan plan, CasCall<?> first) {
+    CasProposer(CallContext context, Shared shared, Key key, Consistency level, ReplicaPlan plan, CasCall<?> first) {
         this.context = context;
         this.shared = shared;
         this.key = key;
@@ -172,7 +172,7 @@ final class CasProposer implements PendingOperation {
         return round.plan();
     }
 
-    Level level() {
+    Consistency level() {
         return level;
     }
 
@@ -248,7 +248,7 @@ final class CasProposer implements PendingOperation {
         isFollowUp |= local == null && context.replica().hasPromise(key);
         ballot = context.hybridClock().stamp();
         if (nextRound(Phase.PREPARING, plan)) {
-            List<Origin> origins = queue.originsToCheck(doubts.calls());
+            List<IdempotencyKey> origins = queue.originsToCheck(doubts.calls());
             send(new PeerRequest.Prepare(
                     id, plan.epoch(), deadlineNanos, key, ballot, doubts.lowestVersion(), origins));
         }
@@ -284,7 +284,7 @@ final class CasProposer implements PendingOperation {
         if (!batch.isChanged()) {
             return false;
         }
-        accept(batch.cell(), batch, batch.lineage(batch.cell(), version -> null), plan, true, null);
+        accept(batch.cell(), batch, batch.ancestry(batch.cell(), version -> null), plan, true, null);
         return true;
     }
 
@@ -317,11 +317,11 @@ final class CasProposer implements PendingOperation {
 
     private boolean tryConditionalAccept(CasBatch batch, @Nullable Cell local, ReplicaPlan plan) {
         Replica replica = context.replica();
-        List<Link> lineage = batch.lineage(batch.cell(), version -> replica.linkOf(key, version));
-        if (!replica.tryPromise(key, lineage.getFirst(), context.calls().nextId())) {
+        List<ProposalRecord> ancestry = batch.ancestry(batch.cell(), version -> replica.linkOf(key, version));
+        if (!replica.tryPromise(key, ancestry.getFirst(), context.calls().nextId())) {
             return false;
         }
-        accept(batch.cell(), batch, lineage, plan, true, local == null ? Digest.ABSENT : Digest.of(local));
+        accept(batch.cell(), batch, ancestry, plan, true, local == null ? Digest.ABSENT : Digest.of(local));
         return true;
     }
 
@@ -567,9 +567,9 @@ final class CasProposer implements PendingOperation {
         } else {
             Cell cell = batch.isChanged() ? batch.cell() : batch.unchangedCell();
             boolean isSettled = current == null || round.isSettled(current);
-            List<Link> lineage = batch.lineage(
+            List<ProposalRecord> ancestry = batch.ancestry(
                     cell, version -> isSettled ? null : round.promised().linkOf(version));
-            accept(cell, batch, lineage, round.plan(), false, null);
+            accept(cell, batch, ancestry, round.plan(), false, null);
         }
     }
 
@@ -595,7 +595,7 @@ final class CasProposer implements PendingOperation {
     private void accept(
             Cell cell,
             CasBatch batch,
-            List<Link> lineage,
+            List<ProposalRecord> ancestry,
             ReplicaPlan plan,
             boolean isInOneTrip,
             @Nullable Digest basis) {
@@ -605,7 +605,7 @@ final class CasProposer implements PendingOperation {
         proposal = new Proposal(cell, batch.operations(), isInOneTrip, next);
         if (nextRound(Phase.ACCEPTING, plan)) {
             PeerRequest request =
-                    new PeerRequest.Accept(id, plan.epoch(), deadlineNanos, key, cell, lineage, next, basis);
+                    new PeerRequest.Accept(id, plan.epoch(), deadlineNanos, key, cell, ancestry, next, basis);
             if (basis == null) {
                 send(request);
             } else {

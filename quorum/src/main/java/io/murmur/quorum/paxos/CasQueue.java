@@ -6,7 +6,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
-import io.murmur.protocol.Origin;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.CallTimes;
 import io.murmur.quorum.replica.CasAcceptor;
@@ -149,7 +149,7 @@ final class CasQueue {
     boolean markKnownAsRetries(PrepareResponses promised, @Nullable Cell current) {
         boolean isAny = false;
         for (CasCall<?> call : waiting) {
-            Origin origin = call.origin();
+            IdempotencyKey origin = call.origin();
             if (origin != null
                     && !origin.isRetry()
                     && promised.isMentioned(origin.version())
@@ -172,12 +172,12 @@ final class CasQueue {
      *
      * @param inDoubt operations with an unknown outcome, which are treated as retries
      */
-    List<Origin> originsToCheck(Set<CasCall<?>> inDoubt) {
+    List<IdempotencyKey> originsToCheck(Set<CasCall<?>> inDoubt) {
         inDoubt.forEach(CasCall::markPossibleRetry);
         checkedForDuplicates = new HashSet<>();
-        List<Origin> originsToCheck = new ArrayList<>();
+        List<IdempotencyKey> originsToCheck = new ArrayList<>();
         for (CasCall<?> call : waiting) {
-            Origin origin = call.origin();
+            IdempotencyKey origin = call.origin();
             if (origin != null && originsToCheck.size() < PeerRequest.MAX_OPERATIONS) {
                 originsToCheck.add(origin);
                 checkedForDuplicates.add(call);
@@ -193,7 +193,7 @@ final class CasQueue {
     boolean canUsePreparedBallot(PreparedBallot prepared) {
         Version promised = prepared.next();
         for (CasCall<?> call : waiting) {
-            Origin origin = call.origin();
+            IdempotencyKey origin = call.origin();
             if (origin != null
                     && promised != null
                     && (!prepared.isPromisedAhead()

@@ -4,8 +4,8 @@ import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
-import io.murmur.model.Level;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
@@ -57,11 +57,11 @@ final class CasRound {
      *
      * @param alive the replicas that are alive
      */
-    CasRound(CallContext context, ReplicaPlan plan, Level level, int alive) {
+    CasRound(CallContext context, ReplicaPlan plan, Consistency level, int alive) {
         this.context = context;
         this.plan = plan;
         this.rule = plan.rule(level);
-        this.learners = level.equals(Level.LOCAL_SERIAL) ? plan.remoteReplicas() : 0;
+        this.learners = level.equals(Consistency.LOCAL_SERIAL) ? plan.remoteReplicas() : 0;
         this.responses = new ResponseTracker(plan, rule, alive);
         this.startedNanos = context.now();
 
@@ -91,7 +91,7 @@ final class CasRound {
      * Returns whether this node is an acceptor that forms a majority with any one other acceptor, but not alone. This
      * is the case with two or three replicas.
      */
-    static boolean isMajorityWithAnyPeer(ReplicaPlan plan, Level level) {
+    static boolean isMajorityWithAnyPeer(ReplicaPlan plan, Consistency level) {
         return plan.self() >= 0 && !plan.isJoint() && plan.rule(level).requiredInCurrentList() == 2;
     }
 

@@ -1,9 +1,9 @@
 package io.murmur.quorum.paxos;
 
-import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.model.Cell;
-import io.murmur.model.Marker;
+import io.murmur.model.Placeholder;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
@@ -28,13 +28,13 @@ import org.jspecify.annotations.Nullable;
  * @param tags the tags of the request
  */
 record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl, List<TagGeneration> tags)
-        implements ChangeFunction<ClientOperation.Outcome> {
+        implements UpdateFunction<ClientOperation.OperationOutcome> {
 
     /** Maximum length of a {@code long} in decimal, including the sign. */
     private static final int MAX_DIGITS = 20;
 
     /** The outcome of the operation. */
-    sealed interface Outcome {
+    sealed interface OperationOutcome {
 
         /**
          * Returns the result to send to the client.
@@ -44,7 +44,7 @@ record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl,
         Result result(@Nullable Version version);
 
         /** The fields of {@link ClientReply.Changed}, except for the version. */
-        record Completed(boolean applied, byte @Nullable [] value) implements Outcome {
+        record Completed(boolean applied, byte @Nullable [] value) implements OperationOutcome {
             @Override
             public Result result(@Nullable Version version) {
                 return new ClientReply.Changed(applied, value, version);
@@ -52,7 +52,7 @@ record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl,
         }
 
         /** The operation is invalid for the current value, which stays unchanged. */
-        record Invalid(String detail) implements Outcome {
+        record Invalid(String detail) implements OperationOutcome {
             @Override
             public Result result(@Nullable Version version) {
                 return new ClientReply.Failed(new Failure.BadRequest(detail));
@@ -60,20 +60,22 @@ record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl,
         }
     }
 
-    private static final Outcome APPLIED = new Outcome.Completed(true, null);
+    private static final OperationOutcome APPLIED = new OperationOutcome.Completed(true, null);
 
     @Override
-    public Step<Outcome> apply(Cell.@Nullable Live current, long wallMillis) {
-        Step<Outcome> step = applyOperation(current, wallMillis);
-        return !tags.isEmpty() && step instanceof Step.Put<Outcome> put && TypedValue.isCollection(put.value())
+    public Update<OperationOutcome> apply(Cell.@Nullable Live current, long wallMillis) {
+        Update<OperationOutcome> step = applyOperation(current, wallMillis);
+        return !tags.isEmpty()
+                        && step instanceof Update.Put<OperationOutcome> put
+                        && TypedValue.isCollection(put.value())
                 ? invalid(TagEnvelope.COLLECTION_REJECTION.detail())
                 : step;
     }
 
-    private Step<Outcome> applyOperation(Cell.@Nullable Live current, long wallMillis) {
+    private Update<OperationOutcome> applyOperation(Cell.@Nullable Live current, long wallMillis) {
         byte[] currentValue = current == null ? null : current.value();
-        // A marker can be compared and returned, which load leases rely on, but it has no value or TTL to update.
-        Cell.Live entry = current == null || Marker.isMarker(current.value()) ? null : current;
+        // A placeholder can be compared and returned, which load leases rely on, but it has no value or TTL to update.
+        Cell.Live entry = current == null || Placeholder.isPlaceholder(current.value()) ? null : current;
         return switch (operation) {
             case AtomicOperation.PermitOperation it ->
                 throw new IllegalStateException("not an operation on a value: " + it);
@@ -88,16 +90,21 @@ record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl,
                         ? put(it.value(), it.timeToLiveMillis(), entry, wallMillis, APPLIED)
                         : notApplied(currentValue);
             case AtomicOperation.CompareAndRemove it ->
-                Arrays.equals(currentValue, it.expected()) ? new Step.Remove<>(APPLIED) : notApplied(currentValue);
+                Arrays.equals(currentValue, it.expected()) ? new Update.Remove<>(APPLIED) : notApplied(currentValue);
             case AtomicOperation.GetAndPut it ->
-                put(it.value(), it.timeToLiveMillis(), entry, wallMillis, new Outcome.Completed(true, currentValue));
+                put(
+                        it.value(),
+                        it.timeToLiveMillis(),
+                        entry,
+                        wallMillis,
+                        new OperationOutcome.Completed(true, currentValue));
             case AtomicOperation.GetAndRemove ignored ->
                 currentValue == null
-                        ? new Step.Keep<>(APPLIED)
-                        : new Step.Remove<>(new Outcome.Completed(true, currentValue));
+                        ? new Update.Keep<>(APPLIED)
+                        : new Update.Remove<>(new OperationOutcome.Completed(true, currentValue));
             case AtomicOperation.Expire it -> expire(entry, it.timeToLiveMillis(), wallMillis, APPLIED);
             case AtomicOperation.GetAndTouch it ->
-                expire(entry, it.timeToLiveMillis(), wallMillis, new Outcome.Completed(true, currentValue));
+                expire(entry, it.timeToLiveMillis(), wallMillis, new OperationOutcome.Completed(true, currentValue));
             case AtomicOperation.Increment it -> increment(it, entry, wallMillis);
         };
     }
@@ -115,10 +122,11 @@ record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl,
 
     /** Encodes an outcome as one type byte followed by the value or the error message. */
     @Override
-    public byte @Nullable [] encodeResult(Outcome outcome) {
+    public byte @Nullable [] encodeResult(OperationOutcome outcome) {
         return switch (outcome) {
-            case Outcome.Invalid invalid -> encoded(INVALID, invalid.detail().getBytes(StandardCharsets.UTF_8));
-            case Outcome.Completed completed -> {
+            case OperationOutcome.Invalid invalid ->
+                encoded(INVALID, invalid.detail().getBytes(StandardCharsets.UTF_8));
+            case OperationOutcome.Completed completed -> {
                 byte[] value = completed.value();
                 yield value == null || isOmittedFromRetries(value)
                         ? encoded(completed.applied() ? APPLIED_WITHOUT_VALUE : NOT_APPLIED_WITHOUT_VALUE, new byte[0])
@@ -140,21 +148,22 @@ record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl,
     }
 
     @Override
-    public Outcome decodeResult(byte @Nullable [] encoded) {
+    public OperationOutcome decodeResult(byte @Nullable [] encoded) {
         if (encoded == null || encoded.length == 0) {
             return APPLIED;
         }
         byte[] rest = Arrays.copyOfRange(encoded, 1, encoded.length);
         return switch (encoded[0]) {
-            case APPLIED_WITH_VALUE -> new Outcome.Completed(true, rest);
-            case NOT_APPLIED_WITHOUT_VALUE -> new Outcome.Completed(false, null);
-            case NOT_APPLIED_WITH_VALUE -> new Outcome.Completed(false, rest);
-            case INVALID -> new Outcome.Invalid(new String(rest, StandardCharsets.UTF_8));
+            case APPLIED_WITH_VALUE -> new OperationOutcome.Completed(true, rest);
+            case NOT_APPLIED_WITHOUT_VALUE -> new OperationOutcome.Completed(false, null);
+            case NOT_APPLIED_WITH_VALUE -> new OperationOutcome.Completed(false, rest);
+            case INVALID -> new OperationOutcome.Invalid(new String(rest, StandardCharsets.UTF_8));
             default -> APPLIED;
         };
     }
 
-    private Step<Outcome> expire(Cell.@Nullable Live entry, long timeToLiveMillis, long wallMillis, Outcome outcome) {
+    private Update<OperationOutcome> expire(
+            Cell.@Nullable Live entry, long timeToLiveMillis, long wallMillis, OperationOutcome outcome) {
         if (entry == null) {
             return notApplied(null);
         }
@@ -164,7 +173,8 @@ record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl,
                 : put(entry.value(), timeToLiveMillis, entry, wallMillis, outcome);
     }
 
-    private Step<Outcome> increment(AtomicOperation.Increment it, Cell.@Nullable Live current, long wallMillis) {
+    private Update<OperationOutcome> increment(
+            AtomicOperation.Increment it, Cell.@Nullable Live current, long wallMillis) {
         Long number = current == null ? Long.valueOf(0) : number(current.value());
         if (number == null) {
             return invalid("the value is not an integer or out of range");
@@ -178,7 +188,7 @@ record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl,
         long expiresAtMillis = current == null
                 ? CallLimits.expiry(it.timeToLiveMillis(), defaultTtl, wallMillis)
                 : current.expiresAtMillis();
-        return new Step.Put<>(text, expiresAtMillis, new Outcome.Completed(true, text));
+        return new Update.Put<>(text, expiresAtMillis, new OperationOutcome.Completed(true, text));
     }
 
     /** Parses a value in exactly the format of {@link Long#toString(long)}. Returns null for any other value. */
@@ -195,21 +205,25 @@ record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl,
         }
     }
 
-    private Step<Outcome> put(
-            byte[] value, long timeToLiveMillis, Cell.@Nullable Live previous, long wallMillis, Outcome outcome) {
+    private Update<OperationOutcome> put(
+            byte[] value,
+            long timeToLiveMillis,
+            Cell.@Nullable Live previous,
+            long wallMillis,
+            OperationOutcome outcome) {
         if (timeToLiveMillis != AtomicOperation.TTL_KEEP) {
-            return new Step.Put<>(value, CallLimits.expiry(timeToLiveMillis, defaultTtl, wallMillis), outcome);
+            return new Update.Put<>(value, CallLimits.expiry(timeToLiveMillis, defaultTtl, wallMillis), outcome);
         }
         return previous == null
                 ? put(value, ClientRequest.TTL_CACHE_DEFAULT, null, wallMillis, outcome)
-                : new Step.Put<>(value, previous.expiresAtMillis(), outcome);
+                : new Update.Put<>(value, previous.expiresAtMillis(), outcome);
     }
 
-    private static Step<Outcome> notApplied(byte @Nullable [] currentValue) {
-        return new Step.Keep<>(new Outcome.Completed(false, currentValue));
+    private static Update<OperationOutcome> notApplied(byte @Nullable [] currentValue) {
+        return new Update.Keep<>(new OperationOutcome.Completed(false, currentValue));
     }
 
-    private static Step<Outcome> invalid(String detail) {
-        return new Step.Keep<>(new Outcome.Invalid(detail));
+    private static Update<OperationOutcome> invalid(String detail) {
+        return new Update.Keep<>(new OperationOutcome.Invalid(detail));
     }
 }

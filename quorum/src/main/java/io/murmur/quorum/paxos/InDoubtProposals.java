@@ -1,7 +1,7 @@
 package io.murmur.quorum.paxos;
 
-import io.murmur.cluster.atomic.ChangeFunction;
-import io.murmur.cluster.message.PeerReply.Link;
+import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.message.PeerReply.ProposalRecord;
 import io.murmur.model.Cell;
 import io.murmur.model.Version;
 import io.murmur.quorum.paxos.CasCall.Applied;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The next prepare phase, which this shard starts with a higher ballot, decides whether such a proposal takes
  * effect. It does if the majority's newest cell is the proposed cell or is derived from it. Otherwise its operations
- * are applied again. Replicas record each cell's parent ({@link Link}); if they no longer have that lineage, the
+ * are applied again. Replicas record each cell's parent ({@link ProposalRecord}); if they no longer have that ancestry, the
  * outcome is unknown.
  */
 final class InDoubtProposals {
@@ -32,7 +32,7 @@ final class InDoubtProposals {
         /** The current cell is one of the proposals, or is derived from one. */
         record Done(List<Applied<?>> applied) implements Resolution {}
 
-        /** The lineage is lost, so these operations may or may not have taken effect. */
+        /** The ancestry is lost, so these operations may or may not have taken effect. */
         record Unknown(Set<CasCall<?>> calls) implements Resolution {}
     }
 
@@ -66,13 +66,13 @@ final class InDoubtProposals {
 
     static void addModifying(List<Applied<?>> all, Set<CasCall<?>> calls) {
         for (Applied<?> applied : all) {
-            if (!(applied.step() instanceof ChangeFunction.Step.Keep<?>)) {
+            if (!(applied.step() instanceof UpdateFunction.Update.Keep<?>)) {
                 calls.add(applied.call());
             }
         }
     }
 
-    /** Searches the lineage of the current cell for an in-doubt proposal. */
+    /** Searches the ancestry of the current cell for an in-doubt proposal. */
     Resolution resolve(@Nullable Cell current, PrepareResponses promised) {
         Version lowest = lowestVersion();
         Version at = current == null ? null : current.version();
@@ -82,7 +82,7 @@ final class InDoubtProposals {
                     return new Resolution.Done(proposal.applied());
                 }
             }
-            Link link = promised.linkOf(at);
+            ProposalRecord link = promised.linkOf(at);
             if (link == null) {
                 Set<CasCall<?>> inDoubt = calls();
                 clear();

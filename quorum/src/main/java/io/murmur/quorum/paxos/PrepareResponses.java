@@ -1,7 +1,7 @@
 package io.murmur.quorum.paxos;
 
 import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerReply.Link;
+import io.murmur.cluster.message.PeerReply.ProposalRecord;
 import io.murmur.model.Cell;
 import io.murmur.model.Version;
 import java.util.ArrayList;
@@ -9,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the promises of one prepare phase: each replica's cell and its lineage. Sets of replicas are bit masks of
+ * Collects the promises of one prepare phase: each replica's cell and its ancestry. Sets of replicas are bit masks of
  * indexes in the plan.
  */
 final class PrepareResponses {
@@ -57,9 +57,9 @@ final class PrepareResponses {
 
     /** Returns the link from a cell to its parent, or null if no replica reported it. */
     @Nullable
-    Link linkOf(Version version) {
+    ProposalRecord linkOf(Version version) {
         for (PeerReply.Promised promised : promises) {
-            for (Link link : promised.links()) {
+            for (ProposalRecord link : promised.links()) {
                 if (link.version().equals(version)) {
                     return link;
                 }

@@ -1,9 +1,9 @@
 package io.murmur.quorum.paxos;
 
 import io.murmur.model.Cell;
-import io.murmur.model.ClearMark;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param isPromisedAhead whether the ballot was promised as part of an accept request, in which case replicas reject it
  *     for operation ids that they already know; otherwise only operations without an id may use it
  */
-record PreparedBallot(Cell cell, @Nullable Version next, long epoch, Level level, boolean isPromisedAhead) {
+record PreparedBallot(Cell cell, @Nullable Version next, long epoch, Consistency level, boolean isPromisedAhead) {
 
     /** Maximum age at which a prepared ballot is still tried. */
     static final long MAX_AGE_MILLIS = 10_000;
@@ -41,19 +41,19 @@ record PreparedBallot(Cell cell, @Nullable Version next, long epoch, Level level
          * proposal only.
          */
         @Nullable
-        PreparedBallot take(Key key, long epoch, Level level) {
+        PreparedBallot take(Key key, long epoch, Consistency level) {
             PreparedBallot prepared = remove(key);
             return prepared == null || prepared.epoch != epoch || !prepared.level.equals(level) ? null : prepared;
         }
 
-        /** Discards the entry of an overwritten key, or all entries that a {@link ClearMark} covers. */
+        /** Discards the entry of an overwritten key, or all entries that a {@link RangeTombstone} covers. */
         void drop(Key key) {
             if (preparedBallots.isEmpty()) {
                 return;
             }
-            if (ClearMark.isKey(key)) {
-                String cache = ClearMark.cacheOf(key.cache());
-                int lastSlot = ClearMark.lastSlot(key);
+            if (RangeTombstone.isKey(key)) {
+                String cache = RangeTombstone.cacheOf(key.cache());
+                int lastSlot = RangeTombstone.lastSlot(key);
                 List.copyOf(preparedBallots.keySet()).stream()
                         .filter(candidate -> candidate.cache().equals(cache)
                                 && candidate.slot() >= key.slot()
@@ -69,7 +69,7 @@ record PreparedBallot(Cell cell, @Nullable Version next, long epoch, Level level
          * phase. {@code held} must be settled on the majority that promised the ballot; if it is null, nothing is
          * saved.
          */
-        void putUnused(Key key, @Nullable Cell held, Version ballot, long epoch, Level level) {
+        void putUnused(Key key, @Nullable Cell held, Version ballot, long epoch, Consistency level) {
             if (held != null) {
                 put(key, new PreparedBallot(held, ballot, epoch, level, false));
             }

@@ -1,15 +1,15 @@
 package io.murmur.quorum.paxos;
 
-import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.Cell;
 import io.murmur.quorum.call.TagEnvelope;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a {@linkplain ChangeFunction#isDeletion deletion} within one of several regions. Like a plain delete, it always
+ * Runs a {@linkplain UpdateFunction#isDeletion deletion} within one of several regions. Like a plain delete, it always
  * writes a tombstone, and never depends on another region.
  */
-record RegionalDeletion<R>(ChangeFunction<R> deletion, String region) implements ChangeFunction.OfCell<R> {
+record RegionalDeletion<R>(UpdateFunction<R> deletion, String region) implements UpdateFunction.OfCell<R> {
 
     /** Returns whether to overwrite a lock, because its release depends on another region. */
     boolean canBypass(TransactionLock lock) {
@@ -17,10 +17,10 @@ record RegionalDeletion<R>(ChangeFunction<R> deletion, String region) implements
     }
 
     @Override
-    public Step<R> applyToCell(Cell current, long wallMillis) {
+    public Update<R> applyToCell(Cell current, long wallMillis) {
         TransactionLock lock = TransactionLock.of(current);
         Cell value = lock == null ? current : TagEnvelope.unwrap(Cell.valueOrTombstone(lock.previous(), wallMillis));
-        return new Step.Remove<>(deletion.applyToCell(value, wallMillis).result(), true);
+        return new Update.Remove<>(deletion.applyToCell(value, wallMillis).result(), true);
     }
 
     @Override

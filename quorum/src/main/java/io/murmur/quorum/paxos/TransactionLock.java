@@ -1,8 +1,8 @@
 package io.murmur.quorum.paxos;
 
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
@@ -50,11 +50,11 @@ public record TransactionLock(
     }
 
     /** Returns the level at which a node of {@code localRegion} sees all steps of the transaction. */
-    public Level levelFrom(String localRegion) {
+    public Consistency levelFrom(String localRegion) {
         if (region == null) {
-            return Level.SERIAL;
+            return Consistency.SERIAL;
         }
-        return region.equals(localRegion) ? Level.LOCAL_SERIAL : Level.EACH_QUORUM;
+        return region.equals(localRegion) ? Consistency.LOCAL_SERIAL : Consistency.EACH_QUORUM;
     }
 
     /** Decodes the lock in a cell, or returns null if the cell is not a lock. */

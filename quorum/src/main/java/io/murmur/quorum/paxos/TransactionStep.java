@@ -1,6 +1,6 @@
 package io.murmur.quorum.paxos;
 
-import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
 
 /**
  * An atomic operation that is one step of a multi-key transaction. Unlike other operations it is exempt from the size
@@ -8,7 +8,7 @@ import io.murmur.cluster.atomic.ChangeFunction;
  *
  * @param <R> the result of the step
  */
-public interface TransactionStep<R> extends ChangeFunction<R> {
+public interface TransactionStep<R> extends UpdateFunction<R> {
 
     /** Returns whether this step may run while the key holds {@code lock}. */
     default boolean canBypass(TransactionLock lock) {
@@ -21,7 +21,7 @@ public interface TransactionStep<R> extends ChangeFunction<R> {
     }
 
     /** Returns whether {@code change} is an {@linkplain #isUrgent() urgent} step. */
-    static boolean isUrgent(ChangeFunction<?> change) {
+    static boolean isUrgent(UpdateFunction<?> change) {
         return change instanceof TransactionStep<?> step && step.isUrgent();
     }
 

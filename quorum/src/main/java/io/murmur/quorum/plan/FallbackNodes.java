@@ -1,6 +1,6 @@
 package io.murmur.quorum.plan;
 
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import java.util.ArrayList;
@@ -26,17 +26,17 @@ public final class FallbackNodes {
     /** All nodes chosen so far. A node is never chosen twice. */
     private final List<Member> tried = new ArrayList<>();
 
-    public FallbackNodes(ReplicaPlan plan, Level level, Predicate<NodeId> isAlive) {
+    public FallbackNodes(ReplicaPlan plan, Consistency level, Predicate<NodeId> isAlive) {
         this.plan = plan;
         this.requiresSameRegion = isRegionAware(level);
         this.isAlive = isAlive;
         this.chosen = new NodeId[plan.size()];
     }
 
-    private static boolean isRegionAware(Level level) {
+    private static boolean isRegionAware(Consistency level) {
         return switch (level) {
-            case Level.Count ignored -> false;
-            case Level.Named named ->
+            case Consistency.Count ignored -> false;
+            case Consistency.Named named ->
                 switch (named) {
                     case LOCAL_ONE, LOCAL_QUORUM, LOCAL_SERIAL, EACH_QUORUM -> true;
                     case ANY, ONE, TWO, THREE, QUORUM, ALL, SERIAL -> false;

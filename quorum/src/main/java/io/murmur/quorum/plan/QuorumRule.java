@@ -1,6 +1,6 @@
 package io.murmur.quorum.plan;
 
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 
 /**
  * The number of replicas that a consistency level requires, in total and per region. Sets of replicas are bit masks of
@@ -14,7 +14,7 @@ import io.murmur.model.Level;
  */
 public record QuorumRule(int[] requiredTotal, int[][] requiredPerRegion) {
 
-    public static QuorumRule of(Level level, ReplicaPlan plan) {
+    public static QuorumRule of(Consistency level, ReplicaPlan plan) {
         int lists = plan.listCount();
         QuorumRule rule = new QuorumRule(new int[lists], new int[lists][plan.regionCount()]);
         for (int list = 0; list < lists; list++) {
@@ -23,10 +23,10 @@ public record QuorumRule(int[] requiredTotal, int[][] requiredPerRegion) {
         return rule;
     }
 
-    private void require(Level level, ReplicaPlan plan, int list) {
+    private void require(Consistency level, ReplicaPlan plan, int list) {
         switch (level) {
-            case Level.Count count -> requiredTotal[list] = count.replicas();
-            case Level.Named named -> {
+            case Consistency.Count count -> requiredTotal[list] = count.replicas();
+            case Consistency.Named named -> {
                 int replicas = plan.list(list);
                 int size = Integer.bitCount(replicas);
                 switch (named) {

@@ -1,6 +1,6 @@
 package io.murmur.quorum.plan;
 
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
@@ -48,7 +48,7 @@ public final class ReplicaPlan {
     /** The fallback candidates, nearest first; computed lazily. */
     private @Nullable List<Member> fallbackNodes;
 
-    private final Map<Level.Named, QuorumRule> rules;
+    private final Map<Consistency.Named, QuorumRule> rules;
 
     /** Creates a plan, looking up the coordinator's region and zone in {@code ring}. */
     public ReplicaPlan(Ring ring, int partition, Replication replication, NodeId coordinator) {
@@ -94,7 +94,7 @@ public final class ReplicaPlan {
         }
         regionMasks = Arrays.copyOf(masks, regions.size());
         zoneMask = zone;
-        rules = new EnumMap<>(Level.Named.class);
+        rules = new EnumMap<>(Consistency.Named.class);
     }
 
     /**
@@ -195,31 +195,31 @@ public final class ReplicaPlan {
      * Returns the level of the Paxos rounds of a request: LOCAL_SERIAL if the requested level needs no other region,
      * EACH_QUORUM if it needs all regions, and otherwise SERIAL. A serial level is returned unchanged.
      */
-    public Level paxosLevel(Level requested) {
+    public Consistency paxosLevel(Consistency requested) {
         if (requested.isSerial()) {
             return requested;
         }
-        if (!hasIndependentRegions() || requested.equals(Level.QUORUM)) {
-            return Level.SERIAL;
+        if (!hasIndependentRegions() || requested.equals(Consistency.QUORUM)) {
+            return Consistency.SERIAL;
         }
-        if (requested.equals(Level.EACH_QUORUM) || requested.equals(Level.ALL)) {
-            return Level.EACH_QUORUM;
+        if (requested.equals(Consistency.EACH_QUORUM) || requested.equals(Consistency.ALL)) {
+            return Consistency.EACH_QUORUM;
         }
-        return rule(requested).isMetBy(regionMasks[0], this) ? Level.LOCAL_SERIAL : Level.SERIAL;
+        return rule(requested).isMetBy(regionMasks[0], this) ? Consistency.LOCAL_SERIAL : Consistency.SERIAL;
     }
 
     /** Returns the level at which a plain request needs the same replicas as {@link #paxosLevel}. */
-    public Level majorityLevel(Level requested) {
-        Level level = paxosLevel(requested);
-        if (level.equals(Level.LOCAL_SERIAL)) {
-            return Level.LOCAL_QUORUM;
+    public Consistency majorityLevel(Consistency requested) {
+        Consistency level = paxosLevel(requested);
+        if (level.equals(Consistency.LOCAL_SERIAL)) {
+            return Consistency.LOCAL_QUORUM;
         }
-        return level.equals(Level.SERIAL) ? Level.QUORUM : level;
+        return level.equals(Consistency.SERIAL) ? Consistency.QUORUM : level;
     }
 
     /** Returns whether the {@link #paxosLevel} of a request excludes the replicas of other regions. */
-    public boolean staysInRegion(Level requested) {
-        return !isWithinLocalRegion() && paxosLevel(requested).equals(Level.LOCAL_SERIAL);
+    public boolean staysInRegion(Consistency requested) {
+        return !isWithinLocalRegion() && paxosLevel(requested).equals(Consistency.LOCAL_SERIAL);
     }
 
     int regionCount() {
@@ -274,11 +274,11 @@ public final class ReplicaPlan {
     }
 
     /** Returns the failure for a level that needs more replicas or a newer cluster version, otherwise null. */
-    public @Nullable Failure rejection(Level level) {
-        if (level == Level.Named.LOCAL_SERIAL && ring.version() < ClusterVersion.V2) {
+    public @Nullable Failure rejection(Consistency level) {
+        if (level == Consistency.Named.LOCAL_SERIAL && ring.version() < ClusterVersion.V2) {
             return new Failure.BadRequest(ClusterVersion.notFinalized("LOCAL_SERIAL", ClusterVersion.V2));
         }
-        int required = Level.fixedReplicas(level);
+        int required = Consistency.fixedReplicas(level);
         if (required == 0) {
             return null;
         }
@@ -291,8 +291,8 @@ public final class ReplicaPlan {
     }
 
     /** Returns the quorum rule of a consistency level for these replicas. */
-    public QuorumRule rule(Level level) {
-        if (!(level instanceof Level.Named named)) {
+    public QuorumRule rule(Consistency level) {
+        if (!(level instanceof Consistency.Named named)) {
             return QuorumRule.of(level, this);
         }
         QuorumRule cached = rules.get(named);

@@ -2,10 +2,10 @@ package io.murmur.quorum.plan;
 
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.CacheSettings;
-import io.murmur.model.ClearMark;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Replication;
 import io.murmur.model.ring.Ring;
@@ -58,7 +58,7 @@ public final class ReplicaPlans {
      * @param defaultReplicas the factor to use if the ring does not define the cache
      */
     public ReplicaPlan plan(Key key, int defaultReplicas) {
-        return plan(key.slot(), ClearMark.cacheOf(key.cache()), defaultReplicas);
+        return plan(key.slot(), RangeTombstone.cacheOf(key.cache()), defaultReplicas);
     }
 
     /** Returns the plan for a slot in the current ring. */
@@ -119,7 +119,7 @@ public final class ReplicaPlans {
     }
 
     /** Returns whether enough replicas are alive for a level. */
-    public boolean isAvailable(ReplicaPlan plan, Level level) {
+    public boolean isAvailable(ReplicaPlan plan, Consistency level) {
         return plan.rule(level).isMetBy(alive(plan), plan);
     }
 
@@ -128,8 +128,10 @@ public final class ReplicaPlans {
      * under a new version. A majority of all replicas can miss one region's latest change, which would then be undone,
      * so the round uses a majority of each region while these are alive.
      */
-    public Level rewriteLevel(ReplicaPlan plan) {
-        return plan.hasIndependentRegions() && isAvailable(plan, Level.EACH_QUORUM) ? Level.EACH_QUORUM : Level.SERIAL;
+    public Consistency rewriteLevel(ReplicaPlan plan) {
+        return plan.hasIndependentRegions() && isAvailable(plan, Consistency.EACH_QUORUM)
+                ? Consistency.EACH_QUORUM
+                : Consistency.SERIAL;
     }
 
     /** Returns this node's region, or an empty string if it has never been a member. */

@@ -1,6 +1,6 @@
 package io.murmur.quorum.read;
 
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,4 +12,4 @@ import org.jspecify.annotations.Nullable;
  * @param deadlineNanos the deadline, on the monotonic clock
  */
 public record CountCall(
-        String cache, int firstSlot, int lastSlot, @Nullable Level level, long deadlineNanos) {}
+        String cache, int firstSlot, int lastSlot, @Nullable Consistency level, long deadlineNanos) {}

@@ -8,11 +8,11 @@ import io.murmur.cluster.message.SyncReply.HeadsReply;
 import io.murmur.cluster.message.SyncReply.KeySetDigest;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.CacheSettings;
-import io.murmur.model.ClearMark;
+import io.murmur.model.Consistency;
 import io.murmur.model.Glob;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -80,8 +80,8 @@ public final class KeyScanner {
                 failure -> callback.accept(new KeysOutcome.Failed(failure)),
                 (cache, level) -> {
                     if (mayHavePurgedTombstones(call.changedSinceMillis())) {
-                        callback.accept(
-                                new KeysOutcome.Page(List.of(ClearMark.purgedTombstonesKey(call.cache())), null));
+                        callback.accept(new KeysOutcome.ListedKeys(
+                                List.of(RangeTombstone.purgedTombstonesKey(call.cache())), null));
                     } else {
                         new Listing(call, cache, level, callback).start();
                     }
@@ -110,16 +110,16 @@ public final class KeyScanner {
     /** Looks up and validates the cache and the level of a request. */
     private void resolve(
             String name,
-            @Nullable Level requested,
+            @Nullable Consistency requested,
             Consumer<Failure> onFailure,
-            BiConsumer<CacheSettings, Level> onValid) {
+            BiConsumer<CacheSettings, Consistency> onValid) {
         CacheSettings cache = settings.caches().get(name);
         if (cache == null) {
             onFailure.accept(QuorumFailures.unknownCache(name));
             return;
         }
-        Level level = requested != null ? requested : cache.readLevel();
-        if (level.equals(Level.ANY)) {
+        Consistency level = requested != null ? requested : cache.readLevel();
+        if (level.equals(Consistency.ANY)) {
             onFailure.accept(new Failure.BadRequest("level ANY is for writes; read at ONE or above"));
         } else {
             onValid.accept(cache, level);
@@ -134,17 +134,17 @@ public final class KeyScanner {
         return sinceMillis > 0 && sinceMillis < environment.clock().wallMillis() - retentionMillis;
     }
 
-    private static Key clearMarkKey(KeysCall call) {
-        return ClearMark.key(call.cache(), call.firstSlot(), call.lastSlot());
+    private static Key rangeTombstoneKey(KeysCall call) {
+        return RangeTombstone.key(call.cache(), call.firstSlot(), call.lastSlot());
     }
 
     /** One listing in flight. */
     private final class Listing extends Query<HeadsReply, KeysOutcome> {
         private final KeysCall call;
-        private final Level level;
+        private final Consistency level;
         private final boolean isMatchedByReplicas;
 
-        Listing(KeysCall call, CacheSettings cache, Level level, Consumer<KeysOutcome> callback) {
+        Listing(KeysCall call, CacheSettings cache, Consistency level, Consumer<KeysOutcome> callback) {
             super(call.firstSlot(), call.deadlineNanos(), cache, level, callback);
             this.call = call;
             this.level = level;
@@ -182,12 +182,12 @@ public final class KeyScanner {
             return new KeysOutcome.Failed(failure);
         }
 
-        private KeysOutcome.Page matching(KeysOutcome.Page page) {
+        private KeysOutcome.ListedKeys matching(KeysOutcome.ListedKeys page) {
             if (isMatchedByReplicas || call.pattern() == null) {
                 return page;
             }
             Glob glob = new Glob(call.pattern());
-            return new KeysOutcome.Page(
+            return new KeysOutcome.ListedKeys(
                     page.live().stream()
                             .filter(key -> glob.matches(key.bytes()))
                             .toList(),
@@ -208,7 +208,8 @@ public final class KeyScanner {
             pages.forEach(this::observe);
             MergedKeyListing merged = MergedKeyListing.of(pages);
             if (call.changedSinceMillis() == 0) {
-                KeysOutcome.Page page = matching(merged.live(environment.clock().wallMillis()));
+                KeysOutcome.ListedKeys page =
+                        matching(merged.live(environment.clock().wallMillis()));
                 List<Key> toRead = merged.keysToRead();
                 if (toRead.isEmpty()) {
                     end(page);
@@ -217,7 +218,7 @@ public final class KeyScanner {
                     removeAbsent(live, toRead.stream().filter(live::contains).toList(), page.last());
                 }
             } else {
-                end(merged.changed(clearMarkKey(call), call.changedSinceMillis()));
+                end(merged.changed(rangeTombstoneKey(call), call.changedSinceMillis()));
             }
         }
 
@@ -228,7 +229,7 @@ public final class KeyScanner {
          */
         private void removeAbsent(Set<Key> live, List<Key> toRead, @Nullable Key last) {
             if (toRead.isEmpty()) {
-                end(new KeysOutcome.Page(List.copyOf(live), last));
+                end(new KeysOutcome.ListedKeys(List.copyOf(live), last));
                 return;
             }
             List<Key> batch = toRead.subList(0, Math.min(toRead.size(), MAX_CONCURRENT_READS));
@@ -262,7 +263,7 @@ public final class KeyScanner {
         private final CountCall call;
         private final long wallMillis = environment.clock().wallMillis();
 
-        Count(CountCall call, CacheSettings cache, Level level, Consumer<CountOutcome> callback) {
+        Count(CountCall call, CacheSettings cache, Consistency level, Consumer<CountOutcome> callback) {
             super(call.firstSlot(), call.deadlineNanos(), cache, level, callback);
             this.call = call;
         }
@@ -312,7 +313,7 @@ public final class KeyScanner {
         private final int slot;
         private final long deadlineNanos;
         private final CacheSettings cache;
-        private final Level level;
+        private final Consistency level;
         private final Consumer<O> callback;
         private final Timer deadline;
 
@@ -326,7 +327,7 @@ public final class KeyScanner {
         private @Nullable Timer timer;
         private boolean ended;
 
-        Query(int slot, long deadlineNanos, CacheSettings cache, Level level, Consumer<O> callback) {
+        Query(int slot, long deadlineNanos, CacheSettings cache, Consistency level, Consumer<O> callback) {
             this.slot = slot;
             this.deadlineNanos = deadlineNanos;
             this.cache = cache;

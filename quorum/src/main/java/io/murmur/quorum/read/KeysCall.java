@@ -1,7 +1,7 @@
 package io.murmur.quorum.read;
 
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +25,7 @@ public record KeysCall(
         int lastSlot,
         @Nullable Key after,
         int limit,
-        @Nullable Level level,
+        @Nullable Consistency level,
         long deadlineNanos,
         long changedSinceMillis,
         byte @Nullable [] pattern) {
@@ -37,7 +37,7 @@ public record KeysCall(
             int lastSlot,
             @Nullable Key after,
             int limit,
-            @Nullable Level level,
+            @Nullable Consistency level,
             long deadlineNanos,
             byte @Nullable [] pattern) {
         this(cache, firstSlot, lastSlot, after, limit, level, deadlineNanos, 0, pattern);

@@ -15,7 +15,7 @@ public sealed interface KeysOutcome {
      * @param live the live or changed keys, as requested, in key order; may be empty even if more pages follow
      * @param last the key to resume after, or null if this is the last page
      */
-    record Page(List<Key> live, @Nullable Key last) implements KeysOutcome {
+    record ListedKeys(List<Key> live, @Nullable Key last) implements KeysOutcome {
 
         /** Returns the keys of this page whose bytes start with {@code prefix}. */
         public List<Key> startingWith(byte[] prefix) {

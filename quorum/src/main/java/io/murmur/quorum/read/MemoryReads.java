@@ -7,9 +7,9 @@ import io.murmur.cluster.message.DigestsCompared;
 import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.protocol.ClientReply;
@@ -61,7 +61,7 @@ final class MemoryReads {
      */
     private record Read(
             Key key,
-            Level level,
+            Consistency level,
             ReplicaPlan plan,
             long deadlineNanos,
             boolean countsAsAccess,
@@ -78,7 +78,8 @@ final class MemoryReads {
      * Tries to serve a read on the fast path. Returns false if it is not eligible, for example while the partition
      * moves or an atomic operation affects the cell.
      */
-    boolean tryRead(Key key, Level level, ReplicaPlan plan, long deadlineNanos, boolean countsAsAccess, Caller caller) {
+    boolean tryRead(
+            Key key, Consistency level, ReplicaPlan plan, long deadlineNanos, boolean countsAsAccess, Caller caller) {
         boolean isSingleReplica = ReadCall.readsSingleReplica(level);
         if (plan.self() < 0 || plan.isJoint() || !(isSingleReplica || mayBeBatched(key, level, plan))) {
             return false;
@@ -105,7 +106,7 @@ final class MemoryReads {
         return batch != null;
     }
 
-    private static boolean mayBeBatched(Key key, Level level, ReplicaPlan plan) {
+    private static boolean mayBeBatched(Key key, Consistency level, ReplicaPlan plan) {
         return !level.isSerial()
                 && key.bytes().length <= MAX_KEY_BYTES
                 && plan.rule(level).requiredInCurrentList() == 2;

@@ -2,8 +2,8 @@ package io.murmur.quorum.read;
 
 import io.murmur.cluster.message.SyncReply.Head;
 import io.murmur.cluster.message.SyncReply.HeadsReply;
-import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.ReservedKey;
 import io.murmur.model.Version;
 import java.util.ArrayList;
@@ -74,26 +74,26 @@ record MergedKeyListing(
     }
 
     /** Returns the keys that hold a value or a lock at this moment. */
-    KeysOutcome.Page live(long wallMillis) {
+    KeysOutcome.ListedKeys live(long wallMillis) {
         List<Key> live = heads.stream()
                 .filter(head -> cleared == null || head.version().isAfter(cleared))
                 .filter(head -> wallMillis < head.liveUntilMillis())
                 .map(Head::key)
                 .toList();
-        return new KeysOutcome.Page(live, end);
+        return new KeysOutcome.ListedKeys(live, end);
     }
 
     /**
      * Returns the changed keys, preceded by {@code mark} if the cache was cleared since {@code sinceMillis}.
      *
-     * @param mark the clear mark key of the listed slots
+     * @param mark the range tombstone key of the listed slots
      */
-    KeysOutcome.Page changed(Key mark, long sinceMillis) {
+    KeysOutcome.ListedKeys changed(Key mark, long sinceMillis) {
         List<Key> changed = new ArrayList<>();
-        if (cleared != null && cleared.wallMillis() >= sinceMillis && !ClearMark.isEviction(mark, cleared)) {
+        if (cleared != null && cleared.wallMillis() >= sinceMillis && !RangeTombstone.isEviction(mark, cleared)) {
             changed.add(mark);
         }
         heads.forEach(head -> changed.add(head.key()));
-        return new KeysOutcome.Page(changed, end);
+        return new KeysOutcome.ListedKeys(changed, end);
     }
 }

@@ -1,10 +1,10 @@
 package io.murmur.quorum.read;
 
 import io.murmur.cluster.Timers.Timer;
-import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientReply.Value;
@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
 /** The parameters that all stages of one read share: key, replicas, deadline and callback. */
 final class ReadCall {
 
-    private static final ChangeFunction<Optional<Cell.Live>> READ_ONLY = new ChangeFunction<>() {
+    private static final UpdateFunction<Optional<Cell.Live>> READ_ONLY = new UpdateFunction<>() {
         @Override
-        public Step<Optional<Cell.Live>> apply(Cell.@Nullable Live current, long wallMillis) {
-            return new Step.Keep<>(Optional.ofNullable(current));
+        public Update<Optional<Cell.Live>> apply(Cell.@Nullable Live current, long wallMillis) {
+            return new Update.Keep<>(Optional.ofNullable(current));
         }
 
         @Override
@@ -102,10 +102,10 @@ final class ReadCall {
     }
 
     /** Returns whether a level reads only one replica, and so cannot detect a mismatch. */
-    static boolean readsSingleReplica(Level level) {
-        return level.equals(Level.ONE)
-                || level.equals(Level.LOCAL_ONE)
-                || (level instanceof Level.Count count && count.replicas() == 1);
+    static boolean readsSingleReplica(Consistency level) {
+        return level.equals(Consistency.ONE)
+                || level.equals(Consistency.LOCAL_ONE)
+                || (level instanceof Consistency.Count count && count.replicas() == 1);
     }
 
     /** Returns a new attempt of this read that uses the current ring. */
@@ -175,12 +175,12 @@ final class ReadCall {
         }
         TransactionLock lock = TransactionLock.of(visible);
         if (lock != null && !readsSingleReplica(trace.level())) {
-            Level lockLevel = lock.levelFrom(context.plans().localRegion());
+            Consistency lockLevel = lock.levelFrom(context.plans().localRegion());
             if (trace.level().isSerial() || lock.region() == null || !plan.staysInRegion(trace.level())) {
                 readThroughPaxos();
                 return;
             }
-            if (lockLevel.equals(Level.LOCAL_SERIAL)) {
+            if (lockLevel.equals(Consistency.LOCAL_SERIAL)) {
                 readThroughPaxos(lockLevel);
                 return;
             }
@@ -205,7 +205,7 @@ final class ReadCall {
                         trace.key(),
                         entry,
                         // A LOCAL_SERIAL read could rewrite the record, and so undo another region's invalidation.
-                        trace.level().equals(Level.LOCAL_SERIAL) ? Level.LOCAL_QUORUM : trace.level(),
+                        trace.level().equals(Consistency.LOCAL_SERIAL) ? Consistency.LOCAL_QUORUM : trace.level(),
                         trace.deadlineNanos(),
                         areValid -> {
                             if (areValid) {
@@ -248,7 +248,7 @@ final class ReadCall {
      * also return writes made at weaker levels, which a Paxos majority may not see.
      */
     boolean isOrderedWithPaxos() {
-        return trace.level() instanceof Level.Named named
+        return trace.level() instanceof Consistency.Named named
                 && switch (named) {
                     case QUORUM, SERIAL, LOCAL_SERIAL -> true;
                     case LOCAL_QUORUM -> plan.isWithinLocalRegion();
@@ -262,10 +262,10 @@ final class ReadCall {
                 trace.level().isSerial() ? trace.level() : shared.atomics().readLevel(trace.key(), plan));
     }
 
-    private void readThroughPaxos(Level level) {
+    private void readThroughPaxos(Consistency level) {
         trace.startNextAttempt(Reason.CONFLICT, plan);
         shared.atomics()
-                .change(
+                .update(
                         trace,
                         plan,
                         level,

@@ -1,8 +1,8 @@
 package io.murmur.quorum.read;
 
 import io.murmur.model.CacheSettings;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Trace;
@@ -43,7 +43,7 @@ public final class ReadCoordinator {
     }
 
     /** Reads one key of a request; {@code requestedLevel} is null for the read level of the cache. */
-    public void get(ClientRequest request, Key key, @Nullable Level requestedLevel, Caller caller) {
+    public void get(ClientRequest request, Key key, @Nullable Consistency requestedLevel, Caller caller) {
         CacheSettings cache = context.settings().caches().get(key.cache());
         Failure rejection = context.rejection(key, cache);
         if (rejection == null) {
@@ -53,8 +53,8 @@ public final class ReadCoordinator {
             caller.reject(key, rejection);
             return;
         }
-        Level level = requestedLevel == null ? cache.readLevel() : requestedLevel;
-        if (level.equals(Level.ANY)) {
+        Consistency level = requestedLevel == null ? cache.readLevel() : requestedLevel;
+        if (level.equals(Consistency.ANY)) {
             caller.reject(key, new Failure.BadRequest("level ANY is for writes; read at ONE or above"));
             return;
         }

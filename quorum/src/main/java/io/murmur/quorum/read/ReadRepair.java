@@ -4,8 +4,8 @@ import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Trace.Action;
 import io.murmur.protocol.Trace.Reason;
@@ -333,7 +333,7 @@ final class ReadRepair implements PendingOperation {
         private static final int JOIN_WINDOW_DIVISOR = 16;
 
         /** Identifies a repair. Includes the level, because different levels may need different replicas. */
-        private record RepairKey(Key key, Level level) {}
+        private record RepairKey(Key key, Consistency level) {}
 
         private final Map<RepairKey, ReadRepair> inFlight = new HashMap<>();
 

@@ -4,17 +4,17 @@ import io.murmur.cluster.PaxosPromises;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Storage.PromiseOutcome;
 import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerReply.Link;
+import io.murmur.cluster.message.PeerReply.ProposalRecord;
 import io.murmur.cluster.message.PeerReply.SettledState;
 import io.murmur.model.Cell;
-import io.murmur.model.ClearMark;
 import io.murmur.model.HybridClock;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
 import io.murmur.model.NodeId;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
-import io.murmur.protocol.Origin;
+import io.murmur.protocol.IdempotencyKey;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The CASPaxos acceptor state of one shard: the highest promised ballot of each key, and the lineage of recent cells.
+ * The CASPaxos acceptor state of one shard: the highest promised ballot of each key, and the ancestry of recent cells.
  *
  * <p>A cell is <i>settled</i> on this replica if no higher ballot had been promised when it was written, so every
  * proposer with a higher ballot sees this cell or a newer one. A cell that arrives below a promise is still stored, so
@@ -78,7 +78,7 @@ public final class CasAcceptor implements PaxosPromises {
     /** Total size of the keys that have a promise. */
     private long bytes;
 
-    private final Lineages lineages = new Lineages();
+    private final ProposalHistory proposalHistory = new ProposalHistory();
 
     /** Maps each operation id to the version of the first cell proposed with it; oldest entry first. */
     private final Map<OperationKey, Version> cellsByOperation = new LinkedHashMap<>();
@@ -160,19 +160,19 @@ public final class CasAcceptor implements PaxosPromises {
 
     /** Records that a cell or ballot with this version has arrived. */
     void recordArrival(Key key, Version version) {
-        if (!ClearMark.isKey(key)) {
+        if (!RangeTombstone.isKey(key)) {
             latest.add(key.slot(), version.timestamp());
         }
     }
 
     /**
-     * Returns the highest version received in the slots of a {@link ClearMark}, or null if the mark is higher. A mark
+     * Returns the highest version received in the slots of a {@link RangeTombstone}, or null if the mark is higher. A mark
      * that is not higher is stored but not acknowledged: earlier writes may survive it, and an atomic operation may
      * have missed it.
      */
     @Nullable
     Version versionAboveMark(Key mark, Version version) {
-        long versionAboveMark = latest.of(mark.slot(), ClearMark.lastSlot(mark));
+        long versionAboveMark = latest.of(mark.slot(), RangeTombstone.lastSlot(mark));
         return Long.compareUnsigned(version.timestamp(), versionAboveMark) > 0
                 ? null
                 : new Version(versionAboveMark, NodeId.GREATEST);
@@ -280,21 +280,21 @@ public final class CasAcceptor implements PaxosPromises {
 
     @Override
     public void beforeWrite(Key key, Version version) {
-        if (!ClearMark.isKey(key)) {
+        if (!RangeTombstone.isKey(key)) {
             Promise promise = promises.isEmpty() ? null : promises.get(key);
             if (promise != null && promise.isHighestUnsettled(version)) {
                 promises.replace(key, promise.withUnsettled(version));
             }
-        } else if (ClearMark.isEviction(key, version)) {
+        } else if (RangeTombstone.isEviction(key, version)) {
             // Eviction marks are too frequent to scan all promises for each one.
-            for (int slot = key.slot(); slot <= ClearMark.lastSlot(key); slot++) {
+            for (int slot = key.slot(); slot <= RangeTombstone.lastSlot(key); slot++) {
                 evictions[slot]++;
             }
         } else if (versionAboveMark(key, version) != null) {
-            String cache = ClearMark.cacheOf(key.cache());
+            String cache = RangeTombstone.cacheOf(key.cache());
             promises.replaceAll((promisedKey, promise) -> {
                 boolean isCleared = promisedKey.slot() >= key.slot()
-                        && promisedKey.slot() <= ClearMark.lastSlot(key)
+                        && promisedKey.slot() <= RangeTombstone.lastSlot(key)
                         && promisedKey.cache().equals(cache);
                 return isCleared && promise.isHighestUnsettled(version) ? promise.withUnsettled(version) : promise;
             });
@@ -348,33 +348,36 @@ public final class CasAcceptor implements PaxosPromises {
      *
      * @param accepted the version of the cell being accepted, or null if the proposal was rejected
      */
-    void link(Key key, List<Link> links, @Nullable Version accepted) {
-        for (Link link : links) {
-            lineages.add(key, largeResults.extract(key, link), link.version().equals(accepted));
+    void link(Key key, List<ProposalRecord> links, @Nullable Version accepted) {
+        for (ProposalRecord link : links) {
+            proposalHistory.add(
+                    key, largeResults.extract(key, link), link.version().equals(accepted));
             link.operations().forEach(done -> recordOperation(new OperationKey(key, done.name()), link.version()));
         }
     }
 
     /** Returns the link from a cell to its parent, or null if it is unknown. */
     @Nullable
-    Link linkOf(Key key, Version version) {
-        return lineages.get(key, version);
+    ProposalRecord linkOf(Key key, Version version) {
+        return proposalHistory.get(key, version);
     }
 
     /** Returns whether this replica recently accepted the proposal with this version. */
     boolean wasAccepted(Key key, Version version) {
-        return lineages.isAccepted(key, version);
+        return proposalHistory.isAccepted(key, version);
     }
 
     /**
-     * Returns the known lineage of a key, newest first.
+     * Returns the known ancestry of a key, newest first.
      *
      * @param after the exclusive lower bound of the versions, or null for only the last few links
      */
-    List<Link> links(Key key, @Nullable Version after) {
-        Map<Version, Link> known = after == null
-                ? lineages.since(key, 0, MAX_ANCESTOR_LINKS)
-                : lineages.since(key, after.timestamp(), PeerReply.MAX_LINKS).headMap(after);
+    List<ProposalRecord> links(Key key, @Nullable Version after) {
+        Map<Version, ProposalRecord> known = after == null
+                ? proposalHistory.since(key, 0, MAX_ANCESTOR_LINKS)
+                : proposalHistory
+                        .since(key, after.timestamp(), PeerReply.MAX_LINKS)
+                        .headMap(after);
         return List.copyOf(known.values());
     }
 
@@ -395,7 +398,7 @@ public final class CasAcceptor implements PaxosPromises {
     }
 
     /** Returns whether a proposal contains an operation that an earlier proposal contained. */
-    boolean repeatsOperation(Key key, Link link) {
+    boolean repeatsOperation(Key key, ProposalRecord link) {
         for (PeerReply.AppliedOperation done : link.operations()) {
             Version cell = cellsByOperation.get(new OperationKey(key, done.name()));
             if (cell != null && !cell.equals(link.version())) {
@@ -406,18 +409,18 @@ public final class CasAcceptor implements PaxosPromises {
     }
 
     /**
-     * Searches the lineage of a cell for the given operations.
+     * Searches the ancestry of a cell for the given operations.
      *
      * @param done receives the operations that the cell includes
-     * @param forgotten receives the ids of the operations for which the known lineage is too short to decide
+     * @param forgotten receives the ids of the operations for which the known ancestry is too short to decide
      */
     void findOperations(
             Key key,
             Version cell,
-            List<Origin> operations,
+            List<IdempotencyKey> operations,
             List<PeerReply.AppliedOperation> done,
             List<Version> forgotten) {
-        for (Origin operation : operations) {
+        for (IdempotencyKey operation : operations) {
             // A first attempt with an unknown id needs no search.
             if (operation.isRetry() || cellsByOperation.containsKey(new OperationKey(key, operation.version()))) {
                 findOperations(key, cell, operation, done, forgotten);
@@ -441,17 +444,23 @@ public final class CasAcceptor implements PaxosPromises {
      * Returns the key's known proposals, as links from cell to parent cell, whose timestamp is at least
      * {@code timestamp}.
      */
-    List<Link> linksSince(Key key, long timestamp) {
-        return List.copyOf(lineages.since(key, timestamp, MAX_SEARCHED_LINKS).values());
+    List<ProposalRecord> linksSince(Key key, long timestamp) {
+        return List.copyOf(
+                proposalHistory.since(key, timestamp, MAX_SEARCHED_LINKS).values());
     }
 
     private void findOperations(
-            Key key, Version cell, Origin operation, List<PeerReply.AppliedOperation> done, List<Version> forgotten) {
+            Key key,
+            Version cell,
+            IdempotencyKey operation,
+            List<PeerReply.AppliedOperation> done,
+            List<Version> forgotten) {
         Version operationId = operation.version();
-        Map<Version, Link> lineage = lineages.since(key, lowestBallot(operationId), MAX_SEARCHED_LINKS);
+        Map<Version, ProposalRecord> ancestry =
+                proposalHistory.since(key, lowestBallot(operationId), MAX_SEARCHED_LINKS);
         Version at = cell;
         while (at != null && canInclude(operationId, at)) {
-            Link known = lineage.get(at);
+            ProposalRecord known = ancestry.get(at);
             if (known == null) {
                 forgotten.add(operationId);
                 return;

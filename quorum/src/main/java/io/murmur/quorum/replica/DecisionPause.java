@@ -5,8 +5,8 @@ import io.murmur.cluster.Storage;
 import io.murmur.cluster.Timers;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
-import io.murmur.model.CompanionCache;
 import io.murmur.model.Key;
+import io.murmur.model.SystemCache;
 import io.murmur.model.TypedValue;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -93,7 +93,7 @@ public final class DecisionPause implements CellObserver {
     }
 
     private static boolean isPage(Key key, Cell cell) {
-        return CompanionCache.is(key.cache()) && cell instanceof Cell.Live;
+        return SystemCache.is(key.cache()) && cell instanceof Cell.Live;
     }
 
     private static boolean isDecision(Cell cell) {
@@ -108,7 +108,7 @@ public final class DecisionPause implements CellObserver {
     @Override
     public void overwritten(Key key, Cell written, boolean isRead) {
         // A repair may store pages during the pause, because that does not count as an acknowledgement.
-        if (isIntact && (isDecision(written) || (timeoutTimer == null && CompanionCache.is(key.cache())))) {
+        if (isIntact && (isDecision(written) || (timeoutTimer == null && SystemCache.is(key.cache())))) {
             isIntact = false;
         }
     }

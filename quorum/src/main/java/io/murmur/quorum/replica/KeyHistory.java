@@ -1,7 +1,7 @@
 package io.murmur.quorum.replica;
 
 import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerReply.Link;
+import io.murmur.cluster.message.PeerReply.ProposalRecord;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.quorum.replica.RecentWrites.CellId;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Determines which of the cells that a replica has recently received for a key may contain a retried atomic operation.
  *
- * <p>The lineage of a cell ends at the last plain write, so it does not show whether an operation was applied before
+ * <p>The ancestry of a cell ends at the last plain write, so it does not show whether an operation was applied before
  * that write. However, no client can observe a result until a majority of the replicas has received it, or a cell
  * derived from it. If no replica of a majority has received such a cell below the plain write, the operation has not
  * taken effect and can be applied now. The promise of that majority prevents a late cell from counting.
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class KeyHistory {
 
     private final Set<CellId> plainWrites;
-    private final Map<CellId, Link> links = new HashMap<>();
+    private final Map<CellId, ProposalRecord> links = new HashMap<>();
     private final Set<CellId> visited = new HashSet<>();
 
     /** For each operation id, the lowest cell that resulted from the operation. */
@@ -43,14 +43,14 @@ final class KeyHistory {
      * Builds a key's history by following each recently received cell back through its ancestors.
      *
      * @param held the version of the cell that the replica holds, or null if it holds none
-     * @param lineage the atomic operations on the key that the replica knows, whether or not it accepted them
+     * @param ancestry the atomic operations on the key that the replica knows, whether or not it accepted them
      */
-    KeyHistory(@Nullable Version held, RecentWrites.Arrivals arrivals, List<Link> lineage) {
+    KeyHistory(@Nullable Version held, RecentWrites.Arrivals arrivals, List<ProposalRecord> ancestry) {
         plainWrites = arrivals.plainWrites();
-        lineage.forEach(link -> links.put(CellId.of(link.version()), link));
+        ancestry.forEach(link -> links.put(CellId.of(link.version()), link));
         lastPlainWrite = trace(held);
         for (CellId cell : arrivals.others()) {
-            Link link = links.get(cell);
+            ProposalRecord link = links.get(cell);
             if (link != null) {
                 trace(link.version());
             }
@@ -66,7 +66,7 @@ final class KeyHistory {
     private @Nullable Version trace(@Nullable Version start) {
         Version cell = start;
         while (cell != null && visited.add(CellId.of(cell))) {
-            Link link = links.get(CellId.of(cell));
+            ProposalRecord link = links.get(CellId.of(cell));
             if (link == null) {
                 if (cell.isSynthetic() || plainWrites.contains(CellId.of(cell))) {
                     return cell;
@@ -85,7 +85,7 @@ final class KeyHistory {
     /**
      * Returns the replica's evidence that operations were not applied.
      *
-     * @param operations the ids of operations for which the arrivals and the lineage reach back far enough
+     * @param operations the ids of operations for which the arrivals and the ancestry reach back far enough
      * @param ballot the ballot that is being promised
      */
     PeerReply.History report(List<Version> operations, Version ballot) {

@@ -2,7 +2,7 @@ package io.murmur.quorum.replica;
 
 import com.google.common.collect.Iterables;
 import io.murmur.cluster.message.PeerReply.AppliedOperation;
-import io.murmur.cluster.message.PeerReply.Link;
+import io.murmur.cluster.message.PeerReply.ProposalRecord;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
 import java.util.ArrayList;
@@ -13,7 +13,7 @@ import java.util.SequencedMap;
 
 /**
  * Stores the most recent {@linkplain AppliedOperation#isLarge large results} of one shard's atomic operations, for
- * retries. The lineage keeps only the ids of these operations, so an operation whose result has been evicted is still
+ * retries. The ancestry keeps only the ids of these operations, so an operation whose result has been evicted is still
  * never applied again. Not thread-safe.
  */
 final class LargeResults {
@@ -30,7 +30,7 @@ final class LargeResults {
     private long bytes;
 
     /** Stores the large results of a link, and returns the link without them. */
-    Link extract(Key key, Link link) {
+    ProposalRecord extract(Key key, ProposalRecord link) {
         if (!Iterables.any(link.operations(), AppliedOperation::isLarge)) {
             return link;
         }
@@ -43,7 +43,7 @@ final class LargeResults {
                 operations.add(operation);
             }
         }
-        return new Link(link.version(), link.basis(), operations);
+        return new ProposalRecord(link.version(), link.basis(), operations);
     }
 
     /** Returns an operation of {@code cell} with its large result, or unchanged if none is stored. */

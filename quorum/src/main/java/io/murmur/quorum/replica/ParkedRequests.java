@@ -26,11 +26,11 @@ final class ParkedRequests {
     /** A parked request, with its sender and reply callback. */
     record Waiting(NodeId from, PeerRequest request, Consumer<PeerReply> reply) {}
 
-    private record Entry(Waiting waiting, Timer deadline) {}
+    private record ParkedRequest(Waiting waiting, Timer deadline) {}
 
     private final Timers timers;
     private final QuorumCounters counters;
-    private final Map<Long, Entry> entries = new LinkedHashMap<>();
+    private final Map<Long, ParkedRequest> entries = new LinkedHashMap<>();
     private long lastTicket;
     private long bytes;
 
@@ -53,13 +53,13 @@ final class ParkedRequests {
         counters.countParkedRequest();
         long ticket = ++lastTicket;
         Timer deadline = timers.after(Duration.ofNanos(remainingNanos), () -> expire(ticket));
-        entries.put(ticket, new Entry(waiting, deadline));
+        entries.put(ticket, new ParkedRequest(waiting, deadline));
         bytes += size;
         return true;
     }
 
     private void expire(long ticket) {
-        Entry expired = entries.remove(ticket);
+        ParkedRequest expired = entries.remove(ticket);
         if (expired != null) {
             bytes -= bytes(expired.waiting().request());
             counters.countExpiredRequest();
@@ -69,7 +69,7 @@ final class ParkedRequests {
     /** Removes and returns all parked requests, in arrival order. */
     List<Waiting> release() {
         List<Waiting> released = new ArrayList<>(entries.size());
-        for (Entry entry : entries.values()) {
+        for (ParkedRequest entry : entries.values()) {
             entry.deadline().cancel();
             released.add(entry.waiting());
         }

@@ -3,7 +3,7 @@ package io.murmur.quorum.replica;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
-import io.murmur.protocol.Origin;
+import io.murmur.protocol.IdempotencyKey;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -133,7 +133,7 @@ final class RecentWrites {
      * @param origin the origin of a plain write, or null if the cell may be derived from another cell
      * @param isSettled whether no higher ballot had been promised when the cell arrived
      */
-    void recordStored(Key key, Version version, @Nullable Origin origin, boolean isSettled, long arrivedNanos) {
+    void recordStored(Key key, Version version, @Nullable IdempotencyKey origin, boolean isSettled, long arrivedNanos) {
         int retryFlag = origin != null && origin.isRetry() ? RETRY : 0;
         add(
                 key,
@@ -170,12 +170,12 @@ final class RecentWrites {
     /**
      * Returns the cells received for a key whose timestamp is at least {@code timestamp}.
      *
-     * @param clearMark the key under which clears of the key's partition are written
+     * @param rangeTombstone the key under which clears of the key's partition are written
      */
-    Arrivals arrivals(Key key, Key clearMark, long timestamp) {
+    Arrivals arrivals(Key key, Key rangeTombstone, long timestamp) {
         Arrivals arrivals = new Arrivals(new HashSet<>(), new HashSet<>());
         collect(key, timestamp, arrivals.plainWrites(), arrivals.others());
-        collect(clearMark, timestamp, arrivals.plainWrites(), arrivals.plainWrites());
+        collect(rangeTombstone, timestamp, arrivals.plainWrites(), arrivals.plainWrites());
         return arrivals;
     }
 
@@ -201,7 +201,7 @@ final class RecentWrites {
      * Records that a write counts as applied and immediately overwritten by a concurrent write. A delayed attempt of
      * the same write has no accurate start time, and would otherwise get a different reply.
      */
-    private WriteStatus overtaken(Key key, Version version, Origin origin) {
+    private WriteStatus overtaken(Key key, Version version, IdempotencyKey origin) {
         Set<WriteId> writes = origin.isRetry() ? overtakenRetries : overtaken;
         writes.add(new WriteId(key, version));
         evictOldest(writes);
@@ -325,7 +325,7 @@ final class RecentWrites {
      *
      * @param version the write's current version, after any restamp
      */
-    WriteStatus statusOf(Key key, Version version, Origin origin) {
+    WriteStatus statusOf(Key key, Version version, IdempotencyKey origin) {
         Version newVersion =
                 origin.isRetry() && !restamped.isEmpty() ? restamped.get(new WriteId(key, origin.version())) : null;
         if (newVersion != null && newVersion.isAfter(version)) {
@@ -371,7 +371,7 @@ final class RecentWrites {
                 : supersededOrUnknown(isKnown, origin);
     }
 
-    private static WriteStatus supersededOrUnknown(boolean isKnown, Origin origin) {
+    private static WriteStatus supersededOrUnknown(boolean isKnown, IdempotencyKey origin) {
         return isKnown || !origin.isRetry() ? SUPERSEDED : UNKNOWN;
     }
 

@@ -13,19 +13,19 @@ import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
-import io.murmur.model.ClearMark;
 import io.murmur.model.Clock;
 import io.murmur.model.Digest;
 import io.murmur.model.Durability;
 import io.murmur.model.HybridClock;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.Transition;
 import io.murmur.protocol.Failure;
-import io.murmur.protocol.Origin;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.quorum.common.QuorumCounters;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumFailures;
@@ -114,10 +114,10 @@ public final class Replica {
         // thread sees a newer ring, Storage.afterPendingWrites then covers every write admitted under an older one, so
         // a node that bootstraps from this one misses none (see RingSteps).
         Ring currentRing = ring.current();
-        String name = ClearMark.cacheOf(request.key().cache());
+        String name = RangeTombstone.cacheOf(request.key().cache());
         // The coordinator may have received the ring with a new database before this node.
         CacheSettings cache = settings.caches().getOrUnusedDatabase(name);
-        if (ClearMark.isKey(request.key()) && cache == null) {
+        if (RangeTombstone.isKey(request.key()) && cache == null) {
             cache = settings.caches().getIncludingClosed(name);
         } else if (cache == null && name.equals(Caches.LOCKS)) {
             cache = Caches.locks(currentRing);
@@ -154,12 +154,12 @@ public final class Replica {
             case PeerRequest.Write write -> {
                 Version version = write.cell().version();
                 hybridClock.observe(version);
-                boolean isClear = ClearMark.isKey(write.key());
+                boolean isClear = RangeTombstone.isKey(write.key());
                 Version promised = isClear
                         ? versionBlockingClear(write, arrivedNanos)
                         : acceptor.preemptingBallot(write.key(), version);
                 boolean mayBeMissed = acceptor.mayHaveRetiredPromise(write.key(), version);
-                if (promised != null || ClearMark.isEviction(write.key(), version)) {
+                if (promised != null || RangeTombstone.isEviction(write.key(), version)) {
                     acceptor.beforeWrite(write.key(), version);
                 }
                 acceptor.recordArrival(write.key(), version);
@@ -260,7 +260,7 @@ public final class Replica {
      * clear's elapsed time as a margin, so that its next round wins even under continuous writes.
      */
     private @Nullable Version versionBlockingClear(PeerRequest.Write clear, long arrivedNanos) {
-        if (ClearMark.isEviction(clear.key(), clear.cell().version())) {
+        if (RangeTombstone.isEviction(clear.key(), clear.cell().version())) {
             return null;
         }
         Version greatest = acceptor.versionAboveMark(clear.key(), clear.cell().version());
@@ -323,7 +323,7 @@ public final class Replica {
         Key key = prepare.key();
         long forgotten = Math.max(recentWrites.forgottenTimestamp(), acceptor.floor(key.slot()));
         List<Version> retried = new ArrayList<>();
-        for (Origin operation : prepare.operations()) {
+        for (IdempotencyKey operation : prepare.operations()) {
             if (operation.isRetry() && CasAcceptor.lowestBallot(operation.version()) > forgotten) {
                 retried.add(operation.version());
             }
@@ -332,7 +332,7 @@ public final class Replica {
             return PeerReply.History.NONE;
         }
         long sinceTimestamp = CasAcceptor.lowestBallot(Collections.min(retried));
-        RecentWrites.Arrivals arrivals = recentWrites.arrivals(key, clearMarkOf(key), sinceTimestamp);
+        RecentWrites.Arrivals arrivals = recentWrites.arrivals(key, rangeTombstoneOf(key), sinceTimestamp);
         KeyHistory history = new KeyHistory(
                 held == null ? null : held.version(), arrivals, acceptor.linksSince(key, sinceTimestamp));
         return history.report(retried, prepare.ballot());
@@ -344,7 +344,7 @@ public final class Replica {
     }
 
     /** Returns the link from a cell to its parent, or null if this replica does not know it. */
-    public PeerReply.@Nullable Link linkOf(Key key, Version version) {
+    public PeerReply.@Nullable ProposalRecord linkOf(Key key, Version version) {
         return acceptor.linkOf(key, version);
     }
 
@@ -357,12 +357,12 @@ public final class Replica {
      * Promises the ballot of this shard's own proposal, which must be based on a {@link #readFromMemory} in the same
      * task. Returns false if the promise would not be durable yet, is preempted, or is for a duplicate operation.
      */
-    public boolean tryPromise(Key key, PeerReply.Link proposal, long requestId) {
+    public boolean tryPromise(Key key, PeerReply.ProposalRecord proposal, long requestId) {
         return promiseBound.covers(proposal.version()) && promise(key, proposal, requestId) == null;
     }
 
     /** Promises a proposal's ballot in memory. Returns the conflicting version, or null on success. */
-    private @Nullable Version promise(Key key, PeerReply.Link proposal, long requestId) {
+    private @Nullable Version promise(Key key, PeerReply.ProposalRecord proposal, long requestId) {
         acceptor.recordArrival(key, proposal.version());
         Version conflicting = acceptor.prepare(key, proposal.version(), requestId);
         return conflicting == null && acceptor.repeatsOperation(key, proposal) ? proposal.version() : conflicting;
@@ -467,7 +467,7 @@ public final class Replica {
     private @Nullable Failure checkProposal(PeerRequest.Accept accept) {
         Version ballot = accept.cell().version();
         if (accept.links().isEmpty() || !accept.links().getFirst().version().equals(ballot)) {
-            return new Failure.BadRequest("the lineage of a proposal must start with its cell");
+            return new Failure.BadRequest("the ancestry of a proposal must start with its cell");
         }
         return checkClockDrift(accept.next() != null && accept.next().isAfter(ballot) ? accept.next() : ballot);
     }
@@ -556,7 +556,7 @@ public final class Replica {
      * @param mayBeUnsettled whether an atomic operation may have missed the write
      */
     private @Nullable PeerReply replyFromHistory(PeerRequest.Write write, long epoch, boolean mayBeUnsettled) {
-        Origin origin = write.origin();
+        IdempotencyKey origin = write.origin();
         if (origin == null) {
             return null;
         }
@@ -575,18 +575,18 @@ public final class Replica {
      * Returns whether a clear arrived after the write started. If so, the write counts as applied and immediately
      * cleared.
      */
-    private boolean wasCleared(PeerRequest.Write write, Origin origin) {
-        if (ClearMark.isKey(write.key())) {
+    private boolean wasCleared(PeerRequest.Write write, IdempotencyKey origin) {
+        if (RangeTombstone.isKey(write.key())) {
             return false;
         }
-        return recentWrites.statusOf(clearMarkOf(write.key()), write.cell().version(), origin)
+        return recentWrites.statusOf(rangeTombstoneOf(write.key()), write.cell().version(), origin)
                 instanceof RecentWrites.WriteStatus.Acknowledged;
     }
 
-    private Key clearMarkOf(Key key) {
+    private Key rangeTombstoneOf(Key key) {
         Ring currentRing = ring.current();
         int first = currentRing.firstSlot(currentRing.partitionOf(key.slot()));
-        return ClearMark.key(key.cache(), first, first + currentRing.slotsPerPartition() - 1);
+        return RangeTombstone.key(key.cache(), first, first + currentRing.slotsPerPartition() - 1);
     }
 
     private PeerReply hintReply(long id, long epoch, boolean isStored) {

@@ -4,12 +4,12 @@ import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.message.TransactionMessage.Join;
 import io.murmur.model.CacheSettings;
-import io.murmur.model.CompanionCache;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.ReservedKey;
 import io.murmur.model.Slots;
+import io.murmur.model.SystemCache;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Failure;
@@ -39,12 +39,12 @@ final class CrossSlotCoordinator {
     private static final int LANES = 32;
 
     /** The cache of the decisions. It is never cleared, evicted or dropped, and has as many replicas as any cache. */
-    private static final String DECISION_CACHE = CompanionCache.of(Caches.FUNCTIONS);
+    private static final String DECISION_CACHE = SystemCache.of(Caches.FUNCTIONS);
 
     private final CallContext context;
     private final HostSelector hosts;
     private final LockResolver locks;
-    private final Map<Level, List<Lane>> lanesByLevel = new HashMap<>();
+    private final Map<Consistency, List<Lane>> lanesByLevel = new HashMap<>();
     private final RecentSet<Integer> stalledPartitions;
     private final RecentSet<Key> hotKeys;
     private int nextLane;
@@ -82,7 +82,7 @@ final class CrossSlotCoordinator {
     }
 
     /** Queues a request that is in no lane and not in doubt. */
-    void submit(TransactionCall<?> call, Level level) {
+    void submit(TransactionCall<?> call, Consistency level) {
         Failure rejection = rejection(call.keys());
         if (rejection != null) {
             call.fail(rejection);
@@ -98,14 +98,14 @@ final class CrossSlotCoordinator {
     }
 
     /** Queues a request once a majority has responded for each of these keys. */
-    void submitAfterProbing(Collection<Key> keys, TransactionCall<?> call, Level level) {
+    void submitAfterProbing(Collection<Key> keys, TransactionCall<?> call, Consistency level) {
         if (keys.isEmpty()) {
             laneFor(call.keys(), level).add(call);
             return;
         }
         int[] outstanding = {keys.size()};
         for (Key key : keys) {
-            locks.change(key, level, call.deadlineNanos(), CrossSlotSteps.Await.MAJORITY, outcome -> {
+            locks.update(key, level, call.deadlineNanos(), CrossSlotSteps.Await.MAJORITY, outcome -> {
                 if (outcome instanceof CasOutcome.Failed<LockResult> failed) {
                     suspect(key);
                     call.fail(failed.failure());
@@ -116,7 +116,7 @@ final class CrossSlotCoordinator {
         }
     }
 
-    void host(NodeId guest, Join join, Level level) {
+    void host(NodeId guest, Join join, Consistency level) {
         if (rejection(join.keys()) == null) {
             laneFor(join.keys(), level).add(guest, join);
         }
@@ -128,7 +128,7 @@ final class CrossSlotCoordinator {
     }
 
     /** Returns whether the partition of a key has recently stalled, or has no live majority. */
-    boolean isSuspect(Key key, Level level) {
+    boolean isSuspect(Key key, Consistency level) {
         CacheSettings cache = context.settings().caches().get(key.cache());
         if (cache == null || stalledPartitions.contains(partitionOf(key))) {
             return true;
@@ -141,7 +141,7 @@ final class CrossSlotCoordinator {
         return context.environment().ring().current().partitionOf(key.slot());
     }
 
-    private Lane laneFor(List<Key> keys, Level level) {
+    private Lane laneFor(List<Key> keys, Consistency level) {
         List<Lane> lanes = lanesByLevel.computeIfAbsent(
                 level,
                 ignored -> IntStream.range(0, LANES)
@@ -179,8 +179,8 @@ final class CrossSlotCoordinator {
         return selected;
     }
 
-    private Lane newLane(Level level, int index) {
-        String name = (level.equals(Level.LOCAL_SERIAL) ? "local lane of " : "lane of ")
+    private Lane newLane(Consistency level, int index) {
+        String name = (level.equals(Consistency.LOCAL_SERIAL) ? "local lane of " : "lane of ")
                 + context.environment().self();
         Key key = ReservedKey.of(DECISION_CACHE, index * (Slots.COUNT / LANES), name);
         DecisionRecord record = new DecisionRecord(context, locks, key, level, true);

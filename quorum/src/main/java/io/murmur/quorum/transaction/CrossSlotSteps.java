@@ -1,6 +1,6 @@
 package io.murmur.quorum.transaction;
 
-import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Version;
 import io.murmur.quorum.paxos.TransactionLock;
@@ -21,7 +21,7 @@ public final class CrossSlotSteps {
     private CrossSlotSteps() {}
 
     /** A step that receives tombstones too. */
-    public interface KeyStep extends TransactionStep<LockResult>, ChangeFunction.OfCell<LockResult> {}
+    public interface KeyStep extends TransactionStep<LockResult>, UpdateFunction.OfCell<LockResult> {}
 
     /**
      * Reads a key without locking it.
@@ -40,12 +40,13 @@ public final class CrossSlotSteps {
         }
 
         @Override
-        public Step<LockResult> applyToCell(Cell cell, long wallMillis) {
+        public Update<LockResult> applyToCell(Cell cell, long wallMillis) {
             TransactionLock lock = TransactionLock.of(cell);
             if (lock != null) {
-                return new Step.Keep<>(new LockResult.Conflict(lock));
+                return new Update.Keep<>(new LockResult.Conflict(lock));
             }
-            return new Step.Keep<>(matches(cell, expected) ? new LockResult.Acquired(cell) : new LockResult.Changed());
+            return new Update.Keep<>(
+                    matches(cell, expected) ? new LockResult.Acquired(cell) : new LockResult.Changed());
         }
     }
 
@@ -81,20 +82,20 @@ public final class CrossSlotSteps {
         }
 
         @Override
-        public Step<LockResult> applyToCell(Cell cell, long wallMillis) {
+        public Update<LockResult> applyToCell(Cell cell, long wallMillis) {
             return matches(cell, expected) || TransactionLock.of(cell) != null
                     ? TransactionSteps.acquire(cell, wallMillis, transactionId, region, crossSlot)
-                    : new Step.Keep<>(new LockResult.Changed());
+                    : new Update.Keep<>(new LockResult.Changed());
         }
     }
 
     /** Checks that a lock is still held. A plain write or a clear may have removed it. */
     public record CheckLock(Version transactionId) implements KeyStep {
         @Override
-        public Step<LockResult> applyToCell(Cell cell, long wallMillis) {
+        public Update<LockResult> applyToCell(Cell cell, long wallMillis) {
             TransactionLock lock = TransactionLock.of(cell);
             boolean isHeld = lock != null && lock.transactionId().equals(transactionId);
-            return new Step.Keep<>(isHeld ? new LockResult.Acquired(cell) : new LockResult.Changed());
+            return new Update.Keep<>(isHeld ? new LockResult.Acquired(cell) : new LockResult.Changed());
         }
     }
 
@@ -114,8 +115,8 @@ public final class CrossSlotSteps {
         }
 
         @Override
-        public Step<LockResult> applyToCell(Cell cell, long wallMillis) {
-            return new Step.Keep<>(new LockResult.Acquired(cell));
+        public Update<LockResult> applyToCell(Cell cell, long wallMillis) {
+            return new Update.Keep<>(new LockResult.Acquired(cell));
         }
     }
 

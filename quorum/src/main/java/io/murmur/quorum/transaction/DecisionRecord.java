@@ -1,11 +1,11 @@
 package io.murmur.quorum.transaction;
 
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.TransactionMessage.Verdict;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
@@ -29,7 +29,7 @@ final class DecisionRecord {
     private final LockResolver locks;
     private final TransactionHost host;
     private final Key key;
-    private final Level level;
+    private final Consistency level;
     private final boolean isCrossSlot;
 
     /** The encoded last decision, or null if none exists. */
@@ -38,7 +38,7 @@ final class DecisionRecord {
     private Version lastId = Version.ZERO;
     private boolean isFinished;
 
-    DecisionRecord(CallContext context, LockResolver locks, Key key, Level level, boolean isCrossSlot) {
+    DecisionRecord(CallContext context, LockResolver locks, Key key, Consistency level, boolean isCrossSlot) {
         this.context = context;
         this.locks = locks;
         this.host = new TransactionHost(context, key);
@@ -55,7 +55,7 @@ final class DecisionRecord {
         return isCrossSlot;
     }
 
-    Level level() {
+    Consistency level() {
         return level;
     }
 
@@ -67,7 +67,7 @@ final class DecisionRecord {
     /** Returns the {@linkplain TransactionLock#region region} for locks. */
     @Nullable
     String region() {
-        return level.equals(Level.LOCAL_SERIAL) ? context.plans().localRegion() : null;
+        return level.equals(Consistency.LOCAL_SERIAL) ? context.plans().localRegion() : null;
     }
 
     /** Returns whether the cached decision is believed to be current, and all its keys have been released. */
@@ -104,9 +104,9 @@ final class DecisionRecord {
 
     /** Reads the last decision and releases its keys. Reports the failure, or null on success. */
     void recover(long deadlineNanos, Consumer<@Nullable Failure> callback) {
-        ChangeFunction<Optional<Cell.Live>> read =
-                (current, wallMillis) -> new ChangeFunction.Step.Keep<>(Optional.ofNullable(current));
-        locks.change(key, level, deadlineNanos, read, outcome -> {
+        UpdateFunction<Optional<Cell.Live>> read =
+                (current, wallMillis) -> new UpdateFunction.Update.Keep<>(Optional.ofNullable(current));
+        locks.update(key, level, deadlineNanos, read, outcome -> {
             switch (outcome) {
                 case CasOutcome.Done<Optional<Cell.Live>> done -> {
                     Cell.Live held = done.result().orElse(null);
@@ -176,7 +176,7 @@ final class DecisionRecord {
         Version id = decision.transactionId();
         byte[] value = decision.value();
         isFinished = false;
-        locks.change(key, level, deadlineNanos, new TransactionSteps.Decide(id, last, value), outcome -> {
+        locks.update(key, level, deadlineNanos, new TransactionSteps.Decide(id, last, value), outcome -> {
             switch (outcome) {
                 case CasOutcome.Done<Boolean> done
                 when done.result() -> {

@@ -1,8 +1,8 @@
 package io.murmur.quorum.transaction;
 
 import io.murmur.model.CacheSettings;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.quorum.call.CallContext;
@@ -34,7 +34,7 @@ final class HostSelector {
 
     /** Returns the host for keys of one cache and slot, or null if this node must run the transaction itself. */
     @Nullable
-    NodeId select(List<Key> keys, Level level) {
+    NodeId select(List<Key> keys, Consistency level) {
         CacheSettings cache = context.settings().caches().get(keys.getFirst().cache());
         if (cache == null || keys.stream().anyMatch(key -> context.rejection(key, cache) != null)) {
             return null;

@@ -5,8 +5,8 @@ import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.message.TransactionMessage.Join;
 import io.murmur.cluster.message.TransactionMessage.Verdict;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
@@ -78,7 +78,7 @@ final class Lane {
     private final DecisionRecord record;
     private final TransactionHost host;
     private final Contention contention;
-    private final Level level;
+    private final Consistency level;
     private final Deque<TransactionCall<?>> waiting = new ArrayDeque<>();
 
     /** The keys of the current or last transaction, and of the waiting requests and guests. */
@@ -531,7 +531,7 @@ final class Lane {
             private void send(Key key) {
                 CrossSlotSteps.KeyStep step = steps.apply(key);
                 inFlight.add(key);
-                locks.change(key, level, deadlineNanos, step, outcome -> {
+                locks.update(key, level, deadlineNanos, step, outcome -> {
                     inFlight.remove(key);
                     idlePolls = 0;
                     onOutcome(key, step, outcome);
@@ -554,7 +554,7 @@ final class Lane {
 
             private void probe(Key key) {
                 if (unresponsive.add(key)) {
-                    locks.change(
+                    locks.update(
                             key,
                             level,
                             deadlineNanos,

@@ -1,10 +1,10 @@
 package io.murmur.quorum.transaction;
 
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
@@ -42,13 +42,13 @@ final class LockResolver {
     /** A lock that is blocking an operation. */
     private static final class BlockingLock {
         private final Version transactionId;
-        private final Level level;
+        private final Consistency level;
         private final long sinceNanos;
         private long nextPollNanos;
         private boolean isPolling;
         private @Nullable Version finished;
 
-        private BlockingLock(Version transactionId, Level level, long sinceNanos) {
+        private BlockingLock(Version transactionId, Consistency level, long sinceNanos) {
             this.level = level;
             this.transactionId = transactionId;
             this.sinceNanos = sinceNanos;
@@ -69,13 +69,13 @@ final class LockResolver {
         this.router = router;
     }
 
-    <R> void change(
-            Key key, Level level, long deadlineNanos, ChangeFunction<R> step, Consumer<CasOutcome<R>> callback) {
-        router.get().change(key, level, deadlineNanos, step, callback);
+    <R> void update(
+            Key key, Consistency level, long deadlineNanos, UpdateFunction<R> step, Consumer<CasOutcome<R>> callback) {
+        router.get().update(key, level, deadlineNanos, step, callback);
     }
 
     /** Releases locks in the background, restoring the previous values. */
-    void restore(Collection<Key> keys, Level level, Version transactionId) {
+    void restore(Collection<Key> keys, Consistency level, Version transactionId) {
         keys.forEach(
                 key -> release(key, level, new TransactionSteps.Release(transactionId, null, null), ignored -> {}));
     }
@@ -87,12 +87,12 @@ final class LockResolver {
      */
     void fence(
             Key decisionKey,
-            Level level,
+            Consistency level,
             Version transactionId,
             @Nullable Version finished,
             Consumer<Map<NodeId, Version>> callback) {
         TransactionSteps.Resolve resolve = new TransactionSteps.Resolve(transactionId, true, finished);
-        change(decisionKey, level, context.now() + TransactionCall.TIMEOUT_NANOS, resolve, outcome -> {
+        update(decisionKey, level, context.now() + TransactionCall.TIMEOUT_NANOS, resolve, outcome -> {
             switch (outcome instanceof CasOutcome.Done<Status> done ? done.result() : new Status.Pending()) {
                 case Status.Pending ignored -> callback.accept(Map.of());
                 case Status.Decided decided ->
@@ -120,7 +120,7 @@ final class LockResolver {
      * Replaces the remaining locks of a committed transaction with its new values, and reports whether all locks were
      * released.
      */
-    void finish(TransactionDecision decision, Level level, Consumer<Boolean> callback) {
+    void finish(TransactionDecision decision, Consistency level, Consumer<Boolean> callback) {
         int[] outstanding = {decision.newValues().size()};
         boolean[] isFinished = {true};
         if (outstanding[0] == 0) {
@@ -141,13 +141,17 @@ final class LockResolver {
     }
 
     /** Releases a lock, and reports whether the release is confirmed. */
-    private void release(Key key, Level level, TransactionSteps.Release release, Consumer<Boolean> callback) {
+    private void release(Key key, Consistency level, TransactionSteps.Release release, Consumer<Boolean> callback) {
         release(key, level, release, context.now() + TransactionCall.TIMEOUT_NANOS, callback);
     }
 
     private void release(
-            Key key, Level level, TransactionSteps.Release release, long deadlineNanos, Consumer<Boolean> callback) {
-        change(key, level, deadlineNanos, release, outcome -> {
+            Key key,
+            Consistency level,
+            TransactionSteps.Release release,
+            long deadlineNanos,
+            Consumer<Boolean> callback) {
+        update(key, level, deadlineNanos, release, outcome -> {
             boolean isUnknown = outcome instanceof CasOutcome.Failed<Boolean> failed
                     && failed.failure().effect() == Failure.Effect.UNKNOWN;
             if (isUnknown && !hasPassed(deadlineNanos)) {
@@ -187,7 +191,7 @@ final class LockResolver {
         boolean isOverdue = hasPassed(overdueNanos);
         blocking.nextPollNanos = context.now()
                 + (isOverdue ? POLL_INTERVAL_NANOS : Math.min(POLL_INTERVAL_NANOS, overdueNanos - context.now()));
-        change(
+        update(
                 TransactionDecision.keyOf(key, lock),
                 blocking.level,
                 context.now() + TransactionCall.TIMEOUT_NANOS,

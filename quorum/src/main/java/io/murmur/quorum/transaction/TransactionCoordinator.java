@@ -5,8 +5,8 @@ import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.message.TransactionMessage.Join;
 import io.murmur.cluster.message.TransactionMessage.Verdict;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
@@ -76,14 +76,14 @@ public final class TransactionCoordinator {
 
     /** This coordinator's request queue and last decision for one cache, slot and level. */
     private final class SlotState {
-        private final Level level;
+        private final Consistency level;
         private final Deque<TransactionCall<?>> waiting = new ArrayDeque<>();
         private final DecisionRecord record;
         private final TransactionHost host;
         private final Contention contention;
         private boolean isBusy;
 
-        private SlotState(Key key, Level level) {
+        private SlotState(Key key, Consistency level) {
             this.level = level;
             this.record = new DecisionRecord(context, locks, key, level, false);
             this.host = record.host();
@@ -116,9 +116,9 @@ public final class TransactionCoordinator {
      * @param keys sorted, distinct keys; of one cache and slot before cluster version 3
      * @param level SERIAL or LOCAL_SERIAL
      */
-    public <R> void change(
+    public <R> void transact(
             List<Key> keys,
-            Level level,
+            Consistency level,
             long sinceNanos,
             long deadlineNanos,
             TransactionFunction<R> change,
@@ -129,7 +129,7 @@ public final class TransactionCoordinator {
         if (!areInOneSlot(keys)) {
             long timeoutNanos = Math.min(
                     deadlineNanos - sinceNanos, TransactionCall.TIMEOUT_NANOS + keys.size() * TIMEOUT_NANOS_PER_KEY);
-            router.get().changeAcrossSlots(keys, level, sinceNanos + timeoutNanos, change, callback);
+            router.get().transactAcrossSlots(keys, level, sinceNanos + timeoutNanos, change, callback);
             return;
         }
         SlotState slotState = slotState(keys.getFirst(), level);
@@ -147,14 +147,14 @@ public final class TransactionCoordinator {
                 sinceNanos + timeoutNanos,
                 change,
                 callback,
-                () -> router.get().changeAcrossSlots(keys, level, sinceNanos + timeoutNanos, change, callback)));
+                () -> router.get().transactAcrossSlots(keys, level, sinceNanos + timeoutNanos, change, callback)));
         startIfIdle(slotState);
     }
 
-    /** Serves {@link TransactionRouter#changeAcrossSlots}. Only one shard of a node may receive these requests. */
-    public <R> void changeAcrossSlots(
+    /** Serves {@link TransactionRouter#transactAcrossSlots}. Only one shard of a node may receive these requests. */
+    public <R> void transactAcrossSlots(
             List<Key> keys,
-            Level level,
+            Consistency level,
             long deadlineNanos,
             TransactionFunction<R> change,
             Consumer<CasOutcome<R>> callback) {
@@ -164,7 +164,7 @@ public final class TransactionCoordinator {
     /** Queues another coordinator as a guest of this node's transactions. Ignores a request with invalid keys. */
     public void host(NodeId guest, Join join) {
         List<Key> keys = join.keys();
-        Level level = join.isLocal() ? Level.LOCAL_SERIAL : Level.SERIAL;
+        Consistency level = join.isLocal() ? Consistency.LOCAL_SERIAL : Consistency.SERIAL;
         if (!areSorted(keys)) {
             return;
         }
@@ -193,14 +193,14 @@ public final class TransactionCoordinator {
                 && keys.getFirst().cache().equals(keys.getLast().cache());
     }
 
-    private SlotState slotState(Key key, Level level) {
+    private SlotState slotState(Key key, Consistency level) {
         return slotStates.computeIfAbsent(
                 decisionKey(key, context.environment().self(), level),
                 decisionKey -> new SlotState(decisionKey, level));
     }
 
-    private static Key decisionKey(Key key, NodeId coordinator, Level level) {
-        return TransactionDecision.key(key.cache(), key.slot(), coordinator, level.equals(Level.LOCAL_SERIAL));
+    private static Key decisionKey(Key key, NodeId coordinator, Consistency level) {
+        return TransactionDecision.key(key.cache(), key.slot(), coordinator, level.equals(Consistency.LOCAL_SERIAL));
     }
 
     private void startIfIdle(SlotState slotState) {
@@ -345,7 +345,7 @@ public final class TransactionCoordinator {
             isHeldByAnother = false;
             String region = slotState.record.region();
             for (Key key : keys.subList(from, to)) {
-                locks.change(
+                locks.update(
                         key,
                         slotState.level,
                         deadlineNanos,
@@ -440,7 +440,7 @@ public final class TransactionCoordinator {
                 return;
             }
             for (Key key : keys.subList(0, count)) {
-                locks.change(
+                locks.update(
                         key, slotState.level, deadlineNanos, new TransactionSteps.Validate(transactionId), outcome -> {
                             mustRestart |= !(outcome instanceof CasOutcome.Done<Boolean> done && done.result());
                             if (--outstanding > 0) {

@@ -8,8 +8,8 @@ import io.murmur.cluster.message.TransactionMessage.Offer;
 import io.murmur.cluster.message.TransactionMessage.Outcome;
 import io.murmur.cluster.message.TransactionMessage.Verdict;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.protocol.Message;
@@ -115,11 +115,11 @@ final class TransactionGuest {
                         <= MAX_BYTES;
     }
 
-    void join(List<Key> keys, Level level, boolean isCrossSlot, long deadlineNanos) {
+    void join(List<Key> keys, Consistency level, boolean isCrossSlot, long deadlineNanos) {
         context.requestStarted();
         context.calls().register(id, this::onReply);
         timer = context.timers().after(LIVENESS_POLL_INTERVAL, this::checkHost);
-        send(new Join(id, epoch(), deadlineNanos, keys, level.equals(Level.LOCAL_SERIAL), isCrossSlot));
+        send(new Join(id, epoch(), deadlineNanos, keys, level.equals(Consistency.LOCAL_SERIAL), isCrossSlot));
     }
 
     private void onReply(NodeId from, Message.Reply reply) {

@@ -1,10 +1,10 @@
 package io.murmur.quorum.transaction;
 
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -15,12 +15,13 @@ import java.util.function.Consumer;
 public interface TransactionRouter {
 
     /** Runs an atomic operation on the shard of {@code key}. */
-    <R> void change(Key key, Level level, long deadlineNanos, ChangeFunction<R> step, Consumer<CasOutcome<R>> callback);
+    <R> void update(
+            Key key, Consistency level, long deadlineNanos, UpdateFunction<R> step, Consumer<CasOutcome<R>> callback);
 
     /** Passes a request to the shard that coordinates all cross-slot transactions of the node. */
-    <R> void changeAcrossSlots(
+    <R> void transactAcrossSlots(
             List<Key> keys,
-            Level level,
+            Consistency level,
             long deadlineNanos,
             TransactionFunction<R> change,
             Consumer<CasOutcome<R>> callback);

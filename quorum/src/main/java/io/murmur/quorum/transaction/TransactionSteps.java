@@ -1,7 +1,7 @@
 package io.murmur.quorum.transaction;
 
-import io.murmur.cluster.atomic.ChangeFunction;
-import io.murmur.cluster.atomic.ChangeFunction.Step;
+import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
@@ -44,7 +44,7 @@ public final class TransactionSteps {
      * @param waitsForLock whether to wait while another single-slot transaction holds the lock
      */
     record Acquire(Version transactionId, @Nullable String region, boolean waitsForLock)
-            implements TransactionStep<LockResult>, ChangeFunction.OfCell<LockResult> {
+            implements TransactionStep<LockResult>, UpdateFunction.OfCell<LockResult> {
 
         @Override
         public boolean isRewrite() {
@@ -69,13 +69,13 @@ public final class TransactionSteps {
         }
 
         @Override
-        public Step<LockResult> applyToCell(Cell cell, long wallMillis) {
+        public Update<LockResult> applyToCell(Cell cell, long wallMillis) {
             return acquire(cell, wallMillis, transactionId, region, null);
         }
     }
 
     /** Locks a cell unless it is locked already or too large. */
-    static Step<LockResult> acquire(
+    static Update<LockResult> acquire(
             Cell cell,
             long wallMillis,
             Version transactionId,
@@ -86,21 +86,21 @@ public final class TransactionSteps {
         if (lock != null) {
             boolean isOwn = lock.transactionId().equals(transactionId);
             Cell previous = lock.previous() == null ? new Cell.Tombstone(cell.lastChange()) : lock.previous();
-            return new Step.Keep<>(isOwn ? new LockResult.Acquired(previous) : new LockResult.Conflict(lock));
+            return new Update.Keep<>(isOwn ? new LockResult.Acquired(previous) : new LockResult.Conflict(lock));
         }
         TransactionLock own = new TransactionLock(transactionId, current, region, crossSlot);
         if (current != null && current.value().length > Limits.VALUE_CEILING_BYTES - own.maxOverheadBytes()) {
-            return new Step.Keep<>(new LockResult.TooLarge());
+            return new Update.Keep<>(new LockResult.TooLarge());
         }
-        return new Step.Put<>(own.value(), Cell.NEVER, new LockResult.Acquired(cell));
+        return new Update.Put<>(own.value(), Cell.NEVER, new LockResult.Acquired(cell));
     }
 
     /** Checks whether a lock is still held. A plain write may have overwritten it. */
     record Validate(Version transactionId) implements TransactionStep<Boolean> {
         @Override
-        public Step<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
+        public Update<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
             TransactionLock lock = TransactionLock.of(current);
-            return new Step.Keep<>(lock != null && lock.transactionId().equals(transactionId));
+            return new Update.Keep<>(lock != null && lock.transactionId().equals(transactionId));
         }
     }
 
@@ -119,15 +119,15 @@ public final class TransactionSteps {
         }
 
         @Override
-        public Step<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
+        public Update<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
             TransactionLock lock = TransactionLock.of(current);
             if (lock == null || !lock.transactionId().equals(transactionId)) {
-                return new Step.Keep<>(false);
+                return new Update.Keep<>(false);
             }
             Cell.Live state = decision == null ? lock.previous() : next;
             return state == null
-                    ? new Step.Remove<>(true)
-                    : new Step.Put<>(state.value(), state.expiresAtMillis(), true);
+                    ? new Update.Remove<>(true)
+                    : new Update.Put<>(state.value(), state.expiresAtMillis(), true);
         }
     }
 
@@ -139,12 +139,14 @@ public final class TransactionSteps {
     record Decide(Version transactionId, byte @Nullable [] expected, byte[] decision)
             implements TransactionStep<Boolean> {
         @Override
-        public Step<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
+        public Update<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
             byte[] held = current == null ? null : current.value();
             if (Arrays.equals(held, decision)) {
-                return new Step.Keep<>(true);
+                return new Update.Keep<>(true);
             }
-            return Arrays.equals(held, expected) ? new Step.Put<>(decision, Cell.NEVER, true) : new Step.Keep<>(false);
+            return Arrays.equals(held, expected)
+                    ? new Update.Put<>(decision, Cell.NEVER, true)
+                    : new Update.Keep<>(false);
         }
     }
 
@@ -181,26 +183,26 @@ public final class TransactionSteps {
         }
 
         @Override
-        public Step<Status> apply(Cell.@Nullable Live current, long wallMillis) {
+        public Update<Status> apply(Cell.@Nullable Live current, long wallMillis) {
             TransactionDecision last = TransactionDecision.of(current);
             if (last != null && last.transactionId().equals(transactionId)) {
-                return new Step.Keep<>(new Status.Decided(last));
+                return new Update.Keep<>(new Status.Decided(last));
             }
             if (last != null && last.transactionId().isAfter(transactionId)) {
                 // A coordinator starts its next transaction only after releasing all keys of the previous decision.
-                return new Step.Keep<>(new Status.Obsolete(last));
+                return new Update.Keep<>(new Status.Obsolete(last));
             }
             if (!isOverdue) {
-                return new Step.Keep<>(new Status.Pending());
+                return new Update.Keep<>(new Status.Pending());
             }
             if (last != null
                     && !last.newValues().isEmpty()
                     && !last.transactionId().equals(finished)) {
-                return new Step.Keep<>(new Status.AwaitingPrevious(last));
+                return new Update.Keep<>(new Status.AwaitingPrevious(last));
             }
             TransactionDecision aborted =
                     new TransactionDecision(transactionId, Map.of(), last == null ? Map.of() : last.receipts());
-            return new Step.Put<>(aborted.value(), Cell.NEVER, new Status.Decided(aborted));
+            return new Update.Put<>(aborted.value(), Cell.NEVER, new Status.Decided(aborted));
         }
     }
 }

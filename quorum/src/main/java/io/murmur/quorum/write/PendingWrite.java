@@ -4,16 +4,16 @@ import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
-import io.murmur.model.ClearMark;
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
-import io.murmur.protocol.Origin;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Trace.Action;
 import io.murmur.protocol.Trace.Reason;
 import io.murmur.quorum.call.CallContext;
@@ -97,7 +97,7 @@ final class PendingWrite implements PendingOperation {
 
     private final CallContext context;
     private final TraceRecorder trace;
-    private final Origin origin;
+    private final IdempotencyKey origin;
     private final boolean isSloppy;
     private final WriteCall call;
 
@@ -117,14 +117,14 @@ final class PendingWrite implements PendingOperation {
             CallContext context,
             TraceRecorder trace,
             WriteCall call,
-            Origin origin,
+            IdempotencyKey origin,
             ReplicaPlan plan,
             boolean isSloppy) {
         this.context = context;
         this.trace = trace;
         this.call = call;
         this.origin = origin;
-        this.isSloppy = isSloppy && !trace.level().equals(Level.ANY);
+        this.isSloppy = isSloppy && !trace.level().equals(Consistency.ANY);
         this.round = new WriteRound(plan, call.content().of(origin.version()));
     }
 
@@ -150,7 +150,7 @@ final class PendingWrite implements PendingOperation {
 
     /** Returns whether one durable hint satisfies the level. */
     private boolean doHintsCount() {
-        return trace.level().equals(Level.ANY);
+        return trace.level().equals(Consistency.ANY);
     }
 
     void start() {
@@ -167,7 +167,7 @@ final class PendingWrite implements PendingOperation {
         long remainingNanos = trace.deadlineNanos() - now;
         // A delayed write gets a fresh version, which would overwrite anything its client wrote after timing out.
         boolean isTooDelayed = !isRetryable()
-                && !ClearMark.isKey(trace.key())
+                && !RangeTombstone.isKey(trace.key())
                 && now - trace.startedNanos() > CallTimes.MAX_START_DELAY_NANOS;
         if (remainingNanos <= 0 || isTooDelayed) {
             end(new Failed(new Failure.Timeout(0, round.responses.required(), Effect.NONE)));
@@ -293,7 +293,7 @@ final class PendingWrite implements PendingOperation {
      * elsewhere. Clients wait longer for a clear.
      */
     private long restampWindowNanos() {
-        if (ClearMark.isKey(trace.key())) {
+        if (RangeTombstone.isKey(trace.key())) {
             return Math.min(MAX_CLEAR_NANOS, (trace.deadlineNanos() - trace.startedNanos()) / CLEAR_RESTAMP_DIVISOR);
         }
         return isRetryable() ? CallTimes.MIN_CLIENT_RETRY_NANOS : UNVERSIONED_RETRY_NANOS;

@@ -1,6 +1,6 @@
 package io.murmur.quorum.write;
 
-import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.TagRecord;
@@ -25,12 +25,12 @@ record SerialWrite(QuorumCounters counters, TraceRecorder trace, Version default
      * Returns a function that writes the cell's value, or deletes the key for a tombstone. The cell's version is
      * ignored.
      */
-    static ChangeFunction<Boolean> of(Key key, Cell cell) {
+    static UpdateFunction<Boolean> of(Key key, Cell cell) {
         // Client-side caches must be notified of an invalidated tag even if its record has been evicted.
         return new BlindWrite(cell, TagRecord.isKey(key));
     }
 
-    private record BlindWrite(Cell cell, boolean isAlwaysChange) implements ChangeFunction<Boolean> {
+    private record BlindWrite(Cell cell, boolean isAlwaysChange) implements UpdateFunction<Boolean> {
 
         @Override
         public boolean isDeletion() {
@@ -43,10 +43,10 @@ record SerialWrite(QuorumCounters counters, TraceRecorder trace, Version default
         }
 
         @Override
-        public Step<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
+        public Update<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
             return switch (cell) {
-                case Cell.Live live -> new Step.Put<>(live.value(), live.expiresAtMillis(), true);
-                case Cell.Tombstone ignored -> new Step.Remove<>(true, isAlwaysChange);
+                case Cell.Live live -> new Update.Put<>(live.value(), live.expiresAtMillis(), true);
+                case Cell.Tombstone ignored -> new Update.Remove<>(true, isAlwaysChange);
             };
         }
 

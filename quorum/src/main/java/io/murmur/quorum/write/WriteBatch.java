@@ -9,8 +9,8 @@ import io.murmur.cluster.message.WritesStored;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.ClientReply.Written;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
-import io.murmur.protocol.Origin;
 import io.murmur.quorum.call.BatchMasks;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.LateAcknowledgements;
@@ -57,13 +57,13 @@ final class WriteBatch implements PeerCalls.ReplyHandler {
 
     private static final class Write {
         final WriteCall call;
-        final Origin origin;
+        final IdempotencyKey origin;
         final PeerRequest.Write request;
 
         /** The replicas that have acknowledged, as a bit mask of indexes in the write's plan. */
         int holders;
 
-        Write(long id, WriteCall call, Origin origin) {
+        Write(long id, WriteCall call, IdempotencyKey origin) {
             this.call = call;
             this.origin = origin;
             this.request = new PeerRequest.Write(

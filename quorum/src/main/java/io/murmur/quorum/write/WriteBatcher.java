@@ -1,8 +1,8 @@
 package io.murmur.quorum.write;
 
-import io.murmur.model.ClearMark;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
+import io.murmur.model.RangeTombstone;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.replica.Replica;
@@ -39,8 +39,8 @@ final class WriteBatcher {
     boolean tryAdd(WriteCall call) {
         ReplicaPlan plan = call.plan();
         if (call.bytes() > MAX_WRITE_BYTES
-                || call.level().equals(Level.ANY)
-                || ClearMark.isKey(call.key())
+                || call.level().equals(Consistency.ANY)
+                || RangeTombstone.isKey(call.key())
                 || context.plans().alive(plan) != plan.all()
                 || !plan.rule(call.level()).isMetBy(plan.all(), plan)) {
             return false;

@@ -1,11 +1,11 @@
 package io.murmur.quorum.write;
 
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.HybridClock;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.Version;
-import io.murmur.protocol.Origin;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Trace;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.TraceRecorder;
@@ -22,12 +22,12 @@ import org.jspecify.annotations.Nullable;
 record WriteCall(
         Trace.Kind kind,
         Key key,
-        Level level,
+        Consistency level,
         ReplicaPlan plan,
         long startedNanos,
         long deadlineNanos,
         Content content,
-        @Nullable Origin clientOrigin,
+        @Nullable IdempotencyKey clientOrigin,
         Caller caller) {
 
     /**
@@ -53,8 +53,8 @@ record WriteCall(
     }
 
     /** Returns the identity that the client assigned to this write, or creates one with a new version. */
-    Origin origin(HybridClock clock) {
-        return clientOrigin == null ? new Origin(clock.stamp(), startedNanos, false) : clientOrigin;
+    IdempotencyKey origin(HybridClock clock) {
+        return clientOrigin == null ? new IdempotencyKey(clock.stamp(), startedNanos, false) : clientOrigin;
     }
 
     /** Starts a trace, which counts the write as in flight. */

@@ -3,9 +3,9 @@ package io.murmur.quorum.write;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
-import io.murmur.model.ClearMark;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
 import io.murmur.model.TypedValue;
@@ -14,7 +14,7 @@ import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
-import io.murmur.protocol.Origin;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Trace;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.CallLimits;
@@ -76,9 +76,9 @@ public final class WriteCoordinator {
             byte[] value,
             List<TagGeneration> tags,
             long timeToLiveMillis,
-            @Nullable Level requestedLevel,
+            @Nullable Consistency requestedLevel,
             boolean sloppy,
-            @Nullable Origin clientOrigin,
+            @Nullable IdempotencyKey clientOrigin,
             Caller caller) {
         CacheSettings cache = context.settings().caches().get(key.cache());
         Failure rejection = context.rejection(key, cache);
@@ -139,7 +139,7 @@ public final class WriteCoordinator {
                 caller);
     }
 
-    /** Writes a clear mark to each partition that this shard coordinates. */
+    /** Writes a range tombstone to each partition that this shard coordinates. */
     public void clear(ClientRequest.Clear clear, long sinceNanos, Consumer<Result> callback) {
         CacheSettings cache = context.settings().caches().getIncludingClosed(clear.cache());
         if (cache == null) {
@@ -150,7 +150,7 @@ public final class WriteCoordinator {
         int[] partitions = IntStream.range(0, ring.partitions())
                 .filter(context.settings()::handlesPartition)
                 .toArray();
-        Level level = clear.level() == null ? cache.writeLevel() : clear.level();
+        Consistency level = clear.level() == null ? cache.writeLevel() : clear.level();
         ClearResult result = new ClearResult(partitions.length, callback);
         for (int partition : partitions) {
             int first = ring.firstSlot(partition);
@@ -158,11 +158,11 @@ public final class WriteCoordinator {
                     Trace.Kind.DELETE,
                     clear,
                     sinceNanos,
-                    ClearMark.key(cache.name(), first, first + ring.slotsPerPartition() - 1),
+                    RangeTombstone.key(cache.name(), first, first + ring.slotsPerPartition() - 1),
                     context.plans().plan(first, cache).majorityLevel(level),
                     false,
                     cache,
-                    ClearMark::cell,
+                    RangeTombstone::cell,
                     clear.origin(),
                     CLEAR_TIMEOUT_NANOS,
                     (part, trace) -> {
@@ -177,15 +177,15 @@ public final class WriteCoordinator {
             ClientRequest request,
             long sinceNanos,
             Key key,
-            @Nullable Level requestedLevel,
+            @Nullable Consistency requestedLevel,
             boolean sloppy,
             CacheSettings cache,
             WriteCall.Content content,
-            @Nullable Origin clientOrigin,
+            @Nullable IdempotencyKey clientOrigin,
             long timeoutNanos,
             Caller caller) {
         ReplicaPlan plan = context.plans().plan(key, cache.replicas());
-        Level level = requestedLevel == null ? cache.writeLevel() : requestedLevel;
+        Consistency level = requestedLevel == null ? cache.writeLevel() : requestedLevel;
         Failure rejection = level.isSerial() && sloppy
                 ? new Failure.BadRequest("level " + level + " cannot be combined with a sloppy quorum")
                 : plan.rejection(level);
@@ -215,7 +215,7 @@ public final class WriteCoordinator {
         if (level.isSerial() || (kind == Trace.Kind.DELETE && TagRecord.isKey(key))) {
             Cell cell = content.of(call.origin(context.hybridClock()).version());
             TraceRecorder trace = call.startTrace(context);
-            atomics.change(
+            atomics.update(
                     trace,
                     plan,
                     level,

@@ -5,7 +5,7 @@ import static io.murmur.quorum.ShardTestBench.THIRD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.message.PeerRequest.Write;
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.Layouts;
@@ -23,7 +23,7 @@ class RequestResendTest {
 
     @Test
     void resendsWriteWithSameVersion() {
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
         Write first = bench.lastTo(SECOND, Write.class);
         bench.sent.clear();
 
@@ -37,7 +37,7 @@ class RequestResendTest {
 
     @Test
     void resendsReadWithoutReply() {
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
         bench.advance(Duration.ofMillis(900));
         bench.sent.clear();
 
@@ -49,7 +49,7 @@ class RequestResendTest {
 
     @Test
     void writeSupersededAfterRestampWindowHasUnknownOutcome() {
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
         bench.advance(PAST_RESEND_DELAY);
         int sent = bench.sent.size();
 

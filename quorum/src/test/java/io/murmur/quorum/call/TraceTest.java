@@ -12,14 +12,14 @@ import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest.ReadDigest;
 import io.murmur.cluster.message.PeerRequest.Write;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.ring.Member;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.protocol.Trace;
-import io.murmur.protocol.Trace.Outcome;
+import io.murmur.protocol.Trace.RequestOutcome;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ShardTestBench;
 import java.time.Duration;
@@ -55,14 +55,16 @@ class TraceTest {
                 .map(step -> step.node().low() + " " + step.action()
                         + (step.target() == null ? "" : " for " + step.target().low())
                         + ", " + step.reason() + " " + step.attempt() + ", " + step.sentMicros() / 1000
-                        + (step.respondedMicros() == Trace.Step.NEVER ? "" : " to " + step.respondedMicros() / 1000)
+                        + (step.respondedMicros() == Trace.TracedCall.NEVER
+                                ? ""
+                                : " to " + step.respondedMicros() / 1000)
                         + ", " + step.response())
                 .toList();
     }
 
     @Test
     void recordsAckTimeOfEachReplica() {
-        bench.putTraced("value", Level.QUORUM, false);
+        bench.putTraced("value", Consistency.QUORUM, false);
         bench.advance(MILLI.multipliedBy(3));
         bench.acknowledge(SECOND);
 
@@ -80,17 +82,17 @@ class TraceTest {
                         KEY,
                         bench.ring.partitionOf(KEY.slot()),
                         SELF,
-                        Level.QUORUM,
+                        Consistency.QUORUM,
                         WALL_MILLIS,
                         3000,
-                        new Outcome.Done(2),
+                        new RequestOutcome.Done(2),
                         List.of(),
                         0));
     }
 
     @Test
     void omitsTraceUnlessRequested() {
-        bench.get(Level.ONE);
+        bench.get(Consistency.ONE);
 
         assertThat(bench.trace()).isNull();
     }
@@ -104,7 +106,7 @@ class TraceTest {
 
     @Test
     void recordsHedgedRequest() {
-        bench.getTraced(Level.QUORUM);
+        bench.getTraced(Consistency.QUORUM);
         bench.advance(Duration.ofMillis(50));
         bench.advance(MILLI);
         bench.respond(THIRD, null);
@@ -119,7 +121,7 @@ class TraceTest {
     @Test
     void recordsBlockingRepair() {
         bench.storage.held.put(KEY, live(WALL_MILLIS + 1, "newer"));
-        bench.getTraced(Level.QUORUM);
+        bench.getTraced(Consistency.QUORUM);
         bench.advance(MILLI);
         bench.respond(SECOND, live(WALL_MILLIS, "older"));
         bench.advance(MILLI);
@@ -139,7 +141,7 @@ class TraceTest {
     void recordsBackgroundRepair() {
         Cell.Live newer = live(WALL_MILLIS + 1, "newer");
         bench.storage.held.put(KEY, live(WALL_MILLIS, "older"));
-        bench.getTraced(Level.QUORUM);
+        bench.getTraced(Consistency.QUORUM);
         bench.respond(SECOND, newer);
         bench.advance(Duration.ofMillis(50));
         bench.respond(THIRD, newer);
@@ -149,7 +151,7 @@ class TraceTest {
 
     @Test
     void recordsRejectionAndReplacement() {
-        bench.getTraced(Level.QUORUM);
+        bench.getTraced(Consistency.QUORUM);
         bench.reject(SECOND, FULL);
         bench.respond(THIRD, null);
 
@@ -162,7 +164,7 @@ class TraceTest {
 
     @Test
     void recordsReplicaTimeout() {
-        bench.putTraced("value", Level.ALL, false);
+        bench.putTraced("value", Consistency.ALL, false);
         bench.acknowledge(THIRD);
         bench.advance(Duration.ofSeconds(2));
 
@@ -172,7 +174,7 @@ class TraceTest {
                         "2 WRITE, LEVEL 1, 0, TIMEOUT",
                         "3 WRITE, LEVEL 1, 0 to 0, HELD",
                         "1 WRITE, LEVEL 1, 0 to 0, HELD");
-        assertThat(trace.outcome()).isEqualTo(new Outcome.Failed(new Failure.Timeout(2, 3, Effect.UNKNOWN)));
+        assertThat(trace.outcome()).isEqualTo(new RequestOutcome.Failed(new Failure.Timeout(2, 3, Effect.UNKNOWN)));
         assertThat(trace.micros()).isEqualTo(1_000_000);
     }
 
@@ -180,7 +182,7 @@ class TraceTest {
     void recordsUnreachableReplicas() {
         bench.dead.addAll(List.of(SECOND, THIRD));
 
-        bench.getTraced(Level.QUORUM);
+        bench.getTraced(Consistency.QUORUM);
         bench.advancePastGracePeriod();
 
         assertThat(formatSteps(bench.trace())).containsExactly("2 CELL, LEVEL 1, 0, AWAY", "3 CELL, LEVEL 1, 0, AWAY");
@@ -189,7 +191,7 @@ class TraceTest {
     @Test
     void recordsStoredHint() {
         bench.dead.add(THIRD);
-        bench.putTraced("value", Level.QUORUM, false);
+        bench.putTraced("value", Consistency.QUORUM, false);
         bench.acknowledge(SECOND);
 
         assertThat(formatSteps(bench.trace()))
@@ -201,7 +203,7 @@ class TraceTest {
     void recordsRejectedHint() {
         bench.dead.add(THIRD);
         bench.hints.isFull = true;
-        bench.putTraced("value", Level.QUORUM, false);
+        bench.putTraced("value", Consistency.QUORUM, false);
         bench.acknowledge(SECOND);
 
         assertThat(formatSteps(bench.trace())).endsWith("1 HINT for 3, ABSENCE 1, 0 to 0, NOT_KEPT");
@@ -211,7 +213,7 @@ class TraceTest {
     void recordsFallbackNodesAndTheirTargets() {
         ShardTestBench sloppy = withFallbackNodes();
         sloppy.dead.addAll(List.of(SECOND, THIRD));
-        sloppy.putTraced("value", Level.QUORUM, true);
+        sloppy.putTraced("value", Consistency.QUORUM, true);
         sloppy.advance(MILLI);
         sloppy.keep(Layouts.node(5));
 
@@ -221,7 +223,7 @@ class TraceTest {
 
     @Test
     void recordsBothAttemptsOfRestampedWrite() {
-        bench.putTraced("value", Level.QUORUM, false);
+        bench.putTraced("value", Consistency.QUORUM, false);
         bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 1, SECOND));
         bench.supersede(THIRD, ShardTestBench.version(WALL_MILLIS + 1, SECOND));
         bench.acknowledge(SECOND);
@@ -241,7 +243,7 @@ class TraceTest {
     @Test
     void duplicateReplyIsNotAttributedToPreviousAttempt() {
         bench.storage.isSlow = true;
-        bench.putTraced("value", Level.ALL, false);
+        bench.putTraced("value", Consistency.ALL, false);
         bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 1, SECOND));
         bench.advance(MILLI.multipliedBy(100));
         Write second = bench.lastTo(THIRD, Write.class);
@@ -258,7 +260,7 @@ class TraceTest {
     void recordsBothAttemptsOfReroutedRequest() {
         List<Member> members = Layouts.members(4);
         ShardTestBench moved = new ShardTestBench(Layouts.owning(1, members, Layouts.nodes(1, 2, 3)));
-        moved.getTraced(Level.ALL);
+        moved.getTraced(Consistency.ALL);
         moved.adopt(Layouts.owning(3, members, Layouts.nodes(1, 2, 4)));
         moved.respond(SECOND, null);
         moved.respond(Layouts.node(4), null);
@@ -277,7 +279,7 @@ class TraceTest {
     void limitsNumberOfSteps() {
         List<Member> members = Layouts.members(4);
         ShardTestBench moved = new ShardTestBench(Layouts.owning(1, members, Layouts.nodes(1, 2, 3)));
-        moved.putTraced("value", Level.ALL, true);
+        moved.putTraced("value", Consistency.ALL, true);
         for (int epoch = 2; epoch <= 101; epoch++) {
             moved.adopt(Layouts.owning(epoch, members, Layouts.nodes(1, 2, epoch % 2 == 0 ? 4 : 3)));
         }
@@ -290,7 +292,7 @@ class TraceTest {
 
     @Test
     void slowLogIncludesLateAcks() {
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
         bench.advance(Duration.ofMillis(60));
         bench.acknowledge(SECOND);
         bench.advance(Duration.ofMillis(20));
@@ -309,7 +311,7 @@ class TraceTest {
 
     @Test
     void slowLogOmitsRequestBelowThreshold() {
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
         bench.advance(Duration.ofMillis(49));
         bench.acknowledge(SECOND);
 
@@ -321,7 +323,7 @@ class TraceTest {
     void zeroThresholdLogsLastHundredRequests() {
         ShardTestBench all = withThreshold(Duration.ZERO);
         for (int i = 0; i < 130; i++) {
-            all.get(Level.ONE);
+            all.get(Consistency.ONE);
             all.advance(MILLI);
         }
 
@@ -335,16 +337,16 @@ class TraceTest {
 
     @Test
     void listsInFlightRequestsOldestFirst() {
-        bench.get(Level.ALL);
+        bench.get(Consistency.ALL);
         bench.advance(MILLI);
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
         bench.advance(MILLI);
-        bench.put("done", Level.ONE);
+        bench.put("done", Consistency.ONE);
 
         List<Trace> inFlight = bench.shard.inFlightTraces(5);
         assertThat(inFlight).extracting(Trace::kind).containsExactly(Trace.Kind.GET, Trace.Kind.PUT);
         assertThat(inFlight).extracting(Trace::micros).containsExactly(2000, 1000);
-        assertThat(inFlight).extracting(Trace::outcome).containsOnly(new Outcome.InFlight());
+        assertThat(inFlight).extracting(Trace::outcome).containsOnly(new RequestOutcome.InFlight());
         assertThat(bench.shard.inFlightTraces(1)).extracting(Trace::kind).containsExactly(Trace.Kind.GET);
     }
 
@@ -352,7 +354,7 @@ class TraceTest {
     @Test
     void listsRepairingReadOnce() {
         bench.storage.held.put(KEY, live(WALL_MILLIS + 1, "newer"));
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
         bench.respond(SECOND, live(WALL_MILLIS, "older"));
 
         assertThat(bench.shard.inFlightTraces(5)).hasSize(1);
@@ -370,7 +372,7 @@ class TraceTest {
     void backgroundRepairIsNotMarkedTimedOut() {
         Cell.Live newer = live(WALL_MILLIS + 1, "newer");
         bench.storage.held.put(KEY, live(WALL_MILLIS, "older"));
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
         bench.respond(SECOND, newer);
         bench.advance(Duration.ofMillis(50));
         bench.respond(THIRD, newer);
@@ -380,7 +382,7 @@ class TraceTest {
 
     @Test
     void previousAttemptIsNotMarkedTimedOut() {
-        bench.put("value", Level.ALL);
+        bench.put("value", Consistency.ALL);
         bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 1, SECOND));
         bench.advance(MILLI.multipliedBy(100));
         bench.acknowledge(SECOND);
@@ -392,7 +394,7 @@ class TraceTest {
 
     @Test
     void completedReadRecordsTimeoutOfSlowReplica() {
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
         bench.advance(Duration.ofMillis(51));
         bench.respond(THIRD, null);
 
@@ -402,7 +404,7 @@ class TraceTest {
     @Test
     void repairingReadMarksOnlyRepairAsTimedOut() {
         bench.storage.held.put(KEY, live(WALL_MILLIS + 1, "newer"));
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
         bench.advance(Duration.ofMillis(51));
         bench.respond(THIRD, live(WALL_MILLIS, "older"));
 
@@ -413,7 +415,7 @@ class TraceTest {
 
     @Test
     void completedWriteRecordsTimeoutOfSlowReplica() {
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
         bench.advance(Duration.ofMillis(60));
         bench.acknowledge(SECOND);
 
@@ -422,7 +424,7 @@ class TraceTest {
 
     @Test
     void replicaHintedEarlyIsNotMarkedTimedOut() {
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
         bench.advance(Duration.ofMillis(60));
         bench.acknowledge(SECOND);
         bench.shard.hintLateReplicas();
@@ -432,13 +434,13 @@ class TraceTest {
 
     @Test
     void truncatesLongRejectionMessage() {
-        bench.getTraced(Level.QUORUM);
+        bench.getTraced(Consistency.QUORUM);
         bench.reject(SECOND, new Failure.StorageFailed("x".repeat(10_000), Effect.UNKNOWN));
         bench.respond(THIRD, null);
 
         Failure kept = new Failure.StorageFailed("x".repeat(256), Effect.UNKNOWN);
         assertThat(Objects.requireNonNull(bench.trace()).steps())
-                .extracting(Trace.Step::response)
+                .extracting(Trace.TracedCall::response)
                 .contains(new Trace.StepResponse.Refused(kept));
     }
 
@@ -446,7 +448,7 @@ class TraceTest {
     @Test
     void slowLogRecordsOnlySlowestKeyOfMultiGet() {
         List<Key> keys = List.of(Key.of("cache", "fast"), Key.of("cache", "slow"), Key.of("cache", "also fast"));
-        bench.submit(new ClientRequest.GetAll(1, 1, bench.inFiveSeconds(), keys, Level.ALL));
+        bench.submit(new ClientRequest.GetAll(1, 1, bench.inFiveSeconds(), keys, Consistency.ALL));
         bench.advance(Duration.ofMillis(60));
         for (int key : List.of(0, 2, 1)) {
             bench.respond(SECOND, bench.sentTo(SECOND, ReadDigest.class).get(key), null);

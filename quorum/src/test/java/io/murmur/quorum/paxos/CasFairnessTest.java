@@ -6,7 +6,7 @@ import io.murmur.cluster.Hints;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
@@ -197,12 +197,12 @@ class CasFairnessTest {
 
         void increment() {
             long started = nanos;
-            ChangeFunction<Integer> add = (current, now) -> {
+            UpdateFunction<Integer> add = (current, now) -> {
                 int next =
                         current == null ? 1 : 1 + Integer.parseInt(new String(current.value(), StandardCharsets.UTF_8));
-                return new ChangeFunction.Step.Put<>(ShardTestBench.bytes(Integer.toString(next)), Cell.NEVER, next);
+                return new UpdateFunction.Update.Put<>(ShardTestBench.bytes(Integer.toString(next)), Cell.NEVER, next);
             };
-            shard.change(ShardTestBench.KEY, started + 1_000_000_000L, add, outcome -> {
+            shard.update(ShardTestBench.KEY, started + 1_000_000_000L, add, outcome -> {
                 longestNanos = Math.max(longestNanos, nanos - started);
                 if (outcome instanceof CasOutcome.Done<Integer>) {
                     done++;

@@ -10,7 +10,7 @@ import static io.murmur.quorum.ShardTestBench.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerReply.ReadReply;
 import io.murmur.cluster.message.PeerReply.SettledState;
@@ -20,12 +20,12 @@ import io.murmur.cluster.message.PeerRequest.Read;
 import io.murmur.cluster.message.PeerRequest.ReadDigest;
 import io.murmur.cluster.message.PeerRequest.Write;
 import io.murmur.model.Cell;
-import io.murmur.model.ClearMark;
+import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.Limits;
 import io.murmur.model.NodeId;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply.Value;
 import io.murmur.protocol.ClientReply.Written;
@@ -53,15 +53,15 @@ class CasProposerTest {
     /** Appends to the value atomically. The operation's result is the previous value. */
     private void append(String letters) {
         change((current, now) ->
-                new ChangeFunction.Step.Put<>(bytes(text(current) + letters), Cell.NEVER, text(current)));
+                new UpdateFunction.Update.Put<>(bytes(text(current) + letters), Cell.NEVER, text(current)));
     }
 
     private void readAtomically() {
-        change((current, now) -> new ChangeFunction.Step.Keep<>(text(current)));
+        change((current, now) -> new UpdateFunction.Update.Keep<>(text(current)));
     }
 
-    private void change(ChangeFunction<String> change) {
-        bench.shard.change(KEY, bench.inFiveSeconds(), change, outcomes::add);
+    private void change(UpdateFunction<String> change) {
+        bench.shard.update(KEY, bench.inFiveSeconds(), change, outcomes::add);
     }
 
     private static String text(Cell.@Nullable Live cell) {
@@ -102,7 +102,7 @@ class CasProposerTest {
     @Test
     void readWaitsForEarlierAtomicOperation() {
         append("x");
-        bench.get(Level.ONE);
+        bench.get(Consistency.ONE);
         promise(SECOND, null);
         assertThat(bench.replies).isEmpty();
 
@@ -115,7 +115,7 @@ class CasProposerTest {
     void readWaitForAtomicOperationIsBounded() {
         bench.storage.held.put(KEY, live(WALL_MILLIS - 9, "old"));
         append("x");
-        bench.get(Level.ONE);
+        bench.get(Consistency.ONE);
 
         bench.advance(Duration.ofMillis(400));
 
@@ -160,11 +160,11 @@ class CasProposerTest {
     /** Appends like a Redis client: with a long deadline and no operation id to deduplicate retries. */
     private void appendWithLongDeadline(String letters) {
         bench = new ShardTestBench(Layouts.ring(3), settings -> settings.withTimeouts(Duration.ofSeconds(20)));
-        bench.shard.change(
+        bench.shard.update(
                 KEY,
                 bench.nanos() + Duration.ofSeconds(20).toNanos(),
                 (current, now) ->
-                        new ChangeFunction.Step.Put<>(bytes(text(current) + letters), Cell.NEVER, text(current)),
+                        new UpdateFunction.Update.Put<>(bytes(text(current) + letters), Cell.NEVER, text(current)),
                 outcomes::add);
     }
 
@@ -213,10 +213,10 @@ class CasProposerTest {
 
     @Test
     void doesNotStartExpiredOperation() {
-        bench.shard.change(
+        bench.shard.update(
                 KEY,
                 bench.nanos(),
-                (current, now) -> new ChangeFunction.Step.Put<>(bytes("b"), Cell.NEVER, ""),
+                (current, now) -> new UpdateFunction.Update.Put<>(bytes("b"), Cell.NEVER, ""),
                 outcomes::add);
 
         assertThat(failure().effect()).isEqualTo(Effect.NONE);
@@ -294,7 +294,7 @@ class CasProposerTest {
         accepts(SECOND);
         int accepts = bench.sentTo(SECOND, Accept.class).size();
 
-        bench.put("x", Level.QUORUM);
+        bench.put("x", Consistency.QUORUM);
         append("c");
 
         assertThat(bench.sentTo(SECOND, Accept.class)).hasSize(accepts);
@@ -319,8 +319,8 @@ class CasProposerTest {
             bench.submit(new ClientRequest.Clear(9, 1, bench.inFiveSeconds(), KEY.cache(), null));
         } else {
             int firstSlot = bench.ring.firstSlot(bench.ring.partitionOf(KEY.slot()));
-            Key mark = ClearMark.key(KEY.cache(), firstSlot, firstSlot + bench.ring.slotsPerPartition() - 1);
-            Cell cleared = ClearMark.cell(version(WALL_MILLIS + 1, SECOND));
+            Key mark = RangeTombstone.key(KEY.cache(), firstSlot, firstSlot + bench.ring.slotsPerPartition() - 1);
+            Cell cleared = RangeTombstone.cell(version(WALL_MILLIS + 1, SECOND));
             bench.receive(SECOND, new Write(9, 1, bench.inFiveSeconds(), mark, cleared));
         }
         append("c");
@@ -397,7 +397,7 @@ class CasProposerTest {
     void removalWritesTombstone() {
         bench.storage.held.put(KEY, live(WALL_MILLIS - 9, "a"));
 
-        change((current, now) -> new ChangeFunction.Step.Remove<>(text(current)));
+        change((current, now) -> new UpdateFunction.Update.Remove<>(text(current)));
         promise(SECOND, null);
         accepts(SECOND);
 
@@ -514,8 +514,8 @@ class CasProposerTest {
     @Test
     void throwingCallbackDoesNotAffectOtherOperations() {
         append("a");
-        ChangeFunction<String> keep = (current, now) -> new ChangeFunction.Step.Keep<>(text(current));
-        bench.shard.change(KEY, bench.inFiveSeconds(), keep, outcome -> {
+        UpdateFunction<String> keep = (current, now) -> new UpdateFunction.Update.Keep<>(text(current));
+        bench.shard.update(KEY, bench.inFiveSeconds(), keep, outcome -> {
             throw new IllegalStateException("injected callback failure");
         });
         readAtomically();
@@ -563,7 +563,7 @@ class CasProposerTest {
 
     private void readAtSerial(Cell cell, SettledState standing) {
         bench.storage.held.put(KEY, cell);
-        bench.get(Level.SERIAL);
+        bench.get(Consistency.SERIAL);
         List<Read> reads = bench.sentTo(SECOND, Read.class);
         if (reads.isEmpty()) {
             bench.receive(
@@ -599,7 +599,7 @@ class CasProposerTest {
     /** Starts a quorum read of a cell that the local replica holds and node 2 lacks. */
     private void readLocalOnlyCell(Cell cell) {
         bench.storage.held.put(KEY, cell);
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
         bench.respond(SECOND, null);
     }
 
@@ -633,7 +633,7 @@ class CasProposerTest {
 
     @Test
     void serialPutUsesPaxos() {
-        bench.put("a", Level.SERIAL);
+        bench.put("a", Consistency.SERIAL);
         promise(SECOND, null);
         accepts(SECOND);
 
@@ -643,7 +643,7 @@ class CasProposerTest {
 
     @Test
     void serialDeleteOfAbsentKeySucceeds() {
-        bench.submit(new ClientRequest.Delete(7, 1, bench.inFiveSeconds(), KEY, Level.SERIAL));
+        bench.submit(new ClientRequest.Delete(7, 1, bench.inFiveSeconds(), KEY, Consistency.SERIAL));
         promise(SECOND, null);
 
         assertThat(bench.result(Written.class).required()).isEqualTo(2);

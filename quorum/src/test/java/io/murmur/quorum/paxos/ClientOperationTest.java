@@ -9,14 +9,14 @@ import static io.murmur.quorum.ShardTestBench.live;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.atomic.ChangeFunction.Step;
+import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
-import io.murmur.model.Marker;
 import io.murmur.model.NodeId;
+import io.murmur.model.Placeholder;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.AtomicOperation;
@@ -27,7 +27,7 @@ import io.murmur.protocol.Failure;
 import io.murmur.protocol.Trace;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ShardTestBench;
-import io.murmur.quorum.paxos.ClientOperation.Outcome;
+import io.murmur.quorum.paxos.ClientOperation.OperationOutcome;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -42,9 +42,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ClientOperationTest {
 
     private static final long TTL = 700;
-    private static final Step<Outcome> NOT_APPLIED_TO_ABSENT_KEY = new Step.Keep<>(new Outcome.Completed(false, null));
+    private static final Update<OperationOutcome> NOT_APPLIED_TO_ABSENT_KEY =
+            new Update.Keep<>(new OperationOutcome.Completed(false, null));
 
-    private static Step<Outcome> step(AtomicOperation operation, Cell.@Nullable Live current) {
+    private static Update<OperationOutcome> step(AtomicOperation operation, Cell.@Nullable Live current) {
         return new ClientOperation(operation, null, List.of()).apply(current, WALL_MILLIS);
     }
 
@@ -52,20 +53,20 @@ class ClientOperationTest {
         return live(WALL_MILLIS, value);
     }
 
-    private static void assertSame(Step<Outcome> step, Step<Outcome> expected) {
+    private static void assertSame(Update<OperationOutcome> step, Update<OperationOutcome> expected) {
         assertThat(step).usingRecursiveComparison().withStrictTypeChecking().isEqualTo(expected);
     }
 
-    private static Step<Outcome> put(String value, @Nullable String result) {
-        return new Step.Put<>(bytes(value), WALL_MILLIS + TTL, result(true, result));
+    private static Update<OperationOutcome> put(String value, @Nullable String result) {
+        return new Update.Put<>(bytes(value), WALL_MILLIS + TTL, result(true, result));
     }
 
-    private static Step<Outcome> notApplied(String found) {
-        return new Step.Keep<>(result(false, found));
+    private static Update<OperationOutcome> notApplied(String found) {
+        return new Update.Keep<>(result(false, found));
     }
 
-    private static Outcome result(boolean applied, @Nullable String value) {
-        return new Outcome.Completed(applied, value == null ? null : bytes(value));
+    private static OperationOutcome result(boolean applied, @Nullable String value) {
+        return new OperationOutcome.Completed(applied, value == null ? null : bytes(value));
     }
 
     @Test
@@ -106,7 +107,7 @@ class ClientOperationTest {
     void compareAndRemoveRequiresExactMatch() {
         AtomicOperation operation = new AtomicOperation.CompareAndRemove(bytes("old"));
 
-        assertSame(step(operation, held("old")), new Step.Remove<>(result(true, null)));
+        assertSame(step(operation, held("old")), new Update.Remove<>(result(true, null)));
         assertSame(step(operation, held("other")), notApplied("other"));
         assertSame(step(operation, null), NOT_APPLIED_TO_ABSENT_KEY);
     }
@@ -118,8 +119,8 @@ class ClientOperationTest {
 
         assertSame(step(put, held("old")), put("new", "old"));
         assertSame(step(put, null), put("new", null));
-        assertSame(step(remove, held("old")), new Step.Remove<>(result(true, "old")));
-        assertSame(step(remove, null), new Step.Keep<>(result(true, null)));
+        assertSame(step(remove, held("old")), new Update.Remove<>(result(true, "old")));
+        assertSame(step(remove, null), new Update.Keep<>(result(true, null)));
     }
 
     @Test
@@ -133,7 +134,8 @@ class ClientOperationTest {
 
     private static long expiry(long timeToLiveMillis, @Nullable Duration defaultTtl) {
         AtomicOperation operation = new AtomicOperation.GetAndPut(bytes("new"), timeToLiveMillis);
-        return ((Step.Put<Outcome>) new ClientOperation(operation, defaultTtl, List.of()).apply(null, WALL_MILLIS))
+        return ((Update.Put<OperationOutcome>)
+                        new ClientOperation(operation, defaultTtl, List.of()).apply(null, WALL_MILLIS))
                 .expiresAtMillis();
     }
 
@@ -142,9 +144,9 @@ class ClientOperationTest {
     }
 
     private static long expiryWithDefaultTtl(AtomicOperation operation, Cell.@Nullable Live current) {
-        Step<Outcome> step =
+        Update<OperationOutcome> step =
                 new ClientOperation(operation, Duration.ofMillis(TTL), List.of()).apply(current, WALL_MILLIS);
-        return ((Step.Put<Outcome>) step).expiresAtMillis();
+        return ((Update.Put<OperationOutcome>) step).expiresAtMillis();
     }
 
     @Test
@@ -161,20 +163,20 @@ class ClientOperationTest {
     }
 
     @Test
-    void markerHasNoValueOrTtlToUpdate() {
+    void placeholderHasNoValueOrTtlToUpdate() {
         UUID id = new UUID(1, 2);
-        for (byte[] marker : List.of(Marker.lease(id), Marker.deletion(id), Marker.cachedMiss())) {
+        for (byte[] placeholder : List.of(Placeholder.lease(id), Placeholder.deletion(id), Placeholder.cachedMiss())) {
             for (AtomicOperation write : List.of(
-                    new AtomicOperation.CompareAndSet(marker, bytes("new"), TTL_KEEP),
+                    new AtomicOperation.CompareAndSet(placeholder, bytes("new"), TTL_KEEP),
                     new AtomicOperation.GetAndPut(bytes("new"), TTL_KEEP),
                     new AtomicOperation.Increment(1, ClientRequest.TTL_CACHE_DEFAULT))) {
-                assertThat(expiryWithDefaultTtl(write, expiring(marker))).isEqualTo(WALL_MILLIS + TTL);
+                assertThat(expiryWithDefaultTtl(write, expiring(placeholder))).isEqualTo(WALL_MILLIS + TTL);
             }
             for (AtomicOperation update : List.of(
                     new AtomicOperation.Replace(bytes("new"), TTL),
                     new AtomicOperation.Expire(TTL),
                     new AtomicOperation.GetAndTouch(TTL))) {
-                assertSame(step(update, expiring(marker)), NOT_APPLIED_TO_ABSENT_KEY);
+                assertSame(step(update, expiring(placeholder)), NOT_APPLIED_TO_ABSENT_KEY);
             }
         }
     }
@@ -191,12 +193,12 @@ class ClientOperationTest {
     void expireRejectsRedisCollection() {
         Cell.Live hash = expiring(TypedValue.header(TypedValue.Kind.HASH));
 
-        assertThat(step(new AtomicOperation.Expire(TTL), hash).result()).isInstanceOf(Outcome.Invalid.class);
+        assertThat(step(new AtomicOperation.Expire(TTL), hash).result()).isInstanceOf(OperationOutcome.Invalid.class);
     }
 
     // Increments.
 
-    private static Step<Outcome> plus(long delta, @Nullable String held) {
+    private static Update<OperationOutcome> plus(long delta, @Nullable String held) {
         return step(new AtomicOperation.Increment(delta, TTL), held == null ? null : held(held));
     }
 
@@ -210,17 +212,17 @@ class ClientOperationTest {
         "9223372036854775807, -9223372036854775808, -1"
     })
     void incrementAddsDelta(String held, long delta, String sum) {
-        assertSame(plus(delta, held), new Step.Put<>(bytes(sum), Cell.NEVER, result(true, sum)));
+        assertSame(plus(delta, held), new Update.Put<>(bytes(sum), Cell.NEVER, result(true, sum)));
     }
 
     @Test
     void incrementStartsAtZeroAndSetsTtlOnlyForAbsentKey() {
-        assertSame(plus(3, null), new Step.Put<>(bytes("3"), WALL_MILLIS + TTL, result(true, "3")));
+        assertSame(plus(3, null), new Update.Put<>(bytes("3"), WALL_MILLIS + TTL, result(true, "3")));
 
         Cell.Live expiring = new Cell.Live(new Version(1, new NodeId(0, 1)), WALL_MILLIS + 42, bytes("7"));
         assertSame(
                 step(new AtomicOperation.Increment(1, TTL), expiring),
-                new Step.Put<>(bytes("8"), WALL_MILLIS + 42, result(true, "8")));
+                new Update.Put<>(bytes("8"), WALL_MILLIS + 42, result(true, "8")));
     }
 
     @ParameterizedTest
@@ -242,7 +244,9 @@ class ClientOperationTest {
                 "10000000000000000000000"
             })
     void incrementRejectsNonInteger(String held) {
-        assertSame(plus(1, held), new Step.Keep<>(new Outcome.Invalid("the value is not an integer or out of range")));
+        assertSame(
+                plus(1, held),
+                new Update.Keep<>(new OperationOutcome.Invalid("the value is not an integer or out of range")));
     }
 
     @ParameterizedTest
@@ -253,7 +257,7 @@ class ClientOperationTest {
         "-2, -9223372036854775807"
     })
     void incrementRejectsOverflow(String held, long delta) {
-        assertSame(plus(delta, held), new Step.Keep<>(new Outcome.Invalid("the increment would overflow")));
+        assertSame(plus(delta, held), new Update.Keep<>(new OperationOutcome.Invalid("the increment would overflow")));
     }
 
     // End to end, on a shard that is the only replica.
@@ -262,7 +266,7 @@ class ClientOperationTest {
 
     private ClientReply.Result change(Key key, AtomicOperation operation) {
         bench.replies.clear();
-        bench.submit(new ClientRequest.Change(7, 1, bench.inFiveSeconds(), key, operation));
+        bench.submit(new ClientRequest.AtomicUpdate(7, 1, bench.inFiveSeconds(), key, operation));
         assertThat(bench.replies).singleElement().extracting(ClientReply::id).isEqualTo(7L);
         return bench.result();
     }
@@ -291,12 +295,12 @@ class ClientOperationTest {
 
     @Test
     void traceReportsReplicaCount() {
-        bench.submit(new ClientRequest.Change(
+        bench.submit(new ClientRequest.AtomicUpdate(
                 7, 1, bench.inFiveSeconds(), KEY, new AtomicOperation.Increment(1, 0), true, null));
 
         Trace trace = requireNonNull(bench.trace());
         assertThat(trace.kind()).isEqualTo(Trace.Kind.CHANGE);
-        assertThat(trace.outcome()).isEqualTo(new Trace.Outcome.Done(1));
+        assertThat(trace.outcome()).isEqualTo(new Trace.RequestOutcome.Done(1));
     }
 
     @Test
@@ -324,7 +328,7 @@ class ClientOperationTest {
                 new AtomicOperation.CompareAndSet(bytes("old"), eleven, 0),
                 new AtomicOperation.GetAndPut(eleven, 0))) {
             narrow.replies.clear();
-            narrow.submit(new ClientRequest.Change(1, 1, narrow.inFiveSeconds(), KEY, operation));
+            narrow.submit(new ClientRequest.AtomicUpdate(1, 1, narrow.inFiveSeconds(), KEY, operation));
             assertThat(narrow.failure(Failure.BadRequest.class).detail()).contains("11 bytes");
         }
         assertThat(narrow.storage.writes).isZero();
@@ -364,7 +368,8 @@ class ClientOperationTest {
 
     private static void increment(ShardTestBench three) {
         three.replies.clear();
-        three.submit(new ClientRequest.Change(7, 1, three.inFiveSeconds(), KEY, new AtomicOperation.Increment(1, 0)));
+        three.submit(
+                new ClientRequest.AtomicUpdate(7, 1, three.inFiveSeconds(), KEY, new AtomicOperation.Increment(1, 0)));
     }
 
     private static void accept(ShardTestBench three) {

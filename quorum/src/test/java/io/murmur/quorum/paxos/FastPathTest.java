@@ -10,7 +10,7 @@ import static io.murmur.quorum.ShardTestBench.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerReply.SettledState;
 import io.murmur.cluster.message.PeerRequest;
@@ -53,16 +53,16 @@ class FastPathTest {
     }
 
     private void write() {
-        bench.shard.change(
+        bench.shard.update(
                 KEY,
                 bench.inFiveSeconds(),
-                (current, now) -> new ChangeFunction.Step.Put<>(bytes("new"), Cell.NEVER, ""),
+                (current, now) -> new UpdateFunction.Update.Put<>(bytes("new"), Cell.NEVER, ""),
                 outcomes::add);
     }
 
     private void read() {
-        bench.shard.change(
-                KEY, bench.inFiveSeconds(), (current, now) -> new ChangeFunction.Step.Keep<>(""), outcomes::add);
+        bench.shard.update(
+                KEY, bench.inFiveSeconds(), (current, now) -> new UpdateFunction.Update.Keep<>(""), outcomes::add);
     }
 
     private Accept accept() {

@@ -3,9 +3,9 @@ package io.murmur.quorum.paxos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.Cell;
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -133,7 +133,7 @@ final class RegisterWorkload extends FaultyNodes {
         if (chance < plainShare) {
             Call call = start("put" + number, true, node);
             ClientRequest put = new ClientRequest.Put(
-                    number, 1, deadline, ShardTestBench.KEY, ShardTestBench.bytes(call.word), 0, Level.QUORUM);
+                    number, 1, deadline, ShardTestBench.KEY, ShardTestBench.bytes(call.word), 0, Consistency.QUORUM);
             node.shard.coordinate(put, reply -> {
                 ClientReply.Result result = ((ClientReply.One) reply).result();
                 if (result instanceof ClientReply.Written written) {
@@ -143,7 +143,7 @@ final class RegisterWorkload extends FaultyNodes {
             });
         } else if (chance < plainShare + (1 - plainShare) / (isBursty ? 1.5 : 3)) {
             Call call = start("", false, node);
-            Level level = isBursty && random.nextInt(4) > 0 ? Level.QUORUM : Level.SERIAL;
+            Consistency level = isBursty && random.nextInt(4) > 0 ? Consistency.QUORUM : Consistency.SERIAL;
             node.shard.coordinate(new ClientRequest.Get(number, 1, deadline, ShardTestBench.KEY, level), reply -> {
                 ClientReply.Result result = ((ClientReply.One) reply).result();
                 if (result instanceof ClientReply.Value value) {
@@ -154,13 +154,14 @@ final class RegisterWorkload extends FaultyNodes {
             });
         } else {
             Call call = start("add" + number, false, node);
-            ChangeFunction<List<String>> add = (current, now) -> {
+            UpdateFunction<List<String>> add = (current, now) -> {
                 List<String> before = words(current);
                 List<String> after = new ArrayList<>(before);
                 after.add(call.word);
-                return new ChangeFunction.Step.Put<>(ShardTestBench.bytes(String.join(" ", after)), Cell.NEVER, before);
+                return new UpdateFunction.Update.Put<>(
+                        ShardTestBench.bytes(String.join(" ", after)), Cell.NEVER, before);
             };
-            node.shard.change(ShardTestBench.KEY, deadline, add, outcome -> {
+            node.shard.update(ShardTestBench.KEY, deadline, add, outcome -> {
                 switch (outcome) {
                     case CasOutcome.Done<List<String>> done -> {
                         call.seen = done.result();

@@ -3,7 +3,7 @@ package io.murmur.quorum.plan;
 import static io.murmur.quorum.Layouts.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
@@ -29,8 +29,8 @@ class JointQuorumRuleTest {
     private static final int TRIES = 600;
 
     /** Levels whose read and write quorums intersect. */
-    private static final List<Level> MAJORITIES =
-            List.of(Level.QUORUM, Level.LOCAL_QUORUM, Level.EACH_QUORUM, Level.ALL);
+    private static final List<Consistency> MAJORITIES =
+            List.of(Consistency.QUORUM, Consistency.LOCAL_QUORUM, Consistency.EACH_QUORUM, Consistency.ALL);
 
     /** Two random owner lists, which may be equal or disjoint. */
     private static final class Change {
@@ -86,13 +86,13 @@ class JointQuorumRuleTest {
         }
 
         /** Evaluates a level for one list, using node ids instead of bit masks. */
-        boolean meets(Level level, List<NodeId> list, Set<NodeId> answered) {
+        boolean meets(Consistency level, List<NodeId> list, Set<NodeId> answered) {
             long size = list.size();
             long got = count(list, answered, null);
             String local = joint.regionOf(node(1));
             return switch (level) {
-                case Level.Count count -> got >= count.replicas();
-                case Level.Named nodeIds ->
+                case Consistency.Count count -> got >= count.replicas();
+                case Consistency.Named nodeIds ->
                     switch (nodeIds) {
                         case ANY, ONE -> got >= 1;
                         case TWO -> got >= 2;
@@ -116,25 +116,25 @@ class JointQuorumRuleTest {
                     .count();
         }
 
-        boolean meetsJoint(Level level, Set<NodeId> answered) {
+        boolean meetsJoint(Consistency level, Set<NodeId> answered) {
             return meets(level, current, answered) && meets(level, next, answered);
         }
     }
 
     @Provide
-    Arbitrary<Level> levels() {
+    Arbitrary<Consistency> levels() {
         return Arbitraries.oneOf(
-                Arbitraries.of(Level.Named.values()),
-                Arbitraries.integers().between(1, 6).map(Level.Count::new));
+                Arbitraries.of(Consistency.Named.values()),
+                Arbitraries.integers().between(1, 6).map(Consistency.Count::new));
     }
 
     @Provide
-    Arbitrary<Level> majorities() {
+    Arbitrary<Consistency> majorities() {
         return Arbitraries.of(MAJORITIES);
     }
 
     @Property(seed = SEED, tries = TRIES)
-    void ruleMatchesReferenceForBothLists(@ForAll long seed, @ForAll("levels") Level level) {
+    void ruleMatchesReferenceForBothLists(@ForAll long seed, @ForAll("levels") Consistency level) {
         Change change = new Change(seed);
         QuorumRule rule = QuorumRule.of(level, change.plan);
 
@@ -150,7 +150,7 @@ class JointQuorumRuleTest {
 
     /** Joint consensus: the quorums of consecutive rings intersect. */
     @Property(seed = SEED, tries = TRIES)
-    void jointQuorumIntersectsQuorumsOfOldAndNewRing(@ForAll long seed, @ForAll("majorities") Level level) {
+    void jointQuorumIntersectsQuorumsOfOldAndNewRing(@ForAll long seed, @ForAll("majorities") Consistency level) {
         Change change = new Change(seed);
         ReplicaPlan joint = change.plan;
         QuorumRule inBoth = QuorumRule.of(level, joint);
@@ -174,7 +174,7 @@ class JointQuorumRuleTest {
     }
 
     @Property(seed = SEED, tries = TRIES / 3)
-    void nearestSetIsSufficientAndMinimal(@ForAll long seed, @ForAll("levels") Level level) {
+    void nearestSetIsSufficientAndMinimal(@ForAll long seed, @ForAll("levels") Consistency level) {
         Change change = new Change(seed);
         ReplicaPlan plan = change.plan;
         QuorumRule rule = QuorumRule.of(level, plan);
@@ -197,7 +197,7 @@ class JointQuorumRuleTest {
 
     /** Justifies choosing replacement replicas greedily. */
     @Property(seed = SEED, tries = TRIES)
-    void addingReplicasStepwiseReachesQuorumWheneverPossible(@ForAll long seed, @ForAll("levels") Level level) {
+    void addingReplicasStepwiseReachesQuorumWheneverPossible(@ForAll long seed, @ForAll("levels") Consistency level) {
         Change change = new Change(seed);
         ReplicaPlan plan = change.plan;
         QuorumRule rule = QuorumRule.of(level, plan);
@@ -217,7 +217,7 @@ class JointQuorumRuleTest {
     }
 
     @Property(seed = SEED, tries = TRIES)
-    void additionalReplicasRestoreQuorumAfterOneFailure(@ForAll long seed, @ForAll("levels") Level level) {
+    void additionalReplicasRestoreQuorumAfterOneFailure(@ForAll long seed, @ForAll("levels") Consistency level) {
         Change change = new Change(seed);
         ReplicaPlan plan = change.plan;
         QuorumRule rule = QuorumRule.of(level, plan);
@@ -233,7 +233,7 @@ class JointQuorumRuleTest {
     }
 
     @Property(seed = SEED, tries = TRIES)
-    void responseTrackerMatchesReferenceForBothLists(@ForAll long seed, @ForAll("levels") Level level) {
+    void responseTrackerMatchesReferenceForBothLists(@ForAll long seed, @ForAll("levels") Consistency level) {
         Change change = new Change(seed);
         ReplicaPlan plan = change.plan;
         int possible = change.random.nextInt(plan.all() + 1);

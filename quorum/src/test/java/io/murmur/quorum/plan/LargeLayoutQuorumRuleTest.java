@@ -2,7 +2,7 @@ package io.murmur.quorum.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.quorum.Layouts;
 import java.util.Random;
 import net.jqwik.api.Arbitraries;
@@ -29,16 +29,16 @@ class LargeLayoutQuorumRuleTest {
     }
 
     @Provide
-    Arbitrary<Level> levels() {
+    Arbitrary<Consistency> levels() {
         return Arbitraries.oneOf(
-                Arbitraries.of(Level.Named.values()),
-                Arbitraries.integers().between(1, 26).map(Level.Count::new));
+                Arbitraries.of(Consistency.Named.values()),
+                Arbitraries.integers().between(1, 26).map(Consistency.Count::new));
     }
 
     /** Justifies choosing replicas greedily. */
     @Property(seed = SEED)
     void addingReplicasStepwiseReachesQuorumWheneverPossible(
-            @ForAll("layouts") int[] layout, @ForAll("levels") Level level, @ForAll long seed) {
+            @ForAll("layouts") int[] layout, @ForAll("levels") Consistency level, @ForAll long seed) {
         ReplicaPlan plan = Layouts.plan(Layouts.ring(layout), 1);
         QuorumRule rule = QuorumRule.of(level, plan);
         Random random = new Random(seed);
@@ -68,7 +68,7 @@ class LargeLayoutQuorumRuleTest {
 
     @Property(seed = SEED)
     void addingReplicasNeverBreaksQuorum(
-            @ForAll("layouts") int[] layout, @ForAll("levels") Level level, @ForAll long seed) {
+            @ForAll("layouts") int[] layout, @ForAll("levels") Consistency level, @ForAll long seed) {
         ReplicaPlan plan = Layouts.plan(Layouts.ring(layout), 1);
         QuorumRule rule = QuorumRule.of(level, plan);
         int some = new Random(seed).nextInt(plan.all() + 1);

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.ShardTestBench;
@@ -27,7 +27,7 @@ class OutageTrackerTest {
 
     @Test
     void writeProceedsWhenReplicaRecoversQuickly() {
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
         bench.advance(Duration.ofMillis(300));
         assertThat(bench.replies).isEmpty();
         assertThat(bench.sent).isEmpty();
@@ -41,7 +41,7 @@ class OutageTrackerTest {
 
     @Test
     void readProceedsWhenReplicaRecoversQuickly() {
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
         bench.advance(Duration.ofMillis(300));
         assertThat(bench.replies).isEmpty();
 
@@ -55,7 +55,7 @@ class OutageTrackerTest {
 
     @Test
     void atomicOperationProceedsWhenReplicaRecoversQuickly() {
-        bench.put("value", Level.SERIAL);
+        bench.put("value", Consistency.SERIAL);
         bench.advance(Duration.ofMillis(300));
         assertThat(bench.replies).isEmpty();
         assertThat(bench.sent).isEmpty();
@@ -68,12 +68,12 @@ class OutageTrackerTest {
 
     @Test
     void failsFastAfterGracePeriod() {
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
         bench.advancePastGracePeriod();
         bench.failure(Failure.Unavailable.class);
 
         bench.replies.clear();
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
 
         bench.failure(Failure.Unavailable.class);
         assertThat(bench.pendingTimers()).isZero();
@@ -82,27 +82,27 @@ class OutageTrackerTest {
     /** After a full network partition heals, clients may reach the node slightly before its peers do. */
     @Test
     void gracePeriodRestartsAfterIdleTime() {
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
         bench.advancePastGracePeriod();
         bench.replies.clear();
         bench.advance(Duration.ofSeconds(2));
 
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
 
         assertThat(bench.replies).isEmpty();
     }
 
     @Test
     void gracePeriodRestartsAfterRecovery() {
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
         bench.advancePastGracePeriod();
         bench.dead.clear();
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
         bench.acknowledge(SECOND);
         bench.replies.clear();
 
         bench.dead.addAll(List.of(SECOND, THIRD));
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
 
         assertThat(bench.replies).isEmpty();
     }

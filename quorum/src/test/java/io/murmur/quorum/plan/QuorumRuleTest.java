@@ -2,7 +2,7 @@ package io.murmur.quorum.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.model.ring.Ring;
 import io.murmur.quorum.Layouts;
 import java.util.ArrayList;
@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 class QuorumRuleTest {
 
     /** A plan, a level and the rule under test. */
-    private record Case(ReplicaPlan plan, Level level, QuorumRule rule, Map<String, Integer> regions, String local) {
+    private record Case(
+            ReplicaPlan plan, Consistency level, QuorumRule rule, Map<String, Integer> regions, String local) {
 
         /** Evaluates the level with an independent reference implementation. */
         boolean isMetBy(Map<String, Integer> answered) {
@@ -28,8 +29,8 @@ class QuorumRuleTest {
             int got = sum(answered);
             int localGot = answered.getOrDefault(local, 0);
             return switch (level) {
-                case Level.Count count -> got >= count.replicas();
-                case Level.Named named ->
+                case Consistency.Count count -> got >= count.replicas();
+                case Consistency.Named named ->
                     switch (named) {
                         case ANY, ONE -> got >= 1;
                         case TWO -> got >= 2;
@@ -70,10 +71,10 @@ class QuorumRuleTest {
         }
     }
 
-    private static List<Level> levels() {
-        List<Level> levels = new ArrayList<>(List.of(Level.Named.values()));
+    private static List<Consistency> levels() {
+        List<Consistency> levels = new ArrayList<>(List.of(Consistency.Named.values()));
         for (int count = 1; count <= 10; count++) {
-            levels.add(new Level.Count(count));
+            levels.add(new Consistency.Count(count));
         }
         return levels;
     }
@@ -90,7 +91,7 @@ class QuorumRuleTest {
                     }
                     assertThat(regions).containsEntry("r0", a);
                     assertThat(plan.size()).isEqualTo(a + b + c);
-                    for (Level level : levels()) {
+                    for (Consistency level : levels()) {
                         check.accept(new Case(plan, level, QuorumRule.of(level, plan), regions, "r0"));
                     }
                 }
@@ -135,7 +136,7 @@ class QuorumRuleTest {
     @Test
     void prefersNearerReplicas() {
         ReplicaPlan plan = Layouts.plan(Layouts.ring(3), 1);
-        QuorumRule quorum = QuorumRule.of(Level.QUORUM, plan);
+        QuorumRule quorum = QuorumRule.of(Consistency.QUORUM, plan);
 
         assertThat(quorum.nearest(0b111, new int[] {2, 0, 1}, plan)).isEqualTo(0b101);
         assertThat(quorum.nearest(0b011, new int[] {2, 0, 1}, plan)).isEqualTo(0b011);
@@ -145,7 +146,7 @@ class QuorumRuleTest {
     void anyTwoQuorumsIntersect() {
         for (int[] regions : new int[][] {{1}, {2}, {3}, {3, 3}, {3, 2, 1}}) {
             ReplicaPlan plan = Layouts.plan(Layouts.ring(regions), 1);
-            for (Level level : List.of(Level.QUORUM, Level.EACH_QUORUM)) {
+            for (Consistency level : List.of(Consistency.QUORUM, Consistency.EACH_QUORUM)) {
                 QuorumRule rule = QuorumRule.of(level, plan);
                 for (int first = 0; first <= plan.all(); first++) {
                     for (int other = 0; other <= plan.all(); other++) {

@@ -11,7 +11,7 @@ import io.murmur.cluster.message.PeerRequest.Read;
 import io.murmur.cluster.message.PeerRequest.ReadDigest;
 import io.murmur.cluster.message.PeerRequest.Write;
 import io.murmur.model.Cell;
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.Layouts;
@@ -38,7 +38,7 @@ class BackgroundRepairTest {
     void repairsStaleReplicaAfterReadCompletes() {
         bench.storage.held.put(KEY, NEW);
 
-        bench.get(Level.ONE);
+        bench.get(Consistency.ONE);
 
         assertThat(bench.value()).as("result before any repair").isEqualTo("new");
         assertThat(bench.sentTo(SECOND, ReadDigest.class)).hasSize(1);
@@ -53,7 +53,7 @@ class BackgroundRepairTest {
     @Test
     void repairsReplicaThatLacksKey() {
         bench.storage.held.put(KEY, NEW);
-        bench.get(Level.ONE);
+        bench.get(Consistency.ONE);
 
         bench.respond(SECOND, null);
         bench.respond(THIRD, NEW);
@@ -64,7 +64,7 @@ class BackgroundRepairTest {
     @Test
     void repairsAllStaleReplicasAfterStaleRead() {
         bench.storage.held.put(KEY, OLD);
-        bench.get(Level.ONE);
+        bench.get(Consistency.ONE);
         assertThat(bench.value()).isEqualTo("old");
         bench.respond(SECOND, OLD);
 
@@ -83,7 +83,7 @@ class BackgroundRepairTest {
     void repairsReplicaAgainWhenNewerCellAppears() {
         Cell newest = live(WALL_MILLIS + 9, "newest");
         bench.storage.held.put(KEY, NEW);
-        bench.get(Level.ONE);
+        bench.get(Consistency.ONE);
         bench.respond(SECOND, OLD);
         bench.respond(THIRD, newest);
         bench.respond(THIRD, newest);
@@ -94,7 +94,7 @@ class BackgroundRepairTest {
 
     @Test
     void repairsLocalReplicaAfterMiss() {
-        bench.get(Level.LOCAL_ONE);
+        bench.get(Consistency.LOCAL_ONE);
         assertThat(bench.value()).isNull();
         bench.respond(SECOND, null);
         bench.respond(THIRD, NEW);
@@ -107,7 +107,7 @@ class BackgroundRepairTest {
     @Test
     void doesNotRepairMatchingReplicas() {
         bench.storage.held.put(KEY, NEW);
-        bench.get(new Level.Count(1));
+        bench.get(new Consistency.Count(1));
         bench.respond(SECOND, NEW);
         bench.respond(THIRD, NEW);
 
@@ -120,7 +120,7 @@ class BackgroundRepairTest {
     @Test
     void skipsDeadReplicasAndStopsWaitingAtDeadline() {
         bench.dead.add(SECOND);
-        bench.get(Level.ONE);
+        bench.get(Consistency.ONE);
         assertThat(bench.sentTo(SECOND, ReadDigest.class)).isEmpty();
         assertThat(bench.sentTo(THIRD, ReadDigest.class)).hasSize(1);
 
@@ -132,7 +132,7 @@ class BackgroundRepairTest {
     @Test
     void doesNotRepairReplicaThatRejectsRead() {
         bench.storage.held.put(KEY, NEW);
-        bench.get(Level.ONE);
+        bench.get(Consistency.ONE);
         bench.reject(SECOND, new Failure.Overloaded("there"));
         bench.respond(THIRD, NEW);
 
@@ -142,7 +142,7 @@ class BackgroundRepairTest {
 
     @Test
     void higherLevelsAreNotSampled() {
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
 
         assertThat(bench.sentTo(SECOND, ReadDigest.class).size()
                         + bench.sentTo(THIRD, ReadDigest.class).size())
@@ -153,7 +153,7 @@ class BackgroundRepairTest {
     void samplesConfiguredFractionOfReads() {
         ShardTestBench some = sampling(0.1);
         for (int i = 0; i < 2_000; i++) {
-            some.get(Level.ONE);
+            some.get(Consistency.ONE);
         }
         int sampled = some.sentTo(SECOND, ReadDigest.class).size();
 
@@ -161,7 +161,7 @@ class BackgroundRepairTest {
         assertThat(sampled).isBetween(150, 250);
         assertThat(sampling(0).shard.statistics().backgroundRepairs()).isZero();
         ShardTestBench none = sampling(0);
-        none.get(Level.ONE);
+        none.get(Consistency.ONE);
         assertThat(none.sent).isEqualTo(List.of());
     }
 

@@ -13,7 +13,7 @@ import io.murmur.cluster.message.PeerRequest.Read;
 import io.murmur.cluster.message.PeerRequest.ReadDigest;
 import io.murmur.cluster.message.PeerRequest.Write;
 import io.murmur.model.Cell;
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.ClientReply.Value;
 import io.murmur.protocol.Failure;
@@ -35,7 +35,7 @@ class BlockingReadRepairTest {
     @Test
     void fetchesCellWhenDigestIsNewer() {
         bench.storage.held.put(KEY, OLDER);
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
 
         bench.respond(SECOND, NEWER);
 
@@ -47,7 +47,7 @@ class BlockingReadRepairTest {
     @Test
     void repairsLocalReplicaBeforeReturning() {
         bench.storage.held.put(KEY, OLDER);
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
         bench.storage.isSlow = true;
         bench.respond(SECOND, NEWER);
         bench.respond(SECOND, NEWER);
@@ -64,7 +64,7 @@ class BlockingReadRepairTest {
     @Test
     void repairsRemoteReplicaBeforeReturning() {
         bench.storage.held.put(KEY, NEWER);
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
 
         bench.respond(SECOND, OLDER);
 
@@ -78,7 +78,7 @@ class BlockingReadRepairTest {
     @Test
     void repairsOlderReplicaWithoutFetchingItsCell() {
         bench.storage.held.put(KEY, NEWER);
-        bench.get(Level.ALL);
+        bench.get(Consistency.ALL);
 
         bench.respond(SECOND, OLDER);
         bench.respond(THIRD, null);
@@ -96,7 +96,7 @@ class BlockingReadRepairTest {
     void fetchesBothCellsWhenVersionsAreEqual() {
         Cell.Live greater = new Cell.Live(OLDER.version(), Cell.NEVER, ShardTestBench.bytes("zzz"));
         bench.storage.held.put(KEY, OLDER);
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
         bench.respond(SECOND, greater);
 
         bench.respond(SECOND, bench.lastTo(SECOND, Read.class), greater);
@@ -109,7 +109,7 @@ class BlockingReadRepairTest {
     void repairPropagatesTombstone() {
         Cell.Tombstone tombstone = new Cell.Tombstone(ShardTestBench.version(WALL_MILLIS + 5, THIRD));
         bench.storage.held.put(KEY, tombstone);
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
         bench.respond(SECOND, OLDER);
 
         assertThat(bench.lastTo(SECOND, Write.class).cell()).isEqualTo(tombstone);
@@ -121,7 +121,7 @@ class BlockingReadRepairTest {
     @Test
     void supersededRepairCountsAtLevelTwo() {
         bench.storage.held.put(KEY, NEWER);
-        bench.get(Level.TWO);
+        bench.get(Consistency.TWO);
         bench.respond(SECOND, OLDER);
 
         bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 9, THIRD));
@@ -133,7 +133,7 @@ class BlockingReadRepairTest {
     @Test
     void supersededRepairCountsAtQuorum() {
         bench.storage.held.put(KEY, NEWER);
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
         bench.respond(SECOND, OLDER);
 
         bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 9, THIRD));
@@ -144,7 +144,7 @@ class BlockingReadRepairTest {
     @Test
     void duplicateRepairAckCountsOnce() {
         bench.storage.held.put(KEY, NEWER);
-        bench.get(Level.ALL);
+        bench.get(Consistency.ALL);
         bench.respond(SECOND, OLDER);
         bench.respond(THIRD, OLDER);
 
@@ -157,7 +157,7 @@ class BlockingReadRepairTest {
     @Test
     void unacknowledgedRepairTimesOut() {
         bench.storage.held.put(KEY, NEWER);
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
         bench.respond(SECOND, OLDER);
 
         bench.advance(Duration.ofMillis(500));
@@ -168,7 +168,7 @@ class BlockingReadRepairTest {
     @Test
     void repairsAnotherReplicaAfterRejection() {
         bench.storage.held.put(KEY, NEWER);
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
         bench.respond(SECOND, OLDER);
 
         bench.reject(SECOND, new Failure.StorageFailed("disk full", Effect.UNKNOWN));
@@ -184,7 +184,7 @@ class BlockingReadRepairTest {
     @Test
     void failsImmediatelyWhenAllReplicasRejectRepair() {
         bench.storage.held.put(KEY, NEWER);
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
         bench.respond(SECOND, OLDER);
 
         bench.reject(SECOND, new Failure.ClockDrift(30, Effect.NONE));
@@ -199,7 +199,7 @@ class BlockingReadRepairTest {
     @Test
     void failedRepairReportsNoEffect() {
         bench.storage.held.put(KEY, NEWER);
-        bench.get(Level.ALL);
+        bench.get(Consistency.ALL);
         bench.respond(SECOND, NEWER);
         bench.respond(THIRD, OLDER);
 
@@ -211,7 +211,7 @@ class BlockingReadRepairTest {
     @Test
     void replacesReplicaThatRejectsReadAfterSendingDigest() {
         bench.storage.held.put(KEY, OLDER);
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
         bench.respond(SECOND, NEWER);
 
         bench.reject(SECOND, new Failure.Overloaded("there"));
@@ -225,7 +225,7 @@ class BlockingReadRepairTest {
     void ignoresRejectionAfterRepairAck() {
         ShardTestBench six = new ShardTestBench(Layouts.ring(3, 3));
         six.storage.held.put(KEY, NEWER);
-        six.get(Level.QUORUM);
+        six.get(Consistency.QUORUM);
         List<NodeId> stale = six.sent.stream().map(ShardTestBench.Sent::to).toList();
         assertThat(stale).hasSize(3);
         stale.forEach(owner -> six.respond(owner, OLDER));
@@ -243,7 +243,7 @@ class BlockingReadRepairTest {
     void localQuorumRepairStaysInRegion() {
         ShardTestBench wide = new ShardTestBench(Layouts.ring(2, 2));
         wide.storage.held.put(KEY, NEWER);
-        wide.get(Level.LOCAL_QUORUM);
+        wide.get(Consistency.LOCAL_QUORUM);
         wide.respond(SECOND, wide.lastTo(SECOND, ReadDigest.class), OLDER);
 
         wide.reject(SECOND, new Failure.StorageFailed("disk full", Effect.UNKNOWN));
@@ -255,7 +255,7 @@ class BlockingReadRepairTest {
     @Test
     void lateReadReplyDoesNotAffectRepair() {
         bench.storage.held.put(KEY, NEWER);
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
         ReadDigest read = bench.lastTo(SECOND, ReadDigest.class);
         bench.respond(SECOND, read, OLDER);
 

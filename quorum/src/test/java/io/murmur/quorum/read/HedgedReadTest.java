@@ -12,7 +12,7 @@ import io.murmur.cluster.message.PeerRequest.Read;
 import io.murmur.cluster.message.PeerRequest.ReadDigest;
 import io.murmur.cluster.message.PeerRequest.Write;
 import io.murmur.model.Cell;
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ShardTestBench;
@@ -28,7 +28,7 @@ class HedgedReadTest {
 
     @Test
     void hedgesReplicaSlowerThanItsP99() {
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
         bench.advance(Duration.ofMillis(49));
         assertThat(bench.sent).hasSize(1);
 
@@ -43,14 +43,14 @@ class HedgedReadTest {
     @Test
     void hedgesFastReplicaSooner() {
         for (int i = 0; i < 64; i++) {
-            bench.get(Level.ALL);
+            bench.get(Consistency.ALL);
             bench.advance(Duration.ofMillis(1));
             bench.respond(SECOND, null);
             bench.respond(THIRD, null);
         }
         bench.sent.clear();
 
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
         bench.advance(Duration.ofMillis(2));
 
         assertThat(bench.sent).as("the digest request and its hedge").hasSize(2);
@@ -61,7 +61,7 @@ class HedgedReadTest {
     void slowReplicaStillCountsAfterHedge() {
         Cell.Live cell = live(WALL_MILLIS, "value");
         bench.storage.isSlow = true;
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
         bench.advance(LONGER_THAN_UNKNOWN_P99);
         bench.respond(THIRD, cell);
         assertThat(bench.replies).isEmpty();
@@ -73,7 +73,7 @@ class HedgedReadTest {
 
     @Test
     void schedulesNoHedgeWithoutSpareReplica() {
-        bench.get(Level.ALL);
+        bench.get(Consistency.ALL);
 
         assertThat(bench.pendingTimers()).as("the deadline alone").isEqualTo(1);
     }
@@ -81,7 +81,7 @@ class HedgedReadTest {
     @Test
     void localQuorumDoesNotHedgeToOtherRegion() {
         ShardTestBench wide = new ShardTestBench(Layouts.ring(2, 3));
-        wide.get(Level.LOCAL_QUORUM);
+        wide.get(Consistency.LOCAL_QUORUM);
 
         wide.advance(Duration.ofMillis(400));
 
@@ -92,13 +92,13 @@ class HedgedReadTest {
     @Test
     void limitsHedgesWhenAllReplicasAreSlow() {
         for (int i = 0; i < 640; i++) {
-            bench.get(Level.ALL);
+            bench.get(Consistency.ALL);
             bench.respond(SECOND, null);
             bench.respond(THIRD, null);
         }
 
         for (int i = 0; i < 60; i++) {
-            bench.get(Level.QUORUM);
+            bench.get(Consistency.QUORUM);
             bench.advance(Duration.ofMillis(500));
         }
 
@@ -110,14 +110,14 @@ class HedgedReadTest {
     @Test
     void hedgesOnceTokenBecomesAvailable() {
         for (int i = 0; i < 60 && bench.shard.statistics().hedges() == i; i++) {
-            bench.get(Level.QUORUM);
+            bench.get(Consistency.QUORUM);
             bench.advance(LONGER_THAN_UNKNOWN_P99);
         }
         long hedges = bench.shard.statistics().hedges();
         bench.sent.clear();
 
         for (int i = 0; i < 60; i++) {
-            bench.get(Level.ONE);
+            bench.get(Consistency.ONE);
         }
         bench.advance(Duration.ofMillis(20));
 
@@ -129,7 +129,7 @@ class HedgedReadTest {
     void replacesStalledReplicaWithoutHedgeTokens() {
         ShardTestBench without =
                 new ShardTestBench(Layouts.ring(3), settings -> ShardTestBench.withHedgeShare(settings, 0));
-        without.get(Level.QUORUM);
+        without.get(Consistency.QUORUM);
         without.advance(LONGER_THAN_UNKNOWN_P99);
         assertThat(without.sentTo(THIRD, Read.class)).isEmpty();
 
@@ -143,7 +143,7 @@ class HedgedReadTest {
         ShardTestBench outside = new ShardTestBench(
                 Layouts.owning(1, Layouts.members(4), Layouts.nodes(2, 3, 4)),
                 settings -> ShardTestBench.withHedgeShare(settings, 0));
-        outside.get(Level.QUORUM);
+        outside.get(Consistency.QUORUM);
         outside.advance(Duration.ofMillis(200));
         NodeId third = Layouts.node(4);
         assertThat(outside.sentTo(third, Read.class)).hasSize(1);
@@ -159,7 +159,7 @@ class HedgedReadTest {
     void replacesDeadReplicaWithoutHedgeTokens() {
         ShardTestBench without =
                 new ShardTestBench(Layouts.ring(3), settings -> ShardTestBench.withHedgeShare(settings, 0));
-        without.get(Level.QUORUM);
+        without.get(Consistency.QUORUM);
         without.advance(LONGER_THAN_UNKNOWN_P99);
         assertThat(without.sentTo(THIRD, Read.class)).isEmpty();
 
@@ -172,13 +172,13 @@ class HedgedReadTest {
     /** The hedge's reply time includes the wait for the slow replica, so it must not be recorded as latency. */
     @Test
     void stalledReplicaLosesPreference() {
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
         assertThat(bench.sent).extracting(ShardTestBench.Sent::to).containsExactly(SECOND);
         bench.advance(LONGER_THAN_UNKNOWN_P99);
         bench.respond(THIRD, null);
         bench.sent.clear();
 
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
 
         assertThat(bench.sent).extracting(ShardTestBench.Sent::to).containsExactly(THIRD);
     }
@@ -188,7 +188,7 @@ class HedgedReadTest {
         ShardTestBench frugal =
                 new ShardTestBench(Layouts.ring(3), settings -> ShardTestBench.withHedgeShare(settings, 0));
 
-        frugal.get(Level.QUORUM);
+        frugal.get(Consistency.QUORUM);
         frugal.advance(LONGER_THAN_UNKNOWN_P99);
 
         assertThat(frugal.sent).hasSize(1);
@@ -196,7 +196,7 @@ class HedgedReadTest {
 
     @Test
     void doesNotHedgeCompletedRead() {
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
         bench.respond(SECOND, null);
 
         bench.advance(Duration.ofMillis(499));
@@ -209,7 +209,7 @@ class HedgedReadTest {
     void readAtOneRepairsLateStaleReplica() {
         ShardTestBench outside = new ShardTestBench(Layouts.withoutOwnersInFirstRegion());
         Cell.Live newer = live(WALL_MILLIS + 1, "newer");
-        outside.get(Level.ONE);
+        outside.get(Consistency.ONE);
         NodeId slow = outside.sent.get(0).to();
         outside.advance(LONGER_THAN_UNKNOWN_P99);
         NodeId hedge = outside.sent.get(1).to();
@@ -228,7 +228,7 @@ class HedgedReadTest {
     void readAtOneRepairsFirstReplicaWhenLateReplyIsNewer() {
         ShardTestBench outside = new ShardTestBench(Layouts.withoutOwnersInFirstRegion());
         Cell.Live newer = live(WALL_MILLIS + 1, "newer");
-        outside.get(Level.ONE);
+        outside.get(Consistency.ONE);
         NodeId slow = outside.sent.get(0).to();
         outside.advance(LONGER_THAN_UNKNOWN_P99);
         NodeId hedge = outside.sent.get(1).to();
@@ -251,7 +251,7 @@ class HedgedReadTest {
     void repairsReplicaWithLateOlderDigest() {
         Cell.Live newer = live(WALL_MILLIS + 1, "newer");
         bench.storage.held.put(KEY, newer);
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
         bench.advance(LONGER_THAN_UNKNOWN_P99);
         bench.respond(THIRD, newer);
         assertThat(bench.value()).isEqualTo("newer");
@@ -263,7 +263,7 @@ class HedgedReadTest {
 
     @Test
     void ignoresLateRepliesAfterDeadline() {
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
         bench.advance(LONGER_THAN_UNKNOWN_P99);
         bench.respond(THIRD, null);
         assertThat(bench.shard.pendingCalls()).isZero();
@@ -282,7 +282,7 @@ class HedgedReadTest {
     void repairsSurplusStaleReplicaInBackground() {
         Cell.Live newer = live(WALL_MILLIS + 1, "newer");
         bench.storage.held.put(KEY, live(WALL_MILLIS, "older"));
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
         bench.storage.isSlow = true;
         bench.respond(SECOND, newer);
         bench.advance(LONGER_THAN_UNKNOWN_P99);
@@ -298,30 +298,30 @@ class HedgedReadTest {
     void prefersLocalNodeThenZoneThenRegion() {
         ShardTestBench zones = new ShardTestBench(Layouts.zones());
 
-        zones.get(new Level.Count(2));
+        zones.get(new Consistency.Count(2));
         assertThat(zones.sent).extracting(ShardTestBench.Sent::to).containsExactly(THIRD);
         zones.sent.clear();
-        zones.get(new Level.Count(3));
+        zones.get(new Consistency.Count(3));
         assertThat(zones.sent).extracting(ShardTestBench.Sent::to).containsExactlyInAnyOrder(SECOND, THIRD);
     }
 
     @Test
     void prefersFasterOfEquallyNearReplicas() {
-        bench.get(Level.ALL);
+        bench.get(Consistency.ALL);
         bench.advance(Duration.ofMillis(3));
         bench.respond(THIRD, null);
         bench.advance(Duration.ofMillis(10));
         bench.respond(SECOND, null);
         bench.sent.clear();
 
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
 
         assertThat(bench.sent).extracting(ShardTestBench.Sent::to).containsExactly(THIRD);
     }
 
     @Test
     void probesSlowReplicaOccasionally() {
-        bench.get(Level.ALL);
+        bench.get(Consistency.ALL);
         bench.advance(Duration.ofMillis(3));
         bench.respond(THIRD, null);
         bench.advance(Duration.ofMillis(10));
@@ -329,7 +329,7 @@ class HedgedReadTest {
         bench.sent.clear();
 
         for (int i = 0; i < 512; i++) {
-            bench.get(Level.QUORUM);
+            bench.get(Consistency.QUORUM);
             bench.respond(bench.sent.get(bench.sent.size() - 1).to(), null);
         }
 

@@ -10,10 +10,10 @@ import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncReply.Head;
 import io.murmur.cluster.message.SyncRequest.Heads;
 import io.murmur.model.Cell;
-import io.murmur.model.ClearMark;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Failure;
@@ -33,7 +33,7 @@ class KeyScannerTest {
     private final ShardTestBench bench = new ShardTestBench();
     private final List<KeysOutcome> outcomes = new ArrayList<>();
 
-    private void list(Level level) {
+    private void list(Consistency level) {
         bench.shard.keys(
                 new KeysCall("cache", SLOT, SLOT, null, 10, level, bench.nanos() + 1_000_000_000L, null),
                 outcomes::add);
@@ -71,7 +71,7 @@ class KeyScannerTest {
     }
 
     private void assertListed(Key... keys) {
-        assertThat(outcomes).containsExactly(new KeysOutcome.Page(Arrays.asList(keys), null));
+        assertThat(outcomes).containsExactly(new KeysOutcome.ListedKeys(Arrays.asList(keys), null));
     }
 
     private void assertFailed(Class<? extends Failure> kind) {
@@ -81,21 +81,21 @@ class KeyScannerTest {
 
     @Test
     void queriesAsManyReplicasAsLevelRequires() {
-        list(Level.ONE);
+        list(Consistency.ONE);
         assertThat(queriedNodes()).containsExactly(SELF);
 
         bench.sent.clear();
-        list(Level.QUORUM);
+        list(Consistency.QUORUM);
         assertThat(queriedNodes()).hasSize(2).contains(SELF);
 
         bench.sent.clear();
-        list(Level.ALL);
+        list(Consistency.ALL);
         assertThat(queriedNodes()).containsExactlyInAnyOrder(SELF, SECOND, THIRD);
     }
 
     @Test
     void mergesPagesOfQuorum() {
-        list(Level.QUORUM);
+        list(Consistency.QUORUM);
 
         replyWithPage(SELF, tombstone(ShardTestBench.KEY, 1));
         assertThat(outcomes).isEmpty();
@@ -107,7 +107,7 @@ class KeyScannerTest {
 
     @Test
     void hedgesUnresponsiveReplica() {
-        list(Level.QUORUM);
+        list(Consistency.QUORUM);
         replyWithPage(SELF);
 
         bench.advance(Duration.ofMillis(300));
@@ -119,7 +119,7 @@ class KeyScannerTest {
 
     @Test
     void replacesRejectingReplica() {
-        list(Level.QUORUM);
+        list(Consistency.QUORUM);
         replyWithPage(SELF);
 
         reject(queriedNodes().get(1), new Failure.StorageFailed("damaged", Failure.Effect.NONE));
@@ -130,7 +130,7 @@ class KeyScannerTest {
 
     @Test
     void retriesAfterStaleRingRejection() {
-        list(Level.ALL);
+        list(Consistency.ALL);
         replyWithPage(SELF);
         reject(SECOND, new Failure.StaleRing(2, Failure.Effect.NONE));
         reject(THIRD, new Failure.StaleRing(2, Failure.Effect.NONE));
@@ -147,7 +147,7 @@ class KeyScannerTest {
 
     @Test
     void timesOutWithTooFewReplies() {
-        list(Level.QUORUM);
+        list(Consistency.QUORUM);
         replyWithPage(SELF);
 
         bench.advance(Duration.ofSeconds(2));
@@ -158,7 +158,7 @@ class KeyScannerTest {
 
     @Test
     void reportsStorageFailure() {
-        list(Level.QUORUM);
+        list(Consistency.QUORUM);
         Failure damaged = new Failure.StorageFailed("damaged", Failure.Effect.NONE);
         replyWithPage(SELF);
         reject(queriedNodes().get(1), damaged);
@@ -172,7 +172,7 @@ class KeyScannerTest {
     void unavailableWithTooFewLiveReplicas() {
         bench.dead.addAll(List.of(SECOND, THIRD));
 
-        list(Level.QUORUM);
+        list(Consistency.QUORUM);
         bench.advancePastGracePeriod();
 
         assertFailed(Failure.Unavailable.class);
@@ -182,7 +182,7 @@ class KeyScannerTest {
 
     @Test
     void ignoresLateAndUnrelatedReplies() {
-        list(Level.ONE);
+        list(Consistency.ONE);
         long id = lastId(SELF);
         replyWithPage(SELF);
 
@@ -194,7 +194,7 @@ class KeyScannerTest {
 
     @Test
     void rejectsLevelAny() {
-        list(Level.ANY);
+        list(Consistency.ANY);
 
         assertFailed(Failure.BadRequest.class);
     }
@@ -209,21 +209,30 @@ class KeyScannerTest {
         assertThat(outcomes).isEmpty();
 
         changedSince(threeHoursAgo - Duration.ofMinutes(10).toMillis());
-        assertListed(ClearMark.purgedTombstonesKey("cache"));
+        assertListed(RangeTombstone.purgedTombstonesKey("cache"));
     }
 
     private void changedSince(long millis) {
         bench.shard.keys(
-                new KeysCall("cache", SLOT, SLOT, null, 10, Level.QUORUM, bench.nanos() + 1_000_000_000L, millis, null),
+                new KeysCall(
+                        "cache",
+                        SLOT,
+                        SLOT,
+                        null,
+                        10,
+                        Consistency.QUORUM,
+                        bench.nanos() + 1_000_000_000L,
+                        millis,
+                        null),
                 outcomes::add);
     }
 
     private void listLockedKey() {
-        list(Level.ALL);
+        list(Consistency.ALL);
         Version version = new Version(5, SECOND);
         Cell lock = new Cell.Live(version, Cell.NEVER, new TransactionLock(version, null, null).value());
         List.of(SELF, SECOND, THIRD)
-                .forEach(node -> replyWithPage(node, Head.of(new Storage.Entry(ShardTestBench.KEY, lock))));
+                .forEach(node -> replyWithPage(node, Head.of(new Storage.KeyedCell(ShardTestBench.KEY, lock))));
         assertThat(outcomes).isEmpty();
     }
 
@@ -257,11 +266,12 @@ class KeyScannerTest {
         bench.ring = bench.ring.withVersion(ClusterVersion.V2);
         long deadline = bench.nanos() + 1_000_000_000L;
         List<CountOutcome> counts = new ArrayList<>();
-        bench.shard.countKeys(new CountCall("cache", SLOT, SLOT, Level.ONE, deadline), counts::add);
+        bench.shard.countKeys(new CountCall("cache", SLOT, SLOT, Consistency.ONE, deadline), counts::add);
         assertThat(counts).containsExactly(new CountOutcome.NeedsListing());
 
         bench.shard.keys(
-                new KeysCall("cache", SLOT, SLOT, null, 10, Level.ONE, deadline, new byte[] {'#'}), outcomes::add);
+                new KeysCall("cache", SLOT, SLOT, null, 10, Consistency.ONE, deadline, new byte[] {'#'}),
+                outcomes::add);
         assertThat(bench.lastTo(SELF, Heads.class).pattern()).isNull();
         replyWithPage(SELF, live(ShardTestBench.KEY, 1));
         assertListed();

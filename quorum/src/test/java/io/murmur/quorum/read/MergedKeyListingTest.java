@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cluster.message.SyncReply.Head;
 import io.murmur.cluster.message.SyncReply.HeadsReply;
 import io.murmur.model.Cell;
-import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
 import java.util.Arrays;
 import java.util.List;
@@ -17,7 +17,7 @@ class MergedKeyListingTest {
 
     private static final NodeId WRITER = new NodeId(1, 1);
     private static final long NOW = 1_000;
-    private static final Key MARK = ClearMark.key("sessions", 0, 9);
+    private static final Key MARK = RangeTombstone.key("sessions", 0, 9);
 
     /** Returns a key in a fixed slot, so that keys sort alphabetically. */
     private static Key key(String name) {
@@ -40,7 +40,7 @@ class MergedKeyListingTest {
         return new HeadsReply(1, 1, null, List.of(heads), true);
     }
 
-    private static KeysOutcome.Page merge(HeadsReply... pages) {
+    private static KeysOutcome.ListedKeys merge(HeadsReply... pages) {
         return MergedKeyListing.of(Arrays.asList(pages)).live(NOW);
     }
 
@@ -51,7 +51,7 @@ class MergedKeyListingTest {
 
     @Test
     void highestVersionDecidesExistence() {
-        KeysOutcome.Page page = merge(
+        KeysOutcome.ListedKeys page = merge(
                 lastPage(live("a", 1), until("b", 2, 0), live("c", 3)),
                 lastPage(until("a", 2, 0), live("b", 1), live("c", 2)));
 
@@ -62,7 +62,7 @@ class MergedKeyListingTest {
     void clearOnOneReplicaHidesKeysOfOthers() {
         HeadsReply cleared = new HeadsReply(1, 1, new Version(5, WRITER), List.of(live("c", 6)), false);
 
-        KeysOutcome.Page page = merge(cleared, lastPage(live("a", 1), live("b", 5), live("d", 7)));
+        KeysOutcome.ListedKeys page = merge(cleared, lastPage(live("a", 1), live("b", 5), live("d", 7)));
 
         assertThat(page.live()).containsExactly(key("c"), key("d"));
     }
@@ -83,7 +83,7 @@ class MergedKeyListingTest {
 
     @Test
     void stopsAtEarliestEndOfPartialPage() {
-        KeysOutcome.Page page = merge(
+        KeysOutcome.ListedKeys page = merge(
                 partialPage(live("a", 1), live("b", 1)),
                 partialPage(live("a", 1), live("d", 1)),
                 lastPage(live("b", 2), live("c", 1)));

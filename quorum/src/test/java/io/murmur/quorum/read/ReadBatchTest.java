@@ -15,9 +15,9 @@ import io.murmur.cluster.message.DigestsCompared;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Trace;
@@ -44,7 +44,7 @@ class ReadBatchTest {
     }
 
     private CompareDigests read(int times) {
-        IntStream.range(0, times).forEach(ignored -> bench.get(Level.QUORUM));
+        IntStream.range(0, times).forEach(ignored -> bench.get(Consistency.QUORUM));
         bench.advance(Duration.ZERO);
         return bench.lastTo(SECOND, CompareDigests.class);
     }
@@ -126,7 +126,7 @@ class ReadBatchTest {
 
         assertThat(bench.value()).isEqualTo("held");
         assertThat(bench.shard.slowTraces().get(0).steps())
-                .extracting(Trace.Step::node, Trace.Step::respondedMicros)
+                .extracting(Trace.TracedCall::node, Trace.TracedCall::respondedMicros)
                 .contains(tuple(SELF, 0), tuple(SECOND, 51_000));
     }
 
@@ -153,7 +153,7 @@ class ReadBatchTest {
 
     @Test
     void batchedReadTimesOutAtItsOwnDeadline() {
-        bench.submit(new ClientRequest.Get(1, 1, bench.nanos() + 5_000_000, KEY, Level.QUORUM));
+        bench.submit(new ClientRequest.Get(1, 1, bench.nanos() + 5_000_000, KEY, Consistency.QUORUM));
 
         bench.advance(Duration.ofMillis(5));
 
@@ -162,7 +162,7 @@ class ReadBatchTest {
 
     @Test
     void expiredReadDoesNotTriggerHedgesForOthers() {
-        bench.submit(new ClientRequest.Get(100, 1, bench.nanos(), KEY, Level.QUORUM));
+        bench.submit(new ClientRequest.Get(100, 1, bench.nanos(), KEY, Consistency.QUORUM));
 
         CompareDigests request = read(1);
         bench.advance(Duration.ofMillis(1));
@@ -174,7 +174,7 @@ class ReadBatchTest {
 
     @Test
     void throwingCallbackDoesNotAffectOtherReads() {
-        bench.shard.coordinate(new ClientRequest.Get(100, 1, bench.inFiveSeconds(), KEY, Level.QUORUM), reply -> {
+        bench.shard.coordinate(new ClientRequest.Get(100, 1, bench.inFiveSeconds(), KEY, Consistency.QUORUM), reply -> {
             throw new IllegalStateException("injected fault");
         });
 
@@ -186,8 +186,8 @@ class ReadBatchTest {
 
     @Test
     void writeDoesNotOvertakeEarlierReads() {
-        bench.get(Level.QUORUM);
-        bench.put("later", Level.QUORUM);
+        bench.get(Consistency.QUORUM);
+        bench.put("later", Consistency.QUORUM);
 
         assertThat(bench.sentTo(SECOND, Object.class))
                 .hasExactlyElementsOfTypes(CompareDigests.class, PeerRequest.Write.class);
@@ -238,7 +238,7 @@ class ReadBatchTest {
         bench.receive(THIRD, new PeerRequest.Write(2, 1, bench.inFiveSeconds(), KEY, HELD));
 
         compare(expecting(11, KEY, HELD));
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
         bench.advance(Duration.ZERO);
 
         assertThat(bench.lastTo(SECOND, DigestsCompared.class).matching()).isZero();

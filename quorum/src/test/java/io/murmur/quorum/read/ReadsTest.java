@@ -13,7 +13,7 @@ import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.PeerRequest.Read;
 import io.murmur.cluster.message.PeerRequest.ReadDigest;
 import io.murmur.model.Cell;
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.ClientReply.Value;
 import io.murmur.protocol.ClientRequest;
@@ -38,7 +38,7 @@ class ReadsTest {
         Cell.Live cell = live(WALL_MILLIS, "value");
         bench.storage.held.put(KEY, cell);
 
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
 
         assertThat(bench.storage.reads).isEqualTo(1);
         assertThat(bench.sent).hasSize(1);
@@ -53,7 +53,7 @@ class ReadsTest {
     void readAtOneUsesOnlyLocalReplica() {
         bench.storage.held.put(KEY, live(WALL_MILLIS, "value"));
 
-        bench.get(Level.ONE);
+        bench.get(Consistency.ONE);
 
         assertThat(bench.value()).isEqualTo("value");
         assertThat(bench.sent).isEmpty();
@@ -65,7 +65,7 @@ class ReadsTest {
         bench.storage.isInMemory = true;
         bench.storage.held.put(KEY, live(WALL_MILLIS, "value"));
 
-        bench.get(Level.ONE);
+        bench.get(Consistency.ONE);
 
         assertThat(bench.value()).isEqualTo("value");
         assertThat(bench.storage.reads).isZero();
@@ -80,7 +80,7 @@ class ReadsTest {
         bench.storage.isInMemory = true;
         bench.storage.held.put(KEY, cell);
 
-        bench.get(Level.ALL);
+        bench.get(Consistency.ALL);
         bench.respond(SECOND, cell);
 
         assertThat(bench.replies).isEmpty();
@@ -96,14 +96,14 @@ class ReadsTest {
         bench.storage.held.put(KEY, cell);
 
         bench.advance(Duration.ofMillis(10));
-        bench.get(Level.ONE);
+        bench.get(Consistency.ONE);
 
         assertThat(bench.result()).isEqualTo(new Value(null, cell.version(), 1));
     }
 
     @Test
     void absentKeyIsNotDigestMismatch() {
-        bench.get(Level.ALL);
+        bench.get(Consistency.ALL);
         bench.respond(SECOND, null);
         bench.respond(THIRD, null);
 
@@ -116,7 +116,7 @@ class ReadsTest {
         Cell.Tombstone tombstone = new Cell.Tombstone(ShardTestBench.version(WALL_MILLIS, THIRD));
         bench.storage.held.put(KEY, tombstone);
 
-        bench.get(Level.ONE);
+        bench.get(Consistency.ONE);
 
         assertThat(bench.result()).isEqualTo(new Value(null, tombstone.version(), 1));
     }
@@ -128,18 +128,18 @@ class ReadsTest {
         bench.storage.held.put(KEY, cell);
 
         bench.advance(Duration.ofMillis(9));
-        bench.get(Level.ONE);
+        bench.get(Consistency.ONE);
         assertThat(bench.value()).isEqualTo("value");
         bench.replies.clear();
         bench.advance(Duration.ofMillis(1));
-        bench.get(Level.ONE);
+        bench.get(Consistency.ONE);
 
         assertThat(bench.result()).isEqualTo(new Value(null, cell.version(), 1));
     }
 
     @Test
     void duplicateReplyCountsOnce() {
-        bench.get(Level.ALL);
+        bench.get(Consistency.ALL);
 
         bench.respond(SECOND, null);
         bench.respond(SECOND, null);
@@ -149,7 +149,7 @@ class ReadsTest {
 
     @Test
     void ignoresUnrelatedReplies() {
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
         long id = bench.lastTo(SECOND, ReadDigest.class).id();
 
         bench.receive(Layouts.node(9), new PeerReply.DigestReply(id, 1, null));
@@ -162,7 +162,7 @@ class ReadsTest {
 
     @Test
     void ignoresLateReplies() {
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
         bench.respond(SECOND, null);
 
         bench.respond(SECOND, live(WALL_MILLIS, "late"));
@@ -174,11 +174,11 @@ class ReadsTest {
 
     @Test
     void ignoresReplyToPreviousRead() {
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
         ReadDigest previous = bench.lastTo(SECOND, ReadDigest.class);
         bench.advance(Duration.ofSeconds(1));
         bench.replies.clear();
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
 
         bench.respond(SECOND, previous, null);
 
@@ -189,7 +189,7 @@ class ReadsTest {
     void unavailableWithTooFewLiveReplicas() {
         bench.dead.add(THIRD);
 
-        bench.get(Level.ALL);
+        bench.get(Consistency.ALL);
         bench.advancePastGracePeriod();
 
         assertThat(bench.failure(Failure.Unavailable.class)).isEqualTo(new Failure.Unavailable(2, 3));
@@ -201,7 +201,7 @@ class ReadsTest {
     void skipsDeadReplica() {
         bench.dead.add(SECOND);
 
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
 
         assertThat(bench.sentTo(SECOND, PeerRequest.class)).isEmpty();
         assertThat(bench.sentTo(THIRD, ReadDigest.class)).hasSize(1);
@@ -209,14 +209,14 @@ class ReadsTest {
 
     @Test
     void rejectsLevelAboveReplicaCount() {
-        bench.get(new Level.Count(4));
+        bench.get(new Consistency.Count(4));
 
         assertThat(bench.failure(Failure.BadRequest.class).detail()).contains("needs 4 replicas", "has only 3");
     }
 
     @Test
     void timesOutWithNoEffect() {
-        bench.get(Level.ALL);
+        bench.get(Consistency.ALL);
         bench.respond(THIRD, null);
         bench.advance(Duration.ofMillis(499));
         assertThat(bench.replies).isEmpty();
@@ -230,7 +230,7 @@ class ReadsTest {
     @Test
     void honoursAndPropagatesCallerDeadline() {
         long deadlineNanos = bench.nanos() + 7_000_000;
-        bench.submit(new ClientRequest.Get(1, 1, deadlineNanos, KEY, Level.QUORUM));
+        bench.submit(new ClientRequest.Get(1, 1, deadlineNanos, KEY, Consistency.QUORUM));
         assertThat(bench.lastTo(SECOND, ReadDigest.class).deadlineNanos()).isEqualTo(deadlineNanos);
 
         bench.advance(Duration.ofMillis(7));
@@ -240,7 +240,7 @@ class ReadsTest {
 
     @Test
     void expiredReadSendsNothing() {
-        bench.submit(new ClientRequest.Get(1, 1, bench.nanos(), KEY, Level.QUORUM));
+        bench.submit(new ClientRequest.Get(1, 1, bench.nanos(), KEY, Consistency.QUORUM));
 
         assertThat(bench.failure(Failure.Timeout.class)).isEqualTo(new Failure.Timeout(0, 2, Effect.NONE));
         assertThat(bench.sent).isEmpty();
@@ -249,7 +249,7 @@ class ReadsTest {
 
     @Test
     void replacesRejectingReplicaImmediately() {
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
 
         bench.reject(SECOND, new Failure.Overloaded("there"));
 
@@ -260,7 +260,7 @@ class ReadsTest {
     @Test
     void duplicateRejectionCausesOneReplacement() {
         ShardTestBench six = new ShardTestBench(Layouts.ring(3, 3));
-        six.get(Level.QUORUM);
+        six.get(Consistency.QUORUM);
         NodeId rejecting = six.sent.get(0).to();
         assertThat(six.sent).as("four of six, including the local replica").hasSize(3);
 
@@ -275,7 +275,7 @@ class ReadsTest {
         bench.storage.fault = StorageFault.DAMAGED;
         Cell.Live cell = live(WALL_MILLIS, "value");
 
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
         bench.respond(SECOND, bench.lastTo(SECOND, ReadDigest.class), cell);
         bench.respond(THIRD, bench.lastTo(THIRD, Read.class), cell);
 
@@ -286,7 +286,7 @@ class ReadsTest {
     void reportsRejectionWhenNoReplacementIsLeft() {
         bench.storage.fault = StorageFault.DAMAGED;
 
-        bench.get(Level.ALL);
+        bench.get(Consistency.ALL);
 
         assertThat(bench.failure(Failure.StorageFailed.class))
                 .isEqualTo(new Failure.StorageFailed("injected fault", Effect.NONE));
@@ -295,7 +295,7 @@ class ReadsTest {
     @Test
     void reportsOverloadOfReplicas() {
         bench.storage.fault = StorageFault.OVERLOADED;
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
         bench.reject(SECOND, new Failure.Overloaded("there"));
 
         assertThat(bench.failure(Failure.Overloaded.class).effect()).isEqualTo(Effect.NONE);
@@ -307,7 +307,7 @@ class ReadsTest {
         bench.storage.isSlow = true;
         bench.storage.fault = StorageFault.DAMAGED;
         Cell.Live cell = live(WALL_MILLIS, "value");
-        bench.get(new Level.Count(2));
+        bench.get(new Consistency.Count(2));
         bench.respond(SECOND, cell);
         bench.dead.add(THIRD);
 
@@ -320,7 +320,7 @@ class ReadsTest {
     @Test
     void reroutesAfterRingChange() {
         bench.dead.add(THIRD);
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
         ReadDigest first = bench.lastTo(SECOND, ReadDigest.class);
         bench.moveRing(bench.ring);
 
@@ -338,7 +338,7 @@ class ReadsTest {
     @Test
     void failsAtDeadlineIfNewerRingNeverArrives() {
         bench.dead.add(THIRD);
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
 
         bench.rejectAsStale(SECOND, 7);
 
@@ -353,7 +353,7 @@ class ReadsTest {
     @Test
     void cellReplyAfterRejectionCounts() {
         ShardTestBench outside = new ShardTestBench(Layouts.withoutOwnersInFirstRegion());
-        outside.get(Level.ONE);
+        outside.get(Consistency.ONE);
         ShardTestBench.Sent read = outside.sent.get(outside.sent.size() - 1);
         outside.reject(read.to(), new Failure.Overloaded("there"));
 
@@ -364,7 +364,7 @@ class ReadsTest {
 
     @Test
     void digestReplyAfterRejectionCounts() {
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
         bench.reject(SECOND, new Failure.Overloaded("there"));
 
         bench.respond(SECOND, bench.lastTo(SECOND, ReadDigest.class), null);
@@ -374,7 +374,7 @@ class ReadsTest {
 
     @Test
     void staleRingTakesPrecedenceOverOtherRejections() {
-        bench.get(Level.QUORUM);
+        bench.get(Consistency.QUORUM);
         bench.rejectAsStale(SECOND, 7);
 
         bench.reject(THIRD, new Failure.Overloaded("there"));
@@ -387,7 +387,7 @@ class ReadsTest {
     @Test
     void eachQuorumReplacesReplicaWithinItsRegion() {
         ShardTestBench wide = new ShardTestBench(Layouts.ring(3, 3));
-        wide.get(Level.EACH_QUORUM);
+        wide.get(Consistency.EACH_QUORUM);
         NodeId rejecting = wide.sent.stream()
                 .map(ShardTestBench.Sent::to)
                 .filter(REMOTE_REGION::contains)
@@ -406,7 +406,7 @@ class ReadsTest {
     @Test
     void localLevelNeverContactsOtherRegion() {
         ShardTestBench wide = new ShardTestBench(Layouts.ring(2, 3));
-        wide.get(Level.LOCAL_QUORUM);
+        wide.get(Consistency.LOCAL_QUORUM);
 
         wide.reject(SECOND, new Failure.Overloaded("there"));
 
@@ -418,7 +418,7 @@ class ReadsTest {
     void localLevelIsUnavailableWithoutLocalReplicas() {
         ShardTestBench outside = new ShardTestBench(Layouts.withoutOwnersInFirstRegion());
 
-        outside.get(Level.LOCAL_ONE);
+        outside.get(Consistency.LOCAL_ONE);
 
         assertThat(outside.failure(Failure.Unavailable.class)).isEqualTo(new Failure.Unavailable(0, 1));
     }
@@ -426,7 +426,7 @@ class ReadsTest {
     @Test
     void nonReplicaCoordinatorReadsOnlyFromPeers() {
         ShardTestBench outside = new ShardTestBench(Layouts.withoutOwnersInFirstRegion());
-        outside.get(Level.QUORUM);
+        outside.get(Consistency.QUORUM);
 
         outside.respond(SECOND, null);
         outside.respond(THIRD, null);

@@ -12,7 +12,7 @@ import io.murmur.cluster.message.PeerRequest.Prepare;
 import io.murmur.cluster.message.PeerRequest.ReadDigest;
 import io.murmur.cluster.message.PeerRequest.Write;
 import io.murmur.model.Cell;
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Failed;
@@ -44,18 +44,18 @@ class SharedRepairTest {
     private final ShardTestBench bench = new ShardTestBench();
 
     /** Starts a read, and returns its outstanding digest request. */
-    private ReadDigest read(int number, Level level, Cell localCell) {
+    private ReadDigest read(int number, Consistency level, Cell localCell) {
         return read(number, level, localCell, SECOND);
     }
 
-    private ReadDigest read(int number, Level level, Cell localCell, NodeId other) {
+    private ReadDigest read(int number, Consistency level, Cell localCell, NodeId other) {
         bench.storage.held.put(KEY, localCell);
         bench.submit(new ClientRequest.Get(number, 1, bench.inFiveSeconds(), KEY, level));
         return bench.lastTo(other, ReadDigest.class);
     }
 
     private void readWithStalePeer(int number, Cell localCell) {
-        bench.respond(SECOND, read(number, Level.QUORUM, localCell), OLDEST);
+        bench.respond(SECOND, read(number, Consistency.QUORUM, localCell), OLDEST);
     }
 
     private ClientReply.@Nullable Result result(int number) {
@@ -98,7 +98,7 @@ class SharedRepairTest {
 
     @Test
     void readOfOlderCellReturnsRepairedCell() {
-        ReadDigest early = read(1, Level.QUORUM, OLDER);
+        ReadDigest early = read(1, Consistency.QUORUM, OLDER);
         readWithStalePeer(2, NEWER);
 
         bench.respond(SECOND, early, OLDEST);
@@ -146,7 +146,7 @@ class SharedRepairTest {
     void eachReadKeepsItsDeadline() {
         long first = bench.nanos() + 10_000_000;
         bench.storage.held.put(KEY, NEWER);
-        bench.submit(new ClientRequest.Get(1, 1, first, KEY, Level.QUORUM));
+        bench.submit(new ClientRequest.Get(1, 1, first, KEY, Consistency.QUORUM));
         bench.respond(SECOND, OLDEST);
         bench.advance(Duration.ofMillis(5));
         readWithStalePeer(2, NEWER);
@@ -164,9 +164,9 @@ class SharedRepairTest {
 
     @Test
     void deferredReadKeepsItsDeadline() {
-        bench.respond(SECOND, read(1, Level.QUORUM, OLDER), OLDEST);
+        bench.respond(SECOND, read(1, Consistency.QUORUM, OLDER), OLDEST);
         bench.storage.held.put(KEY, NEWER);
-        bench.submit(new ClientRequest.Get(2, 1, bench.nanos() + 7_000_000, KEY, Level.QUORUM));
+        bench.submit(new ClientRequest.Get(2, 1, bench.nanos() + 7_000_000, KEY, Consistency.QUORUM));
         bench.respond(SECOND, OLDEST);
 
         bench.advance(Duration.ofMillis(7));
@@ -209,7 +209,7 @@ class SharedRepairTest {
         readWithStalePeer(1, NEWER);
         bench.dead.add(SECOND);
 
-        bench.respond(THIRD, read(2, Level.QUORUM, NEWER, THIRD), OLDEST);
+        bench.respond(THIRD, read(2, Consistency.QUORUM, NEWER, THIRD), OLDEST);
 
         assertThat(bench.lastTo(THIRD, Write.class).cell()).isEqualTo(NEWER);
         bench.acknowledge(THIRD);
@@ -223,7 +223,7 @@ class SharedRepairTest {
         readWithStalePeer(1, NEWER);
         bench.dead.remove(THIRD);
         bench.dead.add(SECOND);
-        bench.respond(THIRD, read(2, Level.QUORUM, NEWER, THIRD), OLDEST);
+        bench.respond(THIRD, read(2, Consistency.QUORUM, NEWER, THIRD), OLDEST);
 
         bench.reject(SECOND, bench.lastTo(SECOND, Write.class), new Failure.Overloaded("second"));
 
@@ -262,7 +262,7 @@ class SharedRepairTest {
     @Test
     void differentLevelsDoNotShareRepair() {
         readWithStalePeer(1, NEWER);
-        bench.respond(SECOND, read(2, Level.TWO, NEWER), OLDEST);
+        bench.respond(SECOND, read(2, Consistency.TWO, NEWER), OLDEST);
 
         assertThat(bench.sentTo(SECOND, Write.class)).hasSize(2);
         bench.acknowledge(SECOND);

@@ -13,16 +13,16 @@ import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerReply.Accepted;
 import io.murmur.cluster.message.PeerReply.BallotRejected;
-import io.murmur.cluster.message.PeerReply.Link;
 import io.murmur.cluster.message.PeerReply.Promised;
+import io.murmur.cluster.message.PeerReply.ProposalRecord;
 import io.murmur.cluster.message.PeerReply.ReadReply;
 import io.murmur.cluster.message.PeerReply.Refused;
 import io.murmur.cluster.message.PeerReply.SettledState;
 import io.murmur.cluster.message.PeerReply.WriteReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
-import io.murmur.model.ClearMark;
 import io.murmur.model.Digest;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.ShardTestBench;
@@ -57,7 +57,13 @@ class AcceptorTest {
     private PeerRequest.Accept acceptOf(Version version, @Nullable Version basis, @Nullable Version next) {
         lastId += 256;
         return new PeerRequest.Accept(
-                lastId, 1, bench.inFiveSeconds(), KEY, cell(version), List.of(new Link(version, basis)), next);
+                lastId,
+                1,
+                bench.inFiveSeconds(),
+                KEY,
+                cell(version),
+                List.of(new ProposalRecord(version, basis)),
+                next);
     }
 
     private long accept(Version version, @Nullable Version next) {
@@ -117,7 +123,7 @@ class AcceptorTest {
 
     private PeerRequest.Accept conditional(Version ballot, Cell basis, PeerReply.AppliedOperation... operations) {
         lastId += 256;
-        List<Link> links = List.of(new Link(ballot, basis.version(), List.of(operations)));
+        List<ProposalRecord> links = List.of(new ProposalRecord(ballot, basis.version(), List.of(operations)));
         return new PeerRequest.Accept(
                 lastId, 1, bench.inFiveSeconds(), KEY, cell(ballot), links, null, Digest.of(basis));
     }
@@ -174,7 +180,7 @@ class AcceptorTest {
         assertThat(bench.storage.writes).isZero();
     }
 
-    /** A repair has delivered the cell, or the lineage that recorded its acceptance has been discarded. */
+    /** A repair has delivered the cell, or the ancestry that recorded its acceptance has been discarded. */
     @Test
     void acceptsConditionallyIfItAlreadyHasTheProposedCell() {
         write(cell(BALLOT));
@@ -183,8 +189,9 @@ class AcceptorTest {
     }
 
     @Test
-    void rejectsAcceptWhoseLineageDoesNotStartWithItsCell() {
-        for (List<Link> links : List.of(List.of(new Link(BALLOT.later(3_600_000), null)), List.<Link>of())) {
+    void rejectsAcceptWhoseAncestryDoesNotStartWithItsCell() {
+        for (List<ProposalRecord> links :
+                List.of(List.of(new ProposalRecord(BALLOT.later(3_600_000), null)), List.<ProposalRecord>of())) {
             bench.receive(
                     SECOND,
                     new PeerRequest.Accept(1, 1, bench.inFiveSeconds(), KEY, cell(BALLOT), links, null, Digest.ABSENT));
@@ -346,13 +353,13 @@ class AcceptorTest {
     }
 
     @Test
-    void promiseReturnsRequestedLineage() {
+    void promiseReturnsRequestedAncestry() {
         bench.receive(SECOND, acceptOf(EARLIER, null, null));
         bench.receive(SECOND, acceptOf(BALLOT, EARLIER, null));
 
         prepare(LATER, EARLIER);
 
-        assertThat(((Promised) reply()).links()).containsExactly(new Link(BALLOT, EARLIER));
+        assertThat(((Promised) reply()).links()).containsExactly(new ProposalRecord(BALLOT, EARLIER));
     }
 
     @Test
@@ -399,11 +406,15 @@ class AcceptorTest {
 
     /** Writes an eviction mark and, like real storage, shows the key as a tombstone with the mark's version. */
     private void evictByAge() {
-        Cell mark = ClearMark.evicting(EARLIER.timestamp());
+        Cell mark = RangeTombstone.evicting(EARLIER.timestamp());
         bench.receive(
                 THIRD,
                 new PeerRequest.Write(
-                        ++lastId, 1, bench.inFiveSeconds(), ClearMark.key(KEY.cache(), KEY.slot(), KEY.slot()), mark));
+                        ++lastId,
+                        1,
+                        bench.inFiveSeconds(),
+                        RangeTombstone.key(KEY.cache(), KEY.slot(), KEY.slot()),
+                        mark));
         bench.storage.held.put(KEY, new Cell.Tombstone(mark.version()));
     }
 

@@ -7,22 +7,22 @@ import static io.murmur.quorum.ShardTestBench.WALL_MILLIS;
 import static io.murmur.quorum.ShardTestBench.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerReply.AppliedOperation;
 import io.murmur.cluster.message.PeerReply.DuplicateWrite;
 import io.murmur.cluster.message.PeerReply.History;
-import io.murmur.cluster.message.PeerReply.Link;
 import io.murmur.cluster.message.PeerReply.NotApplied;
 import io.murmur.cluster.message.PeerReply.Promised;
+import io.murmur.cluster.message.PeerReply.ProposalRecord;
 import io.murmur.cluster.message.PeerReply.WriteReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.PeerRequest.Accept;
 import io.murmur.cluster.message.PeerRequest.Prepare;
 import io.murmur.cluster.message.PeerRequest.Write;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.Version;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply.Changed;
@@ -30,7 +30,7 @@ import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
-import io.murmur.protocol.Origin;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ShardTestBench;
 import java.time.Duration;
@@ -55,11 +55,11 @@ class IdempotentRetryTest {
         return new Cell.Live(version, Cell.NEVER, ShardTestBench.bytes(version.toString()));
     }
 
-    private Origin origin(Version version, boolean isRetry) {
-        return new Origin(version, bench.nanos(), isRetry);
+    private IdempotencyKey origin(Version version, boolean isRetry) {
+        return new IdempotencyKey(version, bench.nanos(), isRetry);
     }
 
-    private PeerReply write(Cell cell, @Nullable Origin origin) {
+    private PeerReply write(Cell cell, @Nullable IdempotencyKey origin) {
         lastId += 256;
         bench.receive(SECOND, new Write(lastId, 1, bench.inFiveSeconds(), KEY, cell, origin));
         return (PeerReply) bench.sent.get(bench.sent.size() - 1).message();
@@ -104,7 +104,7 @@ class IdempotentRetryTest {
     void acknowledgesWriteOvertakenByConcurrentWrite() {
         Version lower = version(NOW, SECOND);
         Version higher = version(NOW + 1, THIRD);
-        Origin early = origin(lower, true);
+        IdempotencyKey early = origin(lower, true);
         bench.advance(Duration.ofMillis(5));
         write(cell(higher), origin(higher, false));
 
@@ -123,7 +123,7 @@ class IdempotentRetryTest {
         assertThat(write(cell(write), origin(write, false))).isEqualTo(new WriteReply(lastId, 1, null));
 
         Version overtaken = new Version(write.timestamp() + 1, SECOND);
-        Origin early = new Origin(overtaken, bench.nanos() - 10_000_000, true);
+        IdempotencyKey early = new IdempotencyKey(overtaken, bench.nanos() - 10_000_000, true);
         write(cell(overtaken), early);
 
         assertThat(write(cell(overtaken), origin(overtaken, false))).isEqualTo(new WriteReply(lastId, 1, null));
@@ -133,11 +133,18 @@ class IdempotentRetryTest {
     void doesNotAcknowledgeWriteOvertakenByAtomicOperation() {
         Version lower = version(NOW, SECOND);
         Version ballot = version(NOW + 1, THIRD);
-        Origin early = origin(lower, true);
+        IdempotencyKey early = origin(lower, true);
         bench.advance(Duration.ofMillis(5));
         bench.receive(
                 THIRD,
-                new Accept(7, 1, bench.inFiveSeconds(), KEY, cell(ballot), List.of(new Link(ballot, null)), null));
+                new Accept(
+                        7,
+                        1,
+                        bench.inFiveSeconds(),
+                        KEY,
+                        cell(ballot),
+                        List.of(new ProposalRecord(ballot, null)),
+                        null));
 
         assertThat(write(cell(lower), early)).isEqualTo(new WriteReply(lastId, 1, ballot));
     }
@@ -166,7 +173,7 @@ class IdempotentRetryTest {
                         restarted.inFiveSeconds(),
                         KEY,
                         cell(lower),
-                        new Origin(lower, restarted.nanos(), true)));
+                        new IdempotencyKey(lower, restarted.nanos(), true)));
 
         assertThat(restarted.sent)
                 .extracting(ShardTestBench.Sent::message)
@@ -220,7 +227,7 @@ class IdempotentRetryTest {
                 KEY,
                 ShardTestBench.bytes("value"),
                 1_000,
-                Level.QUORUM,
+                Consistency.QUORUM,
                 false,
                 false,
                 origin(version, isRetry)));
@@ -359,7 +366,7 @@ class IdempotentRetryTest {
     // Atomic operations.
 
     private void increment(Version operationId, boolean isRetry) {
-        bench.submit(new ClientRequest.Change(
+        bench.submit(new ClientRequest.AtomicUpdate(
                 ++lastId,
                 1,
                 bench.inFiveSeconds(),
@@ -376,7 +383,7 @@ class IdempotentRetryTest {
         bench.storage.held.put(KEY, sum);
         increment(operationId, true);
         Prepare prepare = bench.lastTo(SECOND, Prepare.class);
-        assertThat(prepare.operations()).extracting(Origin::version).containsExactly(operationId);
+        assertThat(prepare.operations()).extracting(IdempotencyKey::version).containsExactly(operationId);
 
         bench.receive(
                 SECOND,
@@ -441,8 +448,8 @@ class IdempotentRetryTest {
     void operationWithIdDoesNotReuseReadOnlyBallot() {
         Cell.Live held = new Cell.Live(version(NOW - 1, THIRD), Cell.NEVER, ShardTestBench.bytes("5"));
         bench.storage.held.put(KEY, held);
-        bench.shard.change(
-                KEY, bench.inFiveSeconds(), (current, now) -> new ChangeFunction.Step.Keep<>(1), ignored -> {});
+        bench.shard.update(
+                KEY, bench.inFiveSeconds(), (current, now) -> new UpdateFunction.Update.Keep<>(1), ignored -> {});
         Prepare readPrepare = bench.lastTo(SECOND, Prepare.class);
         bench.receive(SECOND, new Promised(readPrepare.id(), 1, held, true, List.of()));
 
@@ -450,7 +457,7 @@ class IdempotentRetryTest {
         increment(operationId, false);
 
         assertThat(bench.lastTo(SECOND, Prepare.class).operations())
-                .extracting(Origin::version)
+                .extracting(IdempotencyKey::version)
                 .containsExactly(operationId);
         assertThat(bench.sentTo(SECOND, Accept.class)).isEmpty();
     }
@@ -480,7 +487,7 @@ class IdempotentRetryTest {
 
         Prepare second = bench.lastTo(SECOND, Prepare.class);
         assertThat(second.id()).isNotEqualTo(first.id());
-        assertThat(second.operations()).extracting(Origin::isRetry).containsExactly(true);
+        assertThat(second.operations()).extracting(IdempotencyKey::isRetry).containsExactly(true);
         bench.receive(
                 SECOND,
                 new Promised(second.id(), 1, plain, true, List.of(), List.of(), List.of(operationId), History.NONE));
@@ -493,8 +500,8 @@ class IdempotentRetryTest {
         Version first = version(NOW + 1, SECOND);
         Version second = version(NOW + 2, SECOND);
         AppliedOperation done = new AppliedOperation(operationId, true, ShardTestBench.bytes("1"));
-        accept(first, new Link(first, null, List.of(done)));
-        accept(second, new Link(second, first));
+        accept(first, new ProposalRecord(first, null, List.of(done)));
+        accept(second, new ProposalRecord(second, first));
 
         bench.receive(
                 THIRD,
@@ -541,7 +548,7 @@ class IdempotentRetryTest {
         Version missed = version(NOW - 20, SECOND);
         Version accepted = version(NOW - 15, SECOND);
         Version put = version(NOW - 10, THIRD);
-        accept(accepted, new Link(accepted, missed));
+        accept(accepted, new ProposalRecord(accepted, missed));
         write(cell(put), origin(put, false));
 
         assertThat(notAppliedBelow(version(NOW - 30, SECOND))).isEqualTo(missed);
@@ -553,7 +560,9 @@ class IdempotentRetryTest {
         Version staleBallot = version(NOW - 20, SECOND);
         Version put = version(NOW - 10, THIRD);
         write(cell(put), origin(put, false));
-        accept(staleBallot, new Link(staleBallot, null, List.of(new AppliedOperation(operationId, true, null))));
+        accept(
+                staleBallot,
+                new ProposalRecord(staleBallot, null, List.of(new AppliedOperation(operationId, true, null))));
 
         assertThat(notAppliedBelow(operationId)).isGreaterThan(put);
     }
@@ -596,7 +605,7 @@ class IdempotentRetryTest {
     private Promised prepareRetry(Version operationId) {
         lastId += 256;
         Version ballot = version(NOW + lastId / 256, THIRD);
-        List<Origin> asked = List.of(origin(operationId, true));
+        List<IdempotencyKey> asked = List.of(origin(operationId, true));
         bench.receive(THIRD, new Prepare(lastId, 1, bench.inFiveSeconds(), KEY, ballot, null, asked));
         return (Promised) bench.sent.getLast().message();
     }
@@ -632,16 +641,16 @@ class IdempotentRetryTest {
         Version operationId = version(NOW, SECOND);
         Version first = version(NOW + 1, SECOND);
         Version ahead = version(NOW + 2, SECOND);
-        Link done = new Link(first, null, List.of(new AppliedOperation(operationId, true, null)));
+        ProposalRecord done = new ProposalRecord(first, null, List.of(new AppliedOperation(operationId, true, null)));
         bench.receive(SECOND, new Accept(7, 1, bench.inFiveSeconds(), KEY, cell(first), List.of(done), ahead));
 
-        accept(ahead, new Link(ahead, first, List.of(new AppliedOperation(operationId, true, null))));
+        accept(ahead, new ProposalRecord(ahead, first, List.of(new AppliedOperation(operationId, true, null))));
 
         assertThat(bench.sent.get(bench.sent.size() - 1).message()).isInstanceOf(PeerReply.BallotRejected.class);
         assertThat(bench.storage.held.get(KEY)).isEqualTo(cell(first));
     }
 
-    private void accept(Version version, Link link) {
+    private void accept(Version version, ProposalRecord link) {
         lastId += 256;
         PeerRequest accept = new Accept(lastId, 1, bench.inFiveSeconds(), KEY, cell(version), List.of(link), null);
         bench.receive(SECOND, accept);

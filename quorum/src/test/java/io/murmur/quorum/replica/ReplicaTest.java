@@ -15,9 +15,9 @@ import io.murmur.cluster.message.PeerRequest.Read;
 import io.murmur.cluster.message.PeerRequest.ReadDigest;
 import io.murmur.cluster.message.PeerRequest.Write;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply.Written;
@@ -296,7 +296,7 @@ class ReplicaTest {
         Cell cell = live(WALL_MILLIS + 300, "ahead");
         write(cell);
 
-        bench.put("later", Level.ONE);
+        bench.put("later", Consistency.ONE);
 
         assertThat(bench.result(Written.class).version().isAfter(cell.version()))
                 .isTrue();

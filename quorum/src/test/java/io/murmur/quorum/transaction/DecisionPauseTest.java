@@ -73,7 +73,7 @@ class DecisionPauseTest {
                         new byte[length(Cell.visible(current.get(0), now)) + 1]);
                 return new TransactionFunction.Changed<>(List.of(next, next), true);
             };
-            randomNode().shard.changeAll(KEYS, time.nanos() + 1_000_000_000L, grow, outcome -> changing--);
+            randomNode().shard.transact(KEYS, time.nanos() + 1_000_000_000L, grow, outcome -> changing--);
         }
 
         private void planBackup() {
@@ -162,7 +162,7 @@ class DecisionPauseTest {
             long started = time.nanos();
             randomNode()
                     .shard
-                    .<Boolean>changeAll(
+                    .<Boolean>transact(
                             KEYS,
                             started + 1_000_000_000L,
                             (current, now) -> new TransactionFunction.Changed<>(List.of(next, next), true),

@@ -3,11 +3,11 @@ package io.murmur.quorum.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -106,16 +106,16 @@ final class LedgerWorkload extends FaultyNodes {
         calls.add(call);
         waiting.put(call, node);
         if (keys.size() > 1) {
-            node.shard.changeAll(keys, deadline, addingTo(call), outcome -> end(call, outcome));
+            node.shard.transact(keys, deadline, addingTo(call), outcome -> end(call, outcome));
         } else if (isRead) {
             read(node, call, deadline);
         } else {
             Key key = keys.get(0);
-            ChangeFunction<List<List<String>>> add = (current, now) -> {
+            UpdateFunction<List<List<String>>> add = (current, now) -> {
                 List<String> before = words(current);
-                return new ChangeFunction.Step.Put<>(with(before, call.word), Cell.NEVER, List.of(before));
+                return new UpdateFunction.Update.Put<>(with(before, call.word), Cell.NEVER, List.of(before));
             };
-            node.shard.change(key, deadline, add, outcome -> end(call, outcome));
+            node.shard.update(key, deadline, add, outcome -> end(call, outcome));
         }
     }
 
@@ -140,7 +140,7 @@ final class LedgerWorkload extends FaultyNodes {
 
     private void read(Node node, Call call, long deadline) {
         Key key = call.keys.get(0);
-        node.shard.coordinate(new ClientRequest.Get(calls.size(), 1, deadline, key, Level.SERIAL), reply -> {
+        node.shard.coordinate(new ClientRequest.Get(calls.size(), 1, deadline, key, Consistency.SERIAL), reply -> {
             switch (((ClientReply.One) reply).result()) {
                 case ClientReply.Value value ->
                     end(call, new CasOutcome.Done<>(List.of(words(value.cell())), value.seen(), 0));
@@ -185,7 +185,7 @@ final class LedgerWorkload extends FaultyNodes {
         Call last = new Call("read" + calls.size(), KEYS, logicalTime++);
         calls.add(last);
         waiting.put(last, node);
-        node.shard.changeAll(
+        node.shard.transact(
                 KEYS, time.nanos() + OPERATION_TIMEOUT.toNanos(), addingTo(last), outcome -> end(last, outcome));
         quiesce();
         assertThat(waiting).isEmpty();

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.Limits;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
@@ -113,17 +113,17 @@ class TransactionPropertyTest {
                 current.forEach(cell -> found.add(cell instanceof Cell.Live));
                 return new TransactionFunction.Changed<>(List.of(changed, changed), found);
             };
-            randomNode().shard.changeAll(KEYS, deadline, change, outcome -> {
+            randomNode().shard.transact(KEYS, deadline, change, outcome -> {
                 if (outcome instanceof CasOutcome.Done<List<Boolean>> done) {
                     foundByChange = done.result();
                 }
             });
             Node writer = randomNode();
             ClientRequest put = new ClientRequest.Put(
-                    1, 1, deadline, KEYS.get(0), ShardTestBench.bytes("written"), 0, Level.QUORUM);
+                    1, 1, deadline, KEYS.get(0), ShardTestBench.bytes("written"), 0, Consistency.QUORUM);
             writer.shard.coordinate(put, written -> {
                 assertThat(((ClientReply.One) written).result()).isInstanceOf(ClientReply.Written.class);
-                ClientRequest get = new ClientRequest.Get(2, 1, deadline, KEYS.get(1), Level.SERIAL);
+                ClientRequest get = new ClientRequest.Get(2, 1, deadline, KEYS.get(1), Consistency.SERIAL);
                 writer.shard.coordinate(
                         get,
                         read -> isChangeRead = ((ClientReply.Value) ((ClientReply.One) read).result()).cell() != null);
@@ -173,7 +173,7 @@ class TransactionPropertyTest {
                 };
                 // Too short for the transactions to run without batching.
                 long deadline = time.nanos() + 200_000_000L;
-                node.shard.changeAll(RacingWrite.KEYS, deadline, change, outcome -> {
+                node.shard.transact(RacingWrite.KEYS, deadline, change, outcome -> {
                     switch (outcome) {
                         case CasOutcome.Done<Integer> done -> results.add(done.result());
                         case CasOutcome.Failed<Integer> failed -> failures.add(failed.failure());
@@ -225,7 +225,7 @@ class TransactionPropertyTest {
                             new Cell.Live(new Version(1, node.id), Cell.NEVER, ShardTestBench.bytes("changed"));
                     return new TransactionFunction.Changed<>(List.of(next, next), batchSize);
                 };
-                node.shard.changeAll(
+                node.shard.transact(
                         keys.apply(call),
                         time.nanos() + 1_500_000_000L,
                         change,

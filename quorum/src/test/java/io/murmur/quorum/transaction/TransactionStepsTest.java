@@ -2,7 +2,7 @@ package io.murmur.quorum.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.atomic.ChangeFunction.Step;
+import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.ReservedKey;
@@ -95,10 +95,10 @@ class TransactionStepsTest {
         byte[] next = new TransactionDecision(SECOND, Map.of(ShardTestBench.KEY, VALUE), Map.of()).value();
         TransactionSteps.Decide decide = new TransactionSteps.Decide(SECOND, known, next);
 
-        assertThat(decide.apply(cell(known), 0)).isInstanceOf(Step.Put.class);
-        assertThat(decide.apply(cell(next), 0)).isEqualTo(new Step.Keep<>(true));
+        assertThat(decide.apply(cell(known), 0)).isInstanceOf(Update.Put.class);
+        assertThat(decide.apply(cell(next), 0)).isEqualTo(new Update.Keep<>(true));
         assertThat(decide.apply(cell(new TransactionDecision(SECOND, Map.of(), Map.of()).value()), 0))
-                .isEqualTo(new Step.Keep<>(false));
-        assertThat(decide.apply(null, 0)).isEqualTo(new Step.Keep<>(false));
+                .isEqualTo(new Update.Keep<>(false));
+        assertThat(decide.apply(null, 0)).isEqualTo(new Update.Keep<>(false));
     }
 }

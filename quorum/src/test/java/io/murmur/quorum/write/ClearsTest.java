@@ -11,15 +11,15 @@ import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest.Prepare;
 import io.murmur.cluster.message.PeerRequest.Write;
 import io.murmur.model.Cell;
-import io.murmur.model.ClearMark;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
-import io.murmur.protocol.Origin;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.quorum.ShardTestBench;
 import java.time.Duration;
 import java.util.List;
@@ -37,7 +37,7 @@ class ClearsTest {
     private Key markOf(Key key) {
         Ring ring = bench.ring;
         int first = ring.firstSlot(ring.partitionOf(key.slot()));
-        return ClearMark.key(key.cache(), first, first + ring.slotsPerPartition() - 1);
+        return RangeTombstone.key(key.cache(), first, first + ring.slotsPerPartition() - 1);
     }
 
     private PeerReply replyTo(Write write) {
@@ -53,17 +53,17 @@ class ClearsTest {
                 1,
                 bench.inFiveSeconds(),
                 markOf(KEY),
-                ClearMark.cell(version),
-                new Origin(version, bench.nanos(), false));
+                RangeTombstone.cell(version),
+                new IdempotencyKey(version, bench.nanos(), false));
     }
 
     @Test
-    void writesOneClearMarkPerPartitionAtQuorum() {
+    void writesOneRangeTombstonePerPartitionAtQuorum() {
         clear("cache");
 
         List<Write> marks = bench.sentTo(SECOND, Write.class);
         assertThat(marks).hasSize(bench.ring.partitions());
-        assertThat(marks).allMatch(write -> ClearMark.isKey(write.key()));
+        assertThat(marks).allMatch(write -> RangeTombstone.isKey(write.key()));
         assertThat(bench.replies).isEmpty();
         for (Write mark : marks) {
             bench.receive(SECOND, new PeerReply.WriteReply(mark.id(), 1, null));
@@ -96,7 +96,7 @@ class ClearsTest {
     }
 
     @Test
-    void rejectsUnknownCacheAndDirectReadOfClearMark() {
+    void rejectsUnknownCacheAndDirectReadOfRangeTombstone() {
         clear("nobody");
         assertThat(bench.failure(Failure.BadRequest.class).detail()).contains("there is no cache");
 
@@ -108,7 +108,7 @@ class ClearsTest {
     // ---- the replica's side
 
     @Test
-    void acknowledgesClearMarkOnlyAboveEarlierWrites() {
+    void acknowledgesRangeTombstoneOnlyAboveEarlierWrites() {
         Version written = ShardTestBench.version(WALL_MILLIS + 5, THIRD);
         bench.receive(THIRD, new Write(512, 1, bench.inFiveSeconds(), KEY, live(WALL_MILLIS + 5, "before")));
 
@@ -122,7 +122,7 @@ class ClearsTest {
     }
 
     @Test
-    void doesNotAcknowledgeClearMarkBelowPromise() {
+    void doesNotAcknowledgeRangeTombstoneBelowPromise() {
         Version ballot = ShardTestBench.version(WALL_MILLIS + 5, THIRD);
         bench.receive(THIRD, new Prepare(512, 1, bench.inFiveSeconds(), KEY, ballot, null));
 
@@ -135,8 +135,8 @@ class ClearsTest {
     void restampMarginGrowsWithElapsedTime() {
         bench.receive(THIRD, new Write(512, 1, bench.inFiveSeconds(), KEY, live(WALL_MILLIS + 5, "before")));
         Version version = ShardTestBench.version(WALL_MILLIS, SECOND);
-        Origin old = new Origin(version, bench.nanos() - 20_000_000, false);
-        Cell mark = ClearMark.cell(version);
+        IdempotencyKey old = new IdempotencyKey(version, bench.nanos() - 20_000_000, false);
+        Cell mark = RangeTombstone.cell(version);
 
         PeerReply reply = replyTo(new Write(256, 1, bench.inFiveSeconds(), markOf(KEY), mark, old));
 

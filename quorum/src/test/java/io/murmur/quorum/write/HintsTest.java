@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest.Write;
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.Failure;
@@ -31,7 +31,7 @@ class HintsTest {
     @Test
     void storesHintForDeadReplica() {
         bench.dead.add(THIRD);
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
         assertThat(bench.hints.requested).as("before it is done").isEmpty();
 
         bench.acknowledge(SECOND);
@@ -47,7 +47,7 @@ class HintsTest {
 
     @Test
     void storesNoHintWhenAllReplicasAcknowledge() {
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
         bench.acknowledge(SECOND);
 
         bench.advance(Duration.ofMillis(900));
@@ -61,7 +61,7 @@ class HintsTest {
 
     @Test
     void storesHintForSlowReplicaAtDeadline() {
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
         bench.acknowledge(SECOND);
 
         bench.advance(Duration.ofMillis(999));
@@ -79,7 +79,7 @@ class HintsTest {
     @Test
     void storesOutstandingHintsAtShutdown() {
         for (int i = 0; i < 3; i++) {
-            bench.put("value " + i, Level.QUORUM);
+            bench.put("value " + i, Consistency.QUORUM);
             bench.acknowledge(SECOND);
         }
         bench.acknowledge(THIRD);
@@ -96,7 +96,7 @@ class HintsTest {
     @Test
     void lateAcknowledgementsShareOneTimer() {
         for (int i = 0; i < 10; i++) {
-            bench.put("value " + i, Level.QUORUM);
+            bench.put("value " + i, Consistency.QUORUM);
             bench.acknowledge(SECOND);
             bench.advance(Duration.ofMillis(50));
         }
@@ -114,7 +114,7 @@ class HintsTest {
 
     @Test
     void storesHintImmediatelyOnLateRejection() {
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
         bench.acknowledge(SECOND);
 
         bench.reject(THIRD, OVERLOADED);
@@ -124,7 +124,7 @@ class HintsTest {
 
     @Test
     void storesHintForEarlyRejectionOnCompletion() {
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
         bench.reject(THIRD, new Failure.StorageFailed("full", Effect.UNKNOWN));
         assertThat(bench.hints.requested).isEmpty();
 
@@ -135,7 +135,7 @@ class HintsTest {
 
     @Test
     void storesNoHintForReplicaWithNewerCell() {
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
         bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 300, SECOND));
         bench.acknowledge(THIRD);
 
@@ -147,7 +147,7 @@ class HintsTest {
 
     @Test
     void storesNoHintAfterClockDriftRejection() {
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
         bench.reject(THIRD, new Failure.ClockDrift(7, Effect.NONE));
         bench.acknowledge(SECOND);
 
@@ -161,7 +161,7 @@ class HintsTest {
         bench.dead.add(SECOND);
         bench.dead.add(THIRD);
 
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
         bench.advancePastGracePeriod();
 
         bench.failure(Failure.Unavailable.class);
@@ -173,7 +173,7 @@ class HintsTest {
     void timedOutWriteStoresHints() {
         bench.storage.isSlow = true;
         bench.dead.add(THIRD);
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
 
         bench.advance(Duration.ofSeconds(1));
 
@@ -186,7 +186,7 @@ class HintsTest {
 
     @Test
     void failedWriteStillAwaitsLateAcks() {
-        bench.put("value", Level.ALL);
+        bench.put("value", Consistency.ALL);
         bench.reject(SECOND, OVERLOADED);
         bench.failure(Failure.StorageFailed.class);
         assertThat(bench.hints.owners()).containsExactly(SECOND);
@@ -200,7 +200,7 @@ class HintsTest {
     @Test
     void hintsOnlyCellOfLastRound() {
         bench.dead.add(THIRD);
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
         Write first = bench.lastTo(SECOND, Write.class);
         bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 300, SECOND));
         bench.acknowledge(SECOND);
@@ -217,7 +217,7 @@ class HintsTest {
 
     @Test
     void ackOfPreviousRoundDoesNotPreventHint() {
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
         long firstRound = bench.lastTo(THIRD, Write.class).id();
         bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 300, SECOND));
         bench.advance(Duration.ofMillis(40));
@@ -234,7 +234,7 @@ class HintsTest {
     @Test
     void reroutedWriteHintsNewReplicas() {
         ShardTestBench wide = new ShardTestBench(Layouts.owning(1, Layouts.members(4), Layouts.nodes(1, 2, 3)));
-        wide.put("value", Level.QUORUM);
+        wide.put("value", Consistency.QUORUM);
         wide.adopt(Layouts.owning(2, Layouts.members(4), Layouts.nodes(1, 2, 4)));
         wide.acknowledge(SECOND);
 
@@ -246,7 +246,7 @@ class HintsTest {
     @Test
     void ringChangeAfterCompletionKeepsHintTarget() {
         ShardTestBench wide = new ShardTestBench(Layouts.owning(1, Layouts.members(4), Layouts.nodes(1, 2, 3)));
-        wide.put("value", Level.QUORUM);
+        wide.put("value", Consistency.QUORUM);
         wide.acknowledge(SECOND);
         wide.adopt(Layouts.owning(2, Layouts.members(4), Layouts.nodes(1, 2, 4)));
 
@@ -260,7 +260,7 @@ class HintsTest {
         ShardTestBench narrow = new ShardTestBench(
                 Layouts.ring(3), s -> ShardTestBench.withBounds(s, s.limits(), 2, s.maxReplyBytes()));
         for (int i = 0; i < 3; i++) {
-            narrow.put("value " + i, Level.QUORUM);
+            narrow.put("value " + i, Consistency.QUORUM);
             narrow.acknowledge(SECOND);
         }
 
@@ -271,7 +271,7 @@ class HintsTest {
     @Test
     void strictLevelsDoNotCountHints() {
         bench.dead.add(THIRD);
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
         bench.reject(SECOND, OVERLOADED);
 
         bench.failure(Failure.StorageFailed.class);
@@ -283,7 +283,7 @@ class HintsTest {
     void countsRejectedHints() {
         bench.hints.isFull = true;
         bench.dead.add(THIRD);
-        bench.put("value", Level.ONE);
+        bench.put("value", Consistency.ONE);
 
         assertThat(bench.hints.owners()).containsExactly(THIRD);
         assertThat(bench.shard.statistics().hintsRejected()).isEqualTo(1);
@@ -303,7 +303,7 @@ class HintsTest {
         ShardTestBench isolated = withoutLiveOwners();
         isolated.hints.isSlow = true;
 
-        isolated.put("value", Level.ANY);
+        isolated.put("value", Consistency.ANY);
 
         assertThat(isolated.hints.owners()).containsExactlyElementsOf(Layouts.nodes(2, 3, 4));
         assertThat(isolated.replies).as("asked for, and not durable yet").isEmpty();
@@ -324,7 +324,7 @@ class HintsTest {
         ShardTestBench isolated = withoutLiveOwners();
         isolated.hints.isFull = true;
 
-        isolated.put("value", Level.ANY);
+        isolated.put("value", Consistency.ANY);
 
         assertThat(isolated.failure(Failure.Timeout.class)).isEqualTo(new Failure.Timeout(0, 1, Effect.UNKNOWN));
         assertThat(isolated.shard.statistics().hintsRejected()).isEqualTo(3);
@@ -332,7 +332,7 @@ class HintsTest {
 
     @Test
     void levelAnySucceedsWithOneAck() {
-        bench.put("value", Level.ANY);
+        bench.put("value", Consistency.ANY);
 
         assertThat(bench.result(Written.class).acknowledged()).isEqualTo(1);
         assertThat(bench.hints.requested).isEmpty();
@@ -342,7 +342,7 @@ class HintsTest {
     @Test
     void levelAnyStoresHintAfterHalfOfTimeout() {
         bench.storage.isSlow = true;
-        bench.put("value", Level.ANY);
+        bench.put("value", Consistency.ANY);
         bench.advance(Duration.ofMillis(499));
         assertThat(bench.replies).isEmpty();
 
@@ -358,7 +358,7 @@ class HintsTest {
     @Test
     void levelAnyStoresHintForRejectingReplica() {
         bench.storage.fault = StorageFault.DISK_FULL;
-        bench.put("value", Level.ANY);
+        bench.put("value", Consistency.ANY);
         assertThat(bench.hints.requested)
                 .as("a local storage failure gets no hint")
                 .isEmpty();
@@ -375,7 +375,7 @@ class HintsTest {
         NodeId fourth = Layouts.node(4);
         isolated.dead.add(fourth);
         isolated.hints.isSlow = true;
-        isolated.put("value", Level.ANY);
+        isolated.put("value", Consistency.ANY);
         isolated.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 300, SECOND));
         isolated.advance(Duration.ofMillis(40));
         assertThat(isolated.sentTo(SECOND, Write.class)).hasSize(2);

@@ -10,8 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest.Hint;
 import io.murmur.cluster.message.PeerRequest.Write;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.protocol.ClientReply.Written;
@@ -40,7 +40,7 @@ class SloppyQuorumTest {
         bench.dead.add(SECOND);
         bench.dead.add(THIRD);
 
-        bench.putSloppy("value", Level.QUORUM);
+        bench.putSloppy("value", Consistency.QUORUM);
 
         Hint hint = bench.lastTo(FOURTH, Hint.class);
         assertThat(hint.target()).isEqualTo(SECOND);
@@ -62,7 +62,7 @@ class SloppyQuorumTest {
     void storesNoLocalHintAfterFallbackAck() {
         bench.dead.add(SECOND);
         bench.dead.add(THIRD);
-        bench.putSloppy("value", Level.QUORUM);
+        bench.putSloppy("value", Consistency.QUORUM);
         bench.keep(FIFTH);
         assertThat(bench.hints.requested).as("node 4 may still store the hint").isEmpty();
 
@@ -78,7 +78,7 @@ class SloppyQuorumTest {
     void storesLocalHintWhenFallbackTimesOut() {
         bench.dead.add(SECOND);
         bench.dead.add(THIRD);
-        bench.putSloppy("value", Level.QUORUM);
+        bench.putSloppy("value", Consistency.QUORUM);
         bench.keep(FIFTH);
 
         bench.advance(Duration.ofSeconds(2));
@@ -90,7 +90,7 @@ class SloppyQuorumTest {
     void storesLocalHintWhenFallbackRejectsLate() {
         bench.dead.add(SECOND);
         bench.dead.add(THIRD);
-        bench.putSloppy("value", Level.QUORUM);
+        bench.putSloppy("value", Consistency.QUORUM);
         bench.keep(FIFTH);
 
         bench.reject(FOURTH, FULL);
@@ -102,7 +102,7 @@ class SloppyQuorumTest {
     void strictWriteUsesNoFallback() {
         bench.dead.add(THIRD);
 
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
         bench.acknowledge(SECOND);
 
         assertThat(bench.sentTo(FOURTH, Hint.class)).isEmpty();
@@ -111,7 +111,7 @@ class SloppyQuorumTest {
 
     @Test
     void usesNoFallbackWhenAllReplicasAreAlive() {
-        bench.putSloppy("value", Level.QUORUM);
+        bench.putSloppy("value", Consistency.QUORUM);
         bench.acknowledge(SECOND);
         bench.acknowledge(THIRD);
         bench.advance(Duration.ofSeconds(2));
@@ -126,7 +126,7 @@ class SloppyQuorumTest {
         bench.storage.isSlow = true;
         bench.dead.add(SECOND);
         bench.dead.add(THIRD);
-        bench.putSloppy("value", Level.QUORUM);
+        bench.putSloppy("value", Consistency.QUORUM);
 
         bench.keep(FOURTH);
         bench.keep(FOURTH);
@@ -138,7 +138,7 @@ class SloppyQuorumTest {
     void replacesRejectingFallback() {
         bench.dead.add(THIRD);
         bench.storage.isSlow = true;
-        bench.putSloppy("value", Level.QUORUM);
+        bench.putSloppy("value", Consistency.QUORUM);
         assertThat(bench.sentTo(FIFTH, Hint.class)).isEmpty();
 
         bench.reject(FOURTH, FULL);
@@ -151,7 +151,7 @@ class SloppyQuorumTest {
 
     @Test
     void usesFallbackForRejectingReplica() {
-        bench.putSloppy("value", Level.ALL);
+        bench.putSloppy("value", Consistency.ALL);
         bench.acknowledge(SECOND);
 
         bench.reject(THIRD, FULL);
@@ -166,7 +166,7 @@ class SloppyQuorumTest {
     @Test
     void usesFallbackForUnresponsiveReplicaAfterHalfOfTimeout() {
         bench.storage.isSlow = true;
-        bench.putSloppy("value", Level.ALL);
+        bench.putSloppy("value", Consistency.ALL);
         bench.acknowledge(SECOND);
         bench.storage.catchUp();
         bench.advance(Duration.ofMillis(499));
@@ -186,7 +186,7 @@ class SloppyQuorumTest {
         bench.dead.add(SECOND);
         bench.dead.add(THIRD);
         bench.dead.add(FIFTH);
-        bench.putSloppy("value", Level.ALL);
+        bench.putSloppy("value", Consistency.ALL);
         bench.advancePastGracePeriod();
 
         assertThat(bench.failure(Failure.Unavailable.class)).isEqualTo(new Failure.Unavailable(2, 3));
@@ -198,7 +198,7 @@ class SloppyQuorumTest {
     void failsWithUnknownEffectWhenLastFallbackRejects() {
         bench.dead.add(THIRD);
         bench.dead.add(FIFTH);
-        bench.putSloppy("value", Level.ALL);
+        bench.putSloppy("value", Consistency.ALL);
         bench.acknowledge(SECOND);
 
         bench.reject(FOURTH, FULL);
@@ -212,7 +212,7 @@ class SloppyQuorumTest {
         ShardTestBench outside = new ShardTestBench(Layouts.owning(1, Layouts.members(4), Layouts.nodes(2, 3, 4)));
         outside.dead.add(FOURTH);
         outside.hints.isSlow = true;
-        outside.putSloppy("value", Level.ALL);
+        outside.putSloppy("value", Consistency.ALL);
         outside.acknowledge(SECOND);
         outside.acknowledge(THIRD);
         assertThat(outside.replies).as("not durable yet").isEmpty();
@@ -229,7 +229,7 @@ class SloppyQuorumTest {
         ShardTestBench all = new ShardTestBench(Layouts.ring(3));
         all.dead.add(THIRD);
 
-        all.putSloppy("value", Level.ALL);
+        all.putSloppy("value", Consistency.ALL);
         all.advancePastGracePeriod();
 
         assertThat(all.failure(Failure.Unavailable.class)).isEqualTo(new Failure.Unavailable(2, 3));
@@ -239,7 +239,7 @@ class SloppyQuorumTest {
     void ignoresFallbackAckOfSupersededRound() {
         bench.storage.isSlow = true;
         bench.dead.add(THIRD);
-        bench.putSloppy("value", Level.QUORUM);
+        bench.putSloppy("value", Consistency.QUORUM);
         Hint first = bench.lastTo(FOURTH, Hint.class);
         bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 300, SECOND));
         bench.advance(Duration.ofMillis(40));
@@ -260,7 +260,7 @@ class SloppyQuorumTest {
         ShardTestBench outside = new ShardTestBench(Layouts.owning(1, Layouts.members(4), Layouts.nodes(2, 3, 4)));
         outside.dead.add(FOURTH);
         outside.hints.isSlow = true;
-        outside.putSloppy("value", Level.QUORUM);
+        outside.putSloppy("value", Consistency.QUORUM);
         outside.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 300, SECOND));
         outside.advance(Duration.ofMillis(40));
         outside.acknowledge(THIRD);
@@ -278,7 +278,7 @@ class SloppyQuorumTest {
     void ignoresUnsolicitedHintAck() {
         bench.storage.isSlow = true;
         bench.dead.add(THIRD);
-        bench.putSloppy("value", Level.ONE);
+        bench.putSloppy("value", Consistency.ONE);
         long id = bench.lastTo(SECOND, Write.class).id();
 
         bench.receive(FIFTH, new PeerReply.HintStored(id, 1));
@@ -291,7 +291,7 @@ class SloppyQuorumTest {
     @Test
     void reroutesWhenFallbackHasNewerRing() {
         bench.dead.add(THIRD);
-        bench.putSloppy("value", Level.ALL);
+        bench.putSloppy("value", Consistency.ALL);
         bench.acknowledge(SECOND);
         bench.dead.add(FIFTH);
         bench.rejectAsStale(FOURTH, 2);
@@ -316,7 +316,7 @@ class SloppyQuorumTest {
         ShardTestBench wide = twoRegions();
         wide.dead.addAll(Layouts.nodes(2, 3, 4));
 
-        wide.putSloppy("value", Level.LOCAL_QUORUM);
+        wide.putSloppy("value", Consistency.LOCAL_QUORUM);
         wide.advancePastGracePeriod();
 
         wide.failure(Failure.Unavailable.class);
@@ -328,7 +328,7 @@ class SloppyQuorumTest {
         ShardTestBench wide = twoRegions();
         wide.dead.addAll(Layouts.nodes(2, 3, 6));
 
-        wide.putSloppy("value", Level.LOCAL_QUORUM);
+        wide.putSloppy("value", Consistency.LOCAL_QUORUM);
 
         assertThat(wide.lastTo(FOURTH, Hint.class).target()).isEqualTo(SECOND);
         assertThat(wide.sentTo(Layouts.node(8), Hint.class)).isEmpty();
@@ -341,7 +341,7 @@ class SloppyQuorumTest {
     void eachQuorumUsesFallbacksPerRegion() {
         ShardTestBench wide = twoRegions();
         wide.dead.addAll(Layouts.nodes(2, 6, 7));
-        wide.putSloppy("value", Level.EACH_QUORUM);
+        wide.putSloppy("value", Consistency.EACH_QUORUM);
         wide.acknowledge(THIRD);
         wide.acknowledge(FIFTH);
         wide.keep(FOURTH);
@@ -363,7 +363,7 @@ class SloppyQuorumTest {
         ShardTestBench zones = new ShardTestBench(Layouts.owning(1, members, Layouts.nodes(1, 2)));
         zones.dead.add(SECOND);
 
-        zones.putSloppy("value", Level.TWO);
+        zones.putSloppy("value", Consistency.TWO);
         assertThat(zones.lastTo(FIFTH, Hint.class).target()).isEqualTo(SECOND);
         zones.reject(FIFTH, FULL);
         assertThat(zones.lastTo(FOURTH, Hint.class).target()).isEqualTo(SECOND);
@@ -380,10 +380,10 @@ class SloppyQuorumTest {
                 1,
                 bench.inFiveSeconds(),
                 List.of(
-                        new ClientRequest.Entry(KEY, new byte[1]),
-                        new ClientRequest.Entry(Key.of("cache", "other"), new byte[1])),
+                        new ClientRequest.PutEntry(KEY, new byte[1]),
+                        new ClientRequest.PutEntry(Key.of("cache", "other"), new byte[1])),
                 0,
-                Level.QUORUM,
+                Consistency.QUORUM,
                 true,
                 null));
 

@@ -17,8 +17,8 @@ import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.WritesStored;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
@@ -45,14 +45,14 @@ class WriteBatchTest {
     }
 
     /** Submits a put without ending the event-loop iteration. */
-    private void put(int number, int valueBytes, Level level) {
+    private void put(int number, int valueBytes, Consistency level) {
         bench.shard.coordinate(
                 new ClientRequest.Put(number, 1, bench.inFiveSeconds(), key(number), new byte[valueBytes], 0, level),
                 bench.replies::add);
     }
 
     /** Sends {@code count} puts, and returns the id of the last batch. */
-    private long write(int count, Level level) {
+    private long write(int count, Consistency level) {
         IntStream.range(0, count).forEach(number -> put(number, 1, level));
         bench.advance(Duration.ZERO);
         return batchesTo(SECOND).getLast().id();
@@ -84,9 +84,9 @@ class WriteBatchTest {
 
     @Test
     void eachWriteCompletesAtItsOwnLevel() {
-        put(0, 1, Level.QUORUM);
-        put(1, 1, Level.ALL);
-        put(2, 1, Level.QUORUM);
+        put(0, 1, Consistency.QUORUM);
+        put(1, 1, Consistency.ALL);
+        put(2, 1, Consistency.QUORUM);
         assertThat(bench.sent).isEmpty();
         bench.advance(Duration.ZERO);
         long id = batchesTo(SECOND).getFirst().id();
@@ -108,7 +108,7 @@ class WriteBatchTest {
 
     @Test
     void ignoresUnsolicitedAcks() {
-        long id = write(1, Level.QUORUM);
+        long id = write(1, Consistency.QUORUM);
 
         stored(Layouts.node(9), id, 1);
         stored(SECOND, id, 0b10);
@@ -120,7 +120,7 @@ class WriteBatchTest {
     @Test
     void eachReplicaReceivesOnlyItsKeys() {
         bench = new ShardTestBench(Layouts.ring(6));
-        IntStream.range(0, 40).forEach(number -> put(number, 1, Level.ALL));
+        IntStream.range(0, 40).forEach(number -> put(number, 1, Consistency.ALL));
         bench.advance(Duration.ZERO);
 
         assertThat(bench.batches).hasSize(5);
@@ -137,8 +137,8 @@ class WriteBatchTest {
 
     @Test
     void limitsBatchByCountAndBytes() {
-        write(PeerCalls.MAX_PARTS + 1, Level.QUORUM);
-        IntStream.range(0, 7).forEach(number -> put(number, 8_000, Level.QUORUM));
+        write(PeerCalls.MAX_PARTS + 1, Consistency.QUORUM);
+        IntStream.range(0, 7).forEach(number -> put(number, 8_000, Consistency.QUORUM));
         bench.advance(Duration.ZERO);
 
         assertThat(batchesTo(SECOND))
@@ -148,7 +148,7 @@ class WriteBatchTest {
 
     @Test
     void restampsSupersededWriteIndividually() {
-        long id = write(2, Level.ALL);
+        long id = write(2, Consistency.ALL);
         Version greater = version(WALL_MILLIS + 5, THIRD);
 
         stored(SECOND, id, 0b11);
@@ -167,7 +167,7 @@ class WriteBatchTest {
 
     @Test
     void storesHintsOnlyForUnacknowledgedWrites() {
-        long id = write(3, Level.QUORUM);
+        long id = write(3, Consistency.QUORUM);
         stored(SECOND, id, 0b111);
         stored(THIRD, id, 0b001);
         bench.advance(UNTIL_DETACHED);
@@ -181,7 +181,7 @@ class WriteBatchTest {
 
     @Test
     void storesHintsForBatchedWritesAtShutdown() {
-        stored(SECOND, write(2, Level.QUORUM), 0b11);
+        stored(SECOND, write(2, Consistency.QUORUM), 0b11);
 
         bench.shard.hintLateReplicas();
 
@@ -191,7 +191,7 @@ class WriteBatchTest {
     @Test
     void storesNoHintForLocalReplica() {
         bench.storage.isSlow = true;
-        long id = write(1, Level.QUORUM);
+        long id = write(1, Consistency.QUORUM);
         stored(SECOND, id, 1);
         stored(THIRD, id, 1);
 
@@ -202,7 +202,7 @@ class WriteBatchTest {
 
     @Test
     void writeKeepsVersionAcrossStall() {
-        put(0, 1, Level.QUORUM);
+        put(0, 1, Consistency.QUORUM);
         bench.freeze(Duration.ofMillis(300));
         bench.advance(Duration.ZERO);
 
@@ -212,7 +212,7 @@ class WriteBatchTest {
 
     @Test
     void batchRejectionAppliesToEachWrite() {
-        long id = write(2, Level.QUORUM);
+        long id = write(2, Consistency.QUORUM);
 
         bench.receive(THIRD, new PeerReply.Refused(id, 1, new Failure.Overloaded("the link")));
         stored(SECOND, id, 0b11);
@@ -224,7 +224,7 @@ class WriteBatchTest {
 
     @Test
     void slowWriteTraceIncludesBatchedSteps() {
-        long id = write(1, Level.ALL);
+        long id = write(1, Consistency.ALL);
         bench.advance(Duration.ofMillis(3));
         stored(SECOND, id, 1);
         // No timer runs before the reply.
@@ -233,13 +233,13 @@ class WriteBatchTest {
 
         assertThat(written()).containsExactly(0L);
         assertThat(bench.shard.slowTraces().getFirst().steps())
-                .extracting(Trace.Step::node, Trace.Step::respondedMicros)
+                .extracting(Trace.TracedCall::node, Trace.TracedCall::respondedMicros)
                 .containsExactlyInAnyOrder(tuple(SELF, 0), tuple(SECOND, 3_000), tuple(THIRD, 200_000));
     }
 
     @Test
     void doesNotSendWriteThatExpiredDuringStall() {
-        put(0, 1, Level.QUORUM);
+        put(0, 1, Consistency.QUORUM);
         bench.freeze(PAST_ALL_DEADLINES);
         bench.advance(Duration.ZERO);
 
@@ -253,12 +253,12 @@ class WriteBatchTest {
     void readFlushesBatchOnlyIfItContainsTheKey() {
         bench.storage.isInMemory = true;
         bench.storage.held.put(KEY, live(WALL_MILLIS, "held"));
-        put(0, 1, Level.QUORUM);
-        bench.get(Level.QUORUM);
-        put(1, 1, Level.QUORUM);
+        put(0, 1, Consistency.QUORUM);
+        bench.get(Consistency.QUORUM);
+        put(1, 1, Consistency.QUORUM);
         assertThat(bench.sent).isEmpty();
 
-        bench.submit(new ClientRequest.Get(7, 1, bench.inFiveSeconds(), key(0), Level.ONE));
+        bench.submit(new ClientRequest.Get(7, 1, bench.inFiveSeconds(), key(0), Consistency.ONE));
 
         assertThat(((ClientReply.Value) ((ClientReply.One) bench.replies.getLast()).result()).cell())
                 .isNotNull();
@@ -268,10 +268,10 @@ class WriteBatchTest {
 
     @Test
     void unbatchedWriteDoesNotOvertakeBatch() {
-        put(0, 1, Level.QUORUM);
-        put(1, WriteBatcher.MAX_WRITE_BYTES, Level.QUORUM);
-        put(2, 1, Level.QUORUM);
-        put(3, 1, Level.SERIAL);
+        put(0, 1, Consistency.QUORUM);
+        put(1, WriteBatcher.MAX_WRITE_BYTES, Consistency.QUORUM);
+        put(2, 1, Consistency.QUORUM);
+        put(3, 1, Consistency.SERIAL);
 
         assertThat(bench.sentTo(SECOND, PeerRequest.class))
                 .extracting(PeerRequest::key)

@@ -11,7 +11,7 @@ import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest.Write;
 import io.murmur.model.Cell;
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.ClientRequest;
@@ -31,7 +31,7 @@ class WritesTest {
     void sendsToAllReplicasAndCompletesAtQuorum() {
         bench.storage.isSlow = true;
 
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
 
         assertThat(bench.sentTo(SECOND, Write.class)).hasSize(1);
         assertThat(bench.sentTo(THIRD, Write.class)).isEqualTo(bench.sentTo(SECOND, Write.class));
@@ -50,7 +50,7 @@ class WritesTest {
 
     @Test
     void levelAllNeedsEveryReplica() {
-        bench.put("value", Level.ALL);
+        bench.put("value", Consistency.ALL);
         bench.acknowledge(SECOND);
         assertThat(bench.replies).isEmpty();
 
@@ -62,7 +62,7 @@ class WritesTest {
     @Test
     void duplicateAckCountsOnce() {
         bench.storage.isSlow = true;
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
 
         bench.acknowledge(SECOND);
         bench.acknowledge(SECOND);
@@ -73,7 +73,7 @@ class WritesTest {
     @Test
     void ignoresUnrelatedReplies() {
         bench.storage.isSlow = true;
-        bench.put("value", Level.ONE);
+        bench.put("value", Consistency.ONE);
         long id = bench.lastTo(SECOND, Write.class).id();
 
         bench.receive(Layouts.node(9), new PeerReply.WriteReply(id, 1, null));
@@ -87,7 +87,7 @@ class WritesTest {
 
     @Test
     void lateAckDoesNotCompleteWriteTwice() {
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
         bench.acknowledge(SECOND);
 
         bench.acknowledge(THIRD);
@@ -101,7 +101,7 @@ class WritesTest {
         bench.dead.add(SECOND);
         bench.dead.add(THIRD);
 
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
         bench.advancePastGracePeriod();
 
         Failure.Unavailable failure = bench.failure(Failure.Unavailable.class);
@@ -113,7 +113,7 @@ class WritesTest {
 
     @Test
     void timesOutWithUnknownEffect() {
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
         bench.advance(Duration.ofMillis(999));
         assertThat(bench.replies).isEmpty();
 
@@ -124,8 +124,8 @@ class WritesTest {
 
     @Test
     void honoursCallerDeadline() {
-        bench.submit(
-                new ClientRequest.Put(1, 1, bench.inFiveSeconds() - 4_900_000_000L, KEY, new byte[1], 0, Level.QUORUM));
+        bench.submit(new ClientRequest.Put(
+                1, 1, bench.inFiveSeconds() - 4_900_000_000L, KEY, new byte[1], 0, Consistency.QUORUM));
 
         bench.advance(Duration.ofMillis(100));
 
@@ -136,7 +136,7 @@ class WritesTest {
     @Test
     void doesNotRestampAfterStall() {
         bench.storage.isSlow = true;
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
         bench.freeze(Duration.ofSeconds(15));
 
         bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 1, THIRD));
@@ -150,8 +150,8 @@ class WritesTest {
 
     @Test
     void expiredWriteSendsNothing() {
-        bench.submit(
-                new ClientRequest.Put(1, 1, bench.inFiveSeconds() - 5_000_000_000L, KEY, new byte[1], 0, Level.QUORUM));
+        bench.submit(new ClientRequest.Put(
+                1, 1, bench.inFiveSeconds() - 5_000_000_000L, KEY, new byte[1], 0, Consistency.QUORUM));
 
         assertThat(bench.failure(Failure.Timeout.class)).isEqualTo(new Failure.Timeout(0, 2, Effect.NONE));
         assertThat(bench.sent).isEmpty();
@@ -163,7 +163,7 @@ class WritesTest {
     void restampsSupersededWriteAndCountsOnlyLastRound() {
         Version greater = ShardTestBench.version(WALL_MILLIS + 300, SECOND);
         bench.storage.held.put(KEY, ShardTestBench.live(WALL_MILLIS + 300, "former"));
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
         long firstRound = bench.lastTo(SECOND, Write.class).id();
 
         bench.supersede(SECOND, greater);
@@ -182,7 +182,7 @@ class WritesTest {
 
     @Test
     void otherReplicasCanCompletePartlySupersededWrite() {
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
 
         bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 300, SECOND));
 
@@ -193,7 +193,7 @@ class WritesTest {
 
     @Test
     void restampsPartlySupersededWriteAfterShortDelay() {
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
         bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 300, SECOND));
 
         bench.advance(Duration.ofMillis(40));
@@ -203,7 +203,7 @@ class WritesTest {
 
     @Test
     void failsWithClockDriftWhenNewerVersionIsTooFarAhead() {
-        bench.put("value", Level.ALL);
+        bench.put("value", Consistency.ALL);
 
         bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 501, SECOND));
 
@@ -214,7 +214,7 @@ class WritesTest {
 
     @Test
     void reportsStorageFailureImmediately() {
-        bench.put("value", Level.ALL);
+        bench.put("value", Consistency.ALL);
 
         bench.receive(
                 SECOND,
@@ -230,7 +230,7 @@ class WritesTest {
     @Test
     void localStorageFailureCountsAsOneFailedReplica() {
         bench.storage.fault = StorageFault.DISK_FULL;
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
         bench.acknowledge(SECOND);
         assertThat(bench.replies).isEmpty();
 
@@ -243,7 +243,7 @@ class WritesTest {
     void replicaOverloadHasUnknownEffect() {
         bench.storage.fault = StorageFault.OVERLOADED;
 
-        bench.put("value", Level.ALL);
+        bench.put("value", Consistency.ALL);
 
         assertThat(bench.failure(Failure.StorageFailed.class).effect()).isEqualTo(Effect.UNKNOWN);
     }
@@ -251,7 +251,7 @@ class WritesTest {
     @Test
     void reroutesAfterRingChange() {
         bench.dead.add(THIRD);
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
         Write first = bench.lastTo(SECOND, Write.class);
         bench.moveRing(bench.ring);
 
@@ -266,7 +266,7 @@ class WritesTest {
     @Test
     void failsAtDeadlineIfNewerRingNeverArrives() {
         bench.dead.add(THIRD);
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
 
         bench.rejectAsStale(SECOND, 7);
 
@@ -279,7 +279,7 @@ class WritesTest {
 
     @Test
     void deleteWritesTombstone() {
-        bench.submit(new ClientRequest.Delete(1, 1, bench.inFiveSeconds(), KEY, Level.ONE));
+        bench.submit(new ClientRequest.Delete(1, 1, bench.inFiveSeconds(), KEY, Consistency.ONE));
 
         assertThat(bench.lastTo(SECOND, Write.class).cell()).isInstanceOf(Cell.Tombstone.class);
         assertThat(bench.storage.held.get(KEY)).isInstanceOf(Cell.Tombstone.class);
@@ -288,7 +288,7 @@ class WritesTest {
 
     @Test
     void restampPreservesExpiry() {
-        bench.submit(new ClientRequest.Put(1, 1, bench.inFiveSeconds(), KEY, new byte[1], 60_000, Level.ALL));
+        bench.submit(new ClientRequest.Put(1, 1, bench.inFiveSeconds(), KEY, new byte[1], 60_000, Consistency.ALL));
         bench.advance(Duration.ofMillis(10));
 
         bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 300, SECOND));
@@ -300,8 +300,8 @@ class WritesTest {
 
     @Test
     void versionsIncreaseWithoutClockProgress() {
-        bench.put("one", Level.ONE);
-        bench.put("two", Level.ONE);
+        bench.put("one", Consistency.ONE);
+        bench.put("two", Consistency.ONE);
 
         assertThat(bench.sentTo(SECOND, Write.class))
                 .extracting(write -> write.cell().version().timestamp())
@@ -311,11 +311,11 @@ class WritesTest {
 
     @Test
     void staleRingRejectionReroutesAlongsideAnotherWrite() {
-        bench.put("value", Level.ALL);
+        bench.put("value", Consistency.ALL);
         Write first = bench.lastTo(SECOND, Write.class);
         bench.moveRing(bench.ring);
         bench.storage.isSlow = true;
-        bench.put("of another call", Level.QUORUM);
+        bench.put("of another call", Consistency.QUORUM);
         bench.replies.clear();
 
         bench.receive(SECOND, new PeerReply.Refused(first.id(), 2, new Failure.StaleRing(2, Effect.NONE)));
@@ -327,7 +327,7 @@ class WritesTest {
     @Test
     void staleRingTakesPrecedenceOverOtherRejections() {
         bench.storage.isSlow = true;
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
         bench.rejectAsStale(SECOND, 7);
 
         bench.reject(THIRD, new Failure.Overloaded("there"));
@@ -340,7 +340,7 @@ class WritesTest {
     @Test
     void rerouteToTooFewReplicasHasUnknownEffect() {
         bench.dead.add(THIRD);
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
         bench.moveRing(bench.ring);
         bench.dead.add(SECOND);
 
@@ -355,14 +355,14 @@ class WritesTest {
     void skipsDeadReplica() {
         bench.dead.add(THIRD);
 
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
 
         assertThat(bench.sent).extracting(ShardTestBench.Sent::to).containsOnly(SECOND);
     }
 
     @Test
     void reportsClockDriftRejectionOfReplicas() {
-        bench.put("value", Level.QUORUM);
+        bench.put("value", Consistency.QUORUM);
 
         bench.reject(SECOND, new Failure.ClockDrift(40, Effect.NONE));
         bench.reject(THIRD, new Failure.ClockDrift(41, Effect.NONE));
@@ -375,7 +375,7 @@ class WritesTest {
         Version greater = ShardTestBench.version(WALL_MILLIS + 300, SECOND);
         bench.storage.held.put(KEY, ShardTestBench.live(WALL_MILLIS + 300, "former"));
 
-        bench.put("value", Level.ALL);
+        bench.put("value", Consistency.ALL);
 
         assertThat(bench.sentTo(SECOND, Write.class)).hasSize(2);
         assertThat(bench.lastTo(SECOND, Write.class).cell().version().isAfter(greater))
@@ -386,7 +386,7 @@ class WritesTest {
 
     @Test
     void timesOutWhenSupersededInEveryRound() {
-        bench.put("value", Level.ALL);
+        bench.put("value", Consistency.ALL);
         for (int round = 0; round < 1_000 && bench.replies.isEmpty(); round++) {
             Version written = bench.lastTo(SECOND, Write.class).cell().version();
             bench.supersede(SECOND, new Version(written.timestamp() + 1, SECOND));
@@ -398,7 +398,7 @@ class WritesTest {
 
     @Test
     void restampKeepsDeadline() {
-        bench.put("value", Level.ALL);
+        bench.put("value", Consistency.ALL);
         bench.advance(Duration.ofMillis(600));
         bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 700, SECOND));
         bench.acknowledge(THIRD);
@@ -412,7 +412,7 @@ class WritesTest {
     @Test
     void localQuorumWritesToAllRegionsButAwaitsOnlyLocal() {
         ShardTestBench wide = new ShardTestBench(Layouts.ring(3, 3));
-        wide.put("value", Level.LOCAL_QUORUM);
+        wide.put("value", Consistency.LOCAL_QUORUM);
         assertThat(wide.sent).as("all remote replicas").hasSize(5);
 
         for (int far = 4; far <= 6; far++) {
@@ -427,7 +427,7 @@ class WritesTest {
     @Test
     void eachQuorumNeedsMajorityInEveryRegion() {
         ShardTestBench wide = new ShardTestBench(Layouts.ring(3, 3));
-        wide.put("value", Level.EACH_QUORUM);
+        wide.put("value", Consistency.EACH_QUORUM);
         wide.acknowledge(SECOND);
         wide.acknowledge(THIRD);
         wide.acknowledge(Layouts.node(4));

@@ -3,17 +3,17 @@ package io.murmur.redis;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.murmur.model.CacheSettings;
+import io.murmur.model.Consistency;
 import io.murmur.model.Database;
 import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
-import io.murmur.model.Level;
 import io.murmur.model.ReservedKey;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.redis.backend.Backend;
 import io.murmur.redis.backend.ChangeBackend;
-import io.murmur.redis.backend.NodeFacts;
+import io.murmur.redis.backend.NodeInfo;
 import io.murmur.redis.backend.RedisTopology;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.Commands;
@@ -90,7 +90,7 @@ public final class RespPort implements RespServer.Host {
     private final Levels levels;
     private final RedisTopology.Source topologySource;
     private final Backend backend;
-    private final NodeFacts node;
+    private final NodeInfo node;
     private final ScriptCommands scripts;
     private final Commands commands;
     private final Statistics statistics;
@@ -123,8 +123,8 @@ public final class RespPort implements RespServer.Host {
             IntSupplier maxConnections,
             Supplier<Collection<Channel>> otherSockets) {
         this.settings = settings;
-        this.levels = settings.serialLevel().equals(Level.LOCAL_SERIAL)
-                ? new Levels(null, null, Level.LOCAL_SERIAL)
+        this.levels = settings.serialLevel().equals(Consistency.LOCAL_SERIAL)
+                ? new Levels(null, null, Consistency.LOCAL_SERIAL)
                 : Levels.CACHE_DEFAULTS;
         this.topologySource = levels.isLocalSerial()
                 ? () -> backend.cluster().topology().thenApply(RedisTopology::withinLocalRegion)

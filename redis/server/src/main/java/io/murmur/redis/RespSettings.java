@@ -1,7 +1,7 @@
 package io.murmur.redis;
 
 import io.murmur.model.CacheSettings;
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 
 /**
  * Configuration of the Redis port.
@@ -19,4 +19,4 @@ public record RespSettings(
         int maxConnections,
         boolean routesByPrefix,
         boolean holdsSockets,
-        Level serialLevel) {}
+        Consistency serialLevel) {}

@@ -42,9 +42,9 @@ class ArchitectureTest {
             "core/protocol",
             "core/cluster",
             "core/membership",
-            "core/cache",
-            "core/datatypes",
-            "core/engine",
+            "engine/cache",
+            "engine/datatypes",
+            "engine",
             "quorum",
             "gossip",
             "hinted-handoff",
@@ -209,7 +209,7 @@ class ArchitectureTest {
 
     @Test
     void jlineIsUsedInTheShellOnly() {
-        only("org.jline..", "io.murmur.node.cli.shell..").check(MURMUR);
+        only("org.jline..", "io.murmur.cli.shell..").check(MURMUR);
     }
 
     @Test

@@ -1,17 +1,17 @@
 package io.murmur.scenarios;
 
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineShard;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
-import io.murmur.protocol.Origin;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.register.RegisterAction;
 import io.murmur.simulation.register.RegisterAction.Clear;
@@ -35,8 +35,8 @@ final class AtomicCalls {
     private final Engine engine;
     private final NodeEnvironment environment;
     private final boolean usesSerialGets;
-    private final Level serialLevel;
-    private final Level plainLevel;
+    private final Consistency serialLevel;
+    private final Consistency plainLevel;
 
     /**
      * Creates an adapter that runs register actions on {@code engine}.
@@ -46,8 +46,8 @@ final class AtomicCalls {
      * @param isLocal whether to use LOCAL_SERIAL and LOCAL_QUORUM instead of SERIAL and QUORUM
      */
     AtomicCalls(Engine engine, NodeEnvironment environment, boolean usesSerialGets, boolean isLocal) {
-        this.serialLevel = isLocal ? Level.LOCAL_SERIAL : Level.SERIAL;
-        this.plainLevel = isLocal ? Level.LOCAL_QUORUM : Level.QUORUM;
+        this.serialLevel = isLocal ? Consistency.LOCAL_SERIAL : Consistency.SERIAL;
+        this.plainLevel = isLocal ? Consistency.LOCAL_QUORUM : Consistency.QUORUM;
         this.usesSerialGets = usesSerialGets;
         this.engine = engine;
         this.environment = environment;
@@ -66,7 +66,12 @@ final class AtomicCalls {
      *
      * @param origin identifies the operation across retries, or null if it is never retried
      */
-    void call(Key key, RegisterAction action, long deadlineNanos, @Nullable Origin origin, Consumer<Result> callback) {
+    void call(
+            Key key,
+            RegisterAction action,
+            long deadlineNanos,
+            @Nullable IdempotencyKey origin,
+            Consumer<Result> callback) {
         switch (action) {
             case Write write
             when !write.atomic() ->
@@ -93,7 +98,7 @@ final class AtomicCalls {
             default -> {
                 Consumer<CasOutcome<Optional<String>>> onOutcome = outcome -> callback.accept(result(outcome));
                 if (origin == null) {
-                    engine.change(
+                    engine.update(
                             key,
                             serialLevel,
                             environment.clock().monotonicNanos(),
@@ -105,7 +110,7 @@ final class AtomicCalls {
                     EngineShard shard = engine.shardOf(key);
                     shard.loop()
                             .run(() -> shard.quorum()
-                                    .changeOnce(
+                                    .updateOnce(
                                             key,
                                             serialLevel,
                                             deadlineNanos,
@@ -117,7 +122,7 @@ final class AtomicCalls {
         }
     }
 
-    private record ActionFunction(RegisterAction action) implements ChangeFunction<Optional<String>> {
+    private record ActionFunction(RegisterAction action) implements UpdateFunction<Optional<String>> {
 
         @Override
         public boolean isDeletion() {
@@ -135,15 +140,15 @@ final class AtomicCalls {
         }
 
         @Override
-        public Step<Optional<String>> apply(Cell.@Nullable Live current, long wallMillis) {
+        public Update<Optional<String>> apply(Cell.@Nullable Live current, long wallMillis) {
             RegisterEffect effect = action.apply(text(current));
             return switch (effect) {
                 case RegisterEffect.Keep keep ->
-                    new ChangeFunction.Step.Keep<>(Optional.ofNullable(keep.returnValue()));
+                    new UpdateFunction.Update.Keep<>(Optional.ofNullable(keep.returnValue()));
                 case RegisterEffect.Remove remove ->
-                    new ChangeFunction.Step.Remove<>(Optional.ofNullable(remove.returnValue()));
+                    new UpdateFunction.Update.Remove<>(Optional.ofNullable(remove.returnValue()));
                 case RegisterEffect.Put put ->
-                    new ChangeFunction.Step.Put<>(
+                    new UpdateFunction.Update.Put<>(
                             bytes(put.value()),
                             expiresAtMillis(put.expiry(), current, wallMillis),
                             Optional.ofNullable(put.returnValue()));

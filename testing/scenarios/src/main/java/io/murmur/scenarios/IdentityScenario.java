@@ -6,8 +6,8 @@ import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
 import io.murmur.simulation.NodeEnvironment;
-import io.murmur.simulation.Outcome;
 import io.murmur.simulation.SimulatedProcess;
+import io.murmur.simulation.SimulationResult;
 import io.murmur.simulation.Transcript;
 import io.murmur.simulation.Violation;
 import io.murmur.simulation.World;
@@ -71,7 +71,7 @@ final class IdentityScenario {
         return new NodeId((long) name.charAt(0) << 56, 1);
     }
 
-    static Outcome run(long seed, Mutant mutant, Transcript transcript) {
+    static SimulationResult run(long seed, Mutant mutant, Transcript transcript) {
         return new IdentityScenario(seed, mutant, transcript).run();
     }
 
@@ -117,7 +117,7 @@ final class IdentityScenario {
         }
     }
 
-    private Outcome run() {
+    private SimulationResult run() {
         world.startAll();
         if (!world.runUntil(this::hasConverged, FOUNDING_TIMEOUT)) {
             world.violation(new Violation("two clusters are founded", describeRings()));
@@ -131,7 +131,7 @@ final class IdentityScenario {
         if (world.violations().isEmpty() && !world.runUntil(this::hasConverged, CONVERGENCE_TIMEOUT)) {
             world.violation(new Violation("rings converge to the current node addresses", describeRings()));
         }
-        return new Outcome(
+        return new SimulationResult(
                 seed,
                 events + " events, " + (original == null ? "no copy" : "a copy"),
                 world.violations(),

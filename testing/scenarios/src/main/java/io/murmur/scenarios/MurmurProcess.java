@@ -10,8 +10,8 @@ import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Timers;
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.ClockMessage;
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointLoad;
@@ -22,10 +22,10 @@ import io.murmur.cluster.message.RingMessage;
 import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.TrackingMessage;
-import io.murmur.datatypes.store.PageCluster;
-import io.murmur.datatypes.store.PageCounter;
-import io.murmur.datatypes.store.PageOperation;
-import io.murmur.datatypes.store.PageSettings;
+import io.murmur.datatypes.page.AtomicBackend;
+import io.murmur.datatypes.page.AtomicExecutor;
+import io.murmur.datatypes.page.PageCounter;
+import io.murmur.datatypes.page.PageSettings;
 import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.engine.CleanupSteps;
 import io.murmur.engine.Engine;
@@ -40,11 +40,11 @@ import io.murmur.gossip.GossipSettings;
 import io.murmur.handoff.HintSettings;
 import io.murmur.membership.PartitionSyncs;
 import io.murmur.model.CacheSettings;
-import io.murmur.model.ClearMark;
 import io.murmur.model.Clock;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.ClusterVersion;
@@ -53,8 +53,8 @@ import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
-import io.murmur.protocol.Origin;
 import io.murmur.quorum.call.RequestRouter;
 import io.murmur.quorum.common.QuorumSettings;
 import io.murmur.quorum.read.CountCall;
@@ -206,11 +206,11 @@ final class MurmurProcess implements SimulatedProcess {
         return ring != null && ring.version() >= ClusterVersion.V3 && !isStopping;
     }
 
-    PageOperation newPageOperation() {
+    AtomicExecutor newPageOperation() {
         return engine.pages().newOperation(environment.shard());
     }
 
-    /** Sets the {@link InterceptedPageCluster#gate}. */
+    /** Sets the {@link InterceptedAtomicBackend#gate}. */
     void setPageGate(BiConsumer<Object, Runnable> gate) {
         pageGate = gate;
     }
@@ -349,28 +349,28 @@ final class MurmurProcess implements SimulatedProcess {
             return new TransactionRouter() {
                 @Override
                 @SuppressWarnings("unchecked") // A mutant replaces a step with one of the same result type.
-                public <R> void change(
+                public <R> void update(
                         Key key,
-                        Level level,
+                        Consistency level,
                         long deadlineNanos,
-                        ChangeFunction<R> step,
+                        UpdateFunction<R> step,
                         Consumer<CasOutcome<R>> callback) {
-                    router.change(
+                    router.update(
                             mutant.mutateStepKey(key),
                             level,
                             deadlineNanos,
-                            (ChangeFunction<R>) mutant.mutateStep(step),
+                            (UpdateFunction<R>) mutant.mutateStep(step),
                             callback);
                 }
 
                 @Override
-                public <R> void changeAcrossSlots(
+                public <R> void transactAcrossSlots(
                         List<Key> keys,
-                        Level level,
+                        Consistency level,
                         long deadlineNanos,
                         TransactionFunction<R> change,
                         Consumer<CasOutcome<R>> callback) {
-                    router.changeAcrossSlots(keys, level, deadlineNanos, change, callback);
+                    router.transactAcrossSlots(keys, level, deadlineNanos, change, callback);
                 }
             };
         }
@@ -425,8 +425,8 @@ final class MurmurProcess implements SimulatedProcess {
         }
 
         @Override
-        public PageCluster pageCluster(PageCluster cluster) {
-            return new InterceptedPageCluster(cluster, mutant, (request, send) -> pageGate.accept(request, send));
+        public AtomicBackend pageCluster(AtomicBackend cluster) {
+            return new InterceptedAtomicBackend(cluster, mutant, (request, send) -> pageGate.accept(request, send));
         }
     }
 
@@ -644,7 +644,7 @@ final class MurmurProcess implements SimulatedProcess {
             Key key,
             RegisterAction action,
             Duration timeout,
-            @Nullable Origin origin,
+            @Nullable IdempotencyKey origin,
             Consumer<RegisterOperation.Result> callback) {
         Ring ring = engine.ring();
         if (ring == null || isStopping) {
@@ -654,22 +654,29 @@ final class MurmurProcess implements SimulatedProcess {
                 SuddenEvictions.evictBehindPurgeBoundary(key, ring, environment);
             }
             long now = environment.clock().monotonicNanos();
-            Origin localOrigin =
-                    origin == null ? null : mutant.mutateOrigin(new Origin(origin.version(), now, origin.isRetry()));
+            IdempotencyKey localOrigin = origin == null
+                    ? null
+                    : mutant.mutateOrigin(new IdempotencyKey(origin.version(), now, origin.isRetry()));
             calls.call(key, action, now + timeout.toNanos(), localOrigin, callback);
         }
     }
 
     @Override
-    public <R> void changeAll(
+    public <R> void transact(
             List<Key> keys, Duration timeout, TransactionFunction<R> function, Consumer<CasOutcome<R>> callback) {
         if (engine.ring() == null || isStopping) {
             callback.accept(new CasOutcome.Failed<>(new Failure.Unavailable(0, 1)));
         } else {
             long now = monotonicNanos();
             engine.shardOf(keys.getFirst())
-                    .changeAll(
-                            keys, Level.SERIAL, now, now + timeout.toNanos(), function, environment.shard(), callback);
+                    .transact(
+                            keys,
+                            Consistency.SERIAL,
+                            now,
+                            now + timeout.toNanos(),
+                            function,
+                            environment.shard(),
+                            callback);
         }
     }
 
@@ -700,13 +707,13 @@ final class MurmurProcess implements SimulatedProcess {
                 next - 1,
                 after,
                 KEYS_PER_PAGE,
-                mutant.mutateListingLevel(Level.QUORUM),
+                mutant.mutateListingLevel(Consistency.QUORUM),
                 deadlineNanos,
                 null);
         engine.keys(call, environment.shard(), outcome -> {
             switch (outcome) {
                 case KeysOutcome.Failed ignored -> callback.accept(null);
-                case KeysOutcome.Page page -> {
+                case KeysOutcome.ListedKeys page -> {
                     found.addAll(page.live());
                     if (page.last() != null) {
                         list(cache, firstSlot, endSlot, page.last(), deadlineNanos, found, callback);
@@ -743,8 +750,8 @@ final class MurmurProcess implements SimulatedProcess {
             }
         };
         CountCall call =
-                new CountCall(cache, firstSlot, next - 1, mutant.mutateListingLevel(Level.QUORUM), deadlineNanos);
-        engine.shardOf(ClearMark.key(cache, firstSlot, next - 1)).countKeys(call, environment.shard(), outcome -> {
+                new CountCall(cache, firstSlot, next - 1, mutant.mutateListingLevel(Consistency.QUORUM), deadlineNanos);
+        engine.shardOf(RangeTombstone.key(cache, firstSlot, next - 1)).countKeys(call, environment.shard(), outcome -> {
             switch (outcome) {
                 case CountOutcome.Counted counted -> onCount.accept(counted.keys());
                 case CountOutcome.Failed ignored -> onCount.accept(-1);

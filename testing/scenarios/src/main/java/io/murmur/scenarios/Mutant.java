@@ -6,8 +6,8 @@ import io.murmur.cluster.Hints;
 import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
-import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.ClockMessage.Reading;
 import io.murmur.cluster.message.DigestsCompared;
 import io.murmur.cluster.message.PeerCalls;
@@ -23,10 +23,10 @@ import io.murmur.cluster.message.TrackingMessage.AsOf;
 import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.cluster.message.VersionMessage;
 import io.murmur.cluster.message.WritesStored;
-import io.murmur.datatypes.store.OwnerRecord;
-import io.murmur.datatypes.store.PageKeys;
-import io.murmur.datatypes.store.PageSettings;
-import io.murmur.datatypes.store.RootSteps;
+import io.murmur.datatypes.page.OwnerRecord;
+import io.murmur.datatypes.page.PageKeys;
+import io.murmur.datatypes.page.PageSettings;
+import io.murmur.datatypes.page.RootSteps;
 import io.murmur.engine.CleanupSteps;
 import io.murmur.membership.IdentityVerifier;
 import io.murmur.membership.PartitionSyncs;
@@ -34,16 +34,16 @@ import io.murmur.model.CacheRange;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Cell;
-import io.murmur.model.ClearMark;
 import io.murmur.model.Clock;
-import io.murmur.model.CompanionCache;
+import io.murmur.model.Consistency;
 import io.murmur.model.Durability;
 import io.murmur.model.ExpiredStub;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.ReservedKey;
 import io.murmur.model.Slots;
+import io.murmur.model.SystemCache;
 import io.murmur.model.TagRecord;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
@@ -61,11 +61,11 @@ import io.murmur.protocol.AtomicOperation.TakePermits;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Invalidations;
 import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
-import io.murmur.protocol.Origin;
 import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation;
-import io.murmur.protocol.permit.Permits;
+import io.murmur.protocol.lock.Permits;
 import io.murmur.protocol.wire.CellCodec;
 import io.murmur.protocol.wire.ViewCodec;
 import io.murmur.protocol.wire.WireReader;
@@ -192,12 +192,12 @@ enum Mutant {
         }
     },
 
-    /** Near caches are not notified of clear marks and eviction marks. */
+    /** Near caches are not notified of range tombstones and eviction marks. */
     OMIT_MARKS_FROM_INVALIDATIONS(Scenario.KEPT) {
         @Override
         Invalidations mutateInvalidations(Invalidations reply) {
             Map<Key, Version> versions = new HashMap<>(reply.versions());
-            versions.keySet().removeIf(ClearMark::isKey);
+            versions.keySet().removeIf(RangeTombstone::isKey);
             return altered(reply, reply.isContiguous(), reply.confirmedPoll(), versions);
         }
     },
@@ -320,7 +320,7 @@ enum Mutant {
     IGNORE_LEASE_RENEWAL(Scenario.LOCKS) {
         @Override
         ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
-            return request instanceof ClientRequest.Change change && change.operation() instanceof RenewLease
+            return request instanceof ClientRequest.AtomicUpdate change && change.operation() instanceof RenewLease
                     ? rewritten(change, change.key(), new ReleaseLease(0, false))
                     : request;
         }
@@ -330,7 +330,7 @@ enum Mutant {
     END_LEASE_EARLY(Scenario.LOCKS) {
         @Override
         ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
-            return request instanceof ClientRequest.Change change && change.operation() instanceof AcquireLease it
+            return request instanceof ClientRequest.AtomicUpdate change && change.operation() instanceof AcquireLease it
                     ? rewritten(
                             change,
                             change.key(),
@@ -344,7 +344,7 @@ enum Mutant {
     COUNT_HOLDERS_NOT_PERMITS(Scenario.LOCKS) {
         @Override
         ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
-            return request instanceof ClientRequest.Change change && change.operation() instanceof AcquireLease it
+            return request instanceof ClientRequest.AtomicUpdate change && change.operation() instanceof AcquireLease it
                     ? rewritten(
                             change,
                             change.key(),
@@ -357,7 +357,7 @@ enum Mutant {
     SKIP_LOCK_QUEUE(Scenario.LOCKS) {
         @Override
         ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
-            return request instanceof ClientRequest.Change change && change.operation() instanceof AcquireLease it
+            return request instanceof ClientRequest.AtomicUpdate change && change.operation() instanceof AcquireLease it
                     ? rewritten(
                             change,
                             change.key(),
@@ -370,7 +370,7 @@ enum Mutant {
     FORGET_CANCELLED_CLAIM(Scenario.LOCKS) {
         @Override
         ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
-            return request instanceof ClientRequest.Change change && change.operation() instanceof ReleaseLease it
+            return request instanceof ClientRequest.AtomicUpdate change && change.operation() instanceof ReleaseLease it
                     ? rewritten(change, change.key(), new ReleaseLease(it.claim(), false))
                     : request;
         }
@@ -380,7 +380,7 @@ enum Mutant {
     LIMIT_PER_COORDINATOR(Scenario.LOCKS) {
         @Override
         ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
-            return request instanceof ClientRequest.Change change && change.operation() instanceof TakePermits it
+            return request instanceof ClientRequest.AtomicUpdate change && change.operation() instanceof TakePermits it
                     ? rewritten(change, Permits.limiterKey(environment.id().toString()), it)
                     : request;
         }
@@ -776,8 +776,8 @@ enum Mutant {
     /** Key listings query only one replica. */
     LIST_KEYS_FROM_ONE_REPLICA {
         @Override
-        Level mutateListingLevel(Level level) {
-            return Level.ONE;
+        Consistency mutateListingLevel(Consistency level) {
+            return Consistency.ONE;
         }
     },
 
@@ -866,7 +866,7 @@ enum Mutant {
             return (key, request, callback) -> router.route(
                     key,
                     request instanceof ClientRequest.Get
-                            ? new ClientRequest.Get(0, 0, request.deadlineNanos(), key, Level.ONE)
+                            ? new ClientRequest.Get(0, 0, request.deadlineNanos(), key, Consistency.ONE)
                             : request,
                     callback);
         }
@@ -884,7 +884,7 @@ enum Mutant {
                             delete.key(),
                             TagRecord.value(delete.deadlineNanos()),
                             ClientRequest.TTL_NONE,
-                            Level.ONE,
+                            Consistency.ONE,
                             false,
                             false,
                             delete.origin())
@@ -925,7 +925,7 @@ enum Mutant {
     /** A cross-slot transaction does not validate the keys that it has only read. */
     SKIP_READ_VALIDATION(Scenario.TRANSACTIONS) {
         @Override
-        ChangeFunction<?> mutateStep(ChangeFunction<?> step) {
+        UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
             return step instanceof CrossSlotSteps.Read it ? new CrossSlotSteps.Read(it.priority(), null) : step;
         }
     },
@@ -933,7 +933,7 @@ enum Mutant {
     /** A cross-slot transaction locks a key that has changed since it was read. */
     LOCK_CHANGED_KEY(Scenario.TRANSACTIONS) {
         @Override
-        ChangeFunction<?> mutateStep(ChangeFunction<?> step) {
+        UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
             return step instanceof CrossSlotSteps.Lock it
                     ? new CrossSlotSteps.Lock(it.transactionId(), it.region(), it.crossSlot(), null)
                     : step;
@@ -943,7 +943,7 @@ enum Mutant {
     /** A cross-slot transaction does not check that it still holds its locks. */
     SKIP_LOCK_VALIDATION(Scenario.TRANSACTIONS) {
         @Override
-        ChangeFunction<?> mutateStep(ChangeFunction<?> step) {
+        UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
             return step instanceof CrossSlotSteps.CheckLock ? CrossSlotSteps.Await.MAJORITY : step;
         }
     },
@@ -951,7 +951,7 @@ enum Mutant {
     /** A lock names another key than that of its decision. */
     LOCK_NAMES_WRONG_DECISION(Scenario.TRANSACTIONS) {
         @Override
-        ChangeFunction<?> mutateStep(ChangeFunction<?> step) {
+        UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
             return step instanceof CrossSlotSteps.Lock lock
                     ? withFields(
                             lock,
@@ -967,7 +967,7 @@ enum Mutant {
     /** Cross-slot transactions wait for each other regardless of their age, and deadlock. */
     WAIT_FOR_OLDER_TRANSACTION(Scenario.TRANSACTIONS) {
         @Override
-        ChangeFunction<?> mutateStep(ChangeFunction<?> step) {
+        UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
             return step instanceof CrossSlotSteps.Lock lock
                     ? withFields(
                             lock,
@@ -984,7 +984,7 @@ enum Mutant {
     DECIDE_IN_CLEARED_CACHE(Scenario.TRANSACTIONS) {
         @Override
         Key mutateStepKey(Key key) {
-            return CompanionCache.is(key.cache()) ? new Key(ClusterScenario.SMALL.name(), key.bytes()) : key;
+            return SystemCache.is(key.cache()) ? new Key(ClusterScenario.SMALL.name(), key.bytes()) : key;
         }
     },
 
@@ -994,7 +994,7 @@ enum Mutant {
         ClientRequest mutatePageRequest(ClientRequest request) {
             return request instanceof ClientRequest.PutAll put
                     ? new ClientRequest.PutAll(
-                            0, 0, put.deadlineNanos(), put.entries(), put.timeToLiveMillis(), Level.ONE)
+                            0, 0, put.deadlineNanos(), put.entries(), put.timeToLiveMillis(), Consistency.ONE)
                     : request;
         }
     },
@@ -1012,7 +1012,7 @@ enum Mutant {
         @Override
         ClientRequest mutatePageRequest(ClientRequest request) {
             return request instanceof ClientRequest.GetAll get
-                    ? new ClientRequest.GetAll(0, 0, get.deadlineNanos(), get.keys(), Level.ONE)
+                    ? new ClientRequest.GetAll(0, 0, get.deadlineNanos(), get.keys(), Consistency.ONE)
                     : request;
         }
     },
@@ -1020,7 +1020,7 @@ enum Mutant {
     /** A rewrite drops inline pages that have not been written. */
     DROP_UNWRITTEN_PAGES(Scenario.COLLECTIONS) {
         @Override
-        ChangeFunction<?> mutateStep(ChangeFunction<?> step) {
+        UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
             return step instanceof RootSteps.DropInline ? new RootSteps.DropInline(name -> true) : step;
         }
     },
@@ -1028,7 +1028,7 @@ enum Mutant {
     /** Pages are written without an owner record. */
     SKIP_OWNER_RECORD(Scenario.COLLECTIONS) {
         @Override
-        ChangeFunction<?> mutateStep(ChangeFunction<?> step) {
+        UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
             return step instanceof OwnerRecord.Create ? skipped() : step;
         }
     },
@@ -1036,9 +1036,9 @@ enum Mutant {
     /** A flush replaces the owner record of a renamed collection. */
     FLUSH_OVERWRITES_OWNER(Scenario.COLLECTIONS) {
         @Override
-        ChangeFunction<?> mutateStep(ChangeFunction<?> step) {
+        UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
             return step instanceof OwnerRecord.Create create
-                    ? (ChangeFunction<Boolean>) (current, now) -> create.apply(null, now)
+                    ? (UpdateFunction<Boolean>) (current, now) -> create.apply(null, now)
                     : step;
         }
     },
@@ -1055,7 +1055,7 @@ enum Mutant {
                             more.keys(), mutateTransaction(more.keys(), more.function()));
                 }
                 List<Cell> next = IntStream.range(0, keys.size())
-                        .mapToObj(i -> (CompanionCache.is(keys.get(i).cache()) ? cells : changed.next()).get(i))
+                        .mapToObj(i -> (SystemCache.is(keys.get(i).cache()) ? cells : changed.next()).get(i))
                         .toList();
                 return new TransactionFunction.Changed<>(next, changed.result());
             };
@@ -1065,9 +1065,9 @@ enum Mutant {
     /** The sweeper deletes an owner record that has changed since it was read. */
     RETIRE_CHANGED_OWNER(Scenario.COLLECTIONS) {
         @Override
-        ChangeFunction<?> mutateStep(ChangeFunction<?> step) {
+        UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
             return step instanceof OwnerRecord.Retire
-                    ? (ChangeFunction<Boolean>) (current, now) -> new ChangeFunction.Step.Remove<>(true)
+                    ? (UpdateFunction<Boolean>) (current, now) -> new UpdateFunction.Update.Remove<>(true)
                     : step;
         }
     },
@@ -1075,7 +1075,7 @@ enum Mutant {
     /** The sweeper trusts the absence of a root that a minority of the replicas has accepted. */
     SKIP_ROOT_FENCE(Scenario.COLLECTIONS) {
         @Override
-        ChangeFunction<?> mutateStep(ChangeFunction<?> step) {
+        UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
             return step instanceof RootSteps.Read ? new RootSteps.Read(false) : step;
         }
     },
@@ -1083,7 +1083,7 @@ enum Mutant {
     /** The sweeper treats an upload like a deleted collection. */
     UPLOAD_WITHOUT_LEASE(Scenario.COLLECTIONS) {
         @Override
-        ChangeFunction<?> mutateStep(ChangeFunction<?> step) {
+        UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
             return step instanceof OwnerRecord.Renew renew ? new OwnerRecord.Renew(renew.key(), Duration.ZERO) : step;
         }
     },
@@ -1091,7 +1091,7 @@ enum Mutant {
     /** An uploaded root is committed without checking its owner record. */
     COMMIT_EXPIRED_UPLOAD(Scenario.COLLECTIONS) {
         @Override
-        ChangeFunction<?> mutateStep(ChangeFunction<?> step) {
+        UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
             return step instanceof OwnerRecord.Renew ? skipped() : step;
         }
     },
@@ -1099,7 +1099,7 @@ enum Mutant {
     /** Pages that a failed change has written ahead never become garbage. */
     KEEP_UNCOMMITTED_PAGES(Scenario.COLLECTIONS) {
         @Override
-        ChangeFunction<?> mutateStep(ChangeFunction<?> step) {
+        UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
             return step instanceof RootSteps.SkipNumbers ? skipped() : step;
         }
     },
@@ -1110,13 +1110,13 @@ enum Mutant {
         ClientRequest mutatePageRequest(ClientRequest request) {
             return request instanceof ClientRequest.DeleteAll all
                     ? new ClientRequest.DeleteAll(
-                            0, 0, all.deadlineNanos(), all.keys(), Level.LOCAL_QUORUM, false, null)
+                            0, 0, all.deadlineNanos(), all.keys(), Consistency.LOCAL_QUORUM, false, null)
                     : request;
         }
 
         @Override
-        Level mutatePageStepLevel(Level level) {
-            return Level.LOCAL_SERIAL;
+        Consistency mutatePageStepLevel(Consistency level) {
+            return Consistency.LOCAL_SERIAL;
         }
     },
 
@@ -1482,8 +1482,8 @@ enum Mutant {
             if (!(request instanceof PeerRequest.Accept it) || it.basis() == null) {
                 return request;
             }
-            List<PeerReply.Link> links = it.links().stream()
-                    .map(link -> new PeerReply.Link(link.version(), link.basis(), List.of()))
+            List<PeerReply.ProposalRecord> links = it.links().stream()
+                    .map(link -> new PeerReply.ProposalRecord(link.version(), link.basis(), List.of()))
                     .toList();
             return new PeerRequest.Accept(
                     it.id(), it.epoch(), it.deadlineNanos(), it.key(), it.cell(), links, it.next(), it.basis());
@@ -1564,13 +1564,13 @@ enum Mutant {
         @Override
         void mutatePeerReply(PeerRequest request, PeerReply reply, Storage storage, Consumer<PeerReply> callback) {
             callback.accept(
-                    ClearMark.isKey(request.key()) && reply instanceof PeerReply.BallotRejected
+                    RangeTombstone.isKey(request.key()) && reply instanceof PeerReply.BallotRejected
                             ? new PeerReply.WriteReply(reply.id(), reply.epoch(), null)
                             : reply);
         }
     },
 
-    /** Clear marks are stored only in memory. */
+    /** Range tombstones are stored only in memory. */
     CLEAR_NOT_DURABLE {
         @Override
         Storage mutateStorage(Storage storage) {
@@ -1578,7 +1578,7 @@ enum Mutant {
             return new AlteredStorage(storage) {
                 @Override
                 public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
-                    if (ClearMark.isKey(key)) {
+                    if (RangeTombstone.isKey(key)) {
                         callback.accept(new WriteOutcome.Stored(clears.merge(key, cell, Cell::mergePresent)));
                     } else {
                         storage.write(key, cell, durability, callback);
@@ -1597,10 +1597,11 @@ enum Mutant {
 
                 private @Nullable Cell cleared(Key key) {
                     return clears.entrySet().stream()
-                            .filter(clear ->
-                                    ClearMark.cacheOf(clear.getKey().cache()).equals(key.cache()))
+                            .filter(clear -> RangeTombstone.cacheOf(
+                                            clear.getKey().cache())
+                                    .equals(key.cache()))
                             .filter(clear -> clear.getKey().slot() <= key.slot()
-                                    && key.slot() <= ClearMark.lastSlot(clear.getKey()))
+                                    && key.slot() <= RangeTombstone.lastSlot(clear.getKey()))
                             .map(clear -> new Cell.Tombstone(clear.getValue().version()))
                             .findAny()
                             .orElse(null);
@@ -1609,22 +1610,22 @@ enum Mutant {
         }
     },
 
-    /** Anti-entropy does not transfer clear marks. */
-    REPAIR_WITHOUT_CLEAR_MARKS {
+    /** Anti-entropy does not transfer range tombstones. */
+    REPAIR_WITHOUT_RANGE_TOMBSTONES {
         @Override
         NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
             return withoutClears(environment);
         }
 
-        // Hints would deliver the missing clear marks.
+        // Hints would deliver the missing range tombstones.
         @Override
         Hints mutateHints(Hints hints) {
             return Hints.NONE;
         }
     },
 
-    /** A node that joins or takes over slots does not receive their clear marks. */
-    CATCH_UP_WITHOUT_CLEAR_MARKS(Scenario.CHANGES) {
+    /** A node that joins or takes over slots does not receive their range tombstones. */
+    CATCH_UP_WITHOUT_RANGE_TOMBSTONES(Scenario.CHANGES) {
         @Override
         NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
             return withoutClears(environment);
@@ -1655,7 +1656,7 @@ enum Mutant {
         @Override
         boolean intercepts(PeerRequest request, Storage storage) {
             if (request instanceof PeerRequest.Write write
-                    && ClearMark.isEviction(write.key(), write.cell().version())) {
+                    && RangeTombstone.isEviction(write.key(), write.cell().version())) {
                 storage.write(write.key(), write.cell(), Durability.FSYNC, ignored -> {});
                 return true;
             }
@@ -1671,11 +1672,11 @@ enum Mutant {
         }
     },
 
-    /** A replica reports a key with a ghost entry as absent, without the ghost's version. */
-    HIDE_GHOST_ENTRIES(Scenario.BOUNDED) {
+    /** A replica reports a key with an eviction tombstone as absent, without the eviction tombstone's version. */
+    HIDE_EVICTION_TOMBSTONES(Scenario.BOUNDED) {
         @Override
         Storage mutateStorage(Storage storage) {
-            return hidingCells(storage, (key, cell) -> Cell.isGhost(cell));
+            return hidingCells(storage, (key, cell) -> Cell.isEvictionTombstone(cell));
         }
     },
 
@@ -1741,7 +1742,7 @@ enum Mutant {
 
                 @Override
                 public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
-                    backlog += hasEvicted && !ClearMark.isKey(key) ? 1 : 0;
+                    backlog += hasEvicted && !RangeTombstone.isKey(key) ? 1 : 0;
                     storage.write(key, cell, durability, callback);
                 }
 
@@ -1770,14 +1771,14 @@ enum Mutant {
             return new AlteredStorage(storage) {
                 @Override
                 public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
-                    if (ClearMark.isKey(key)) {
+                    if (RangeTombstone.isKey(key)) {
                         clears.add(cell.version());
                     }
                     storage.write(key, cell, durability, outcome -> {
                         if (cell instanceof Cell.Live live
                                 && outcome instanceof WriteOutcome.Stored held
                                 && clears.contains(held.cell().version())
-                                && !ClearMark.isKey(key)) {
+                                && !RangeTombstone.isKey(key)) {
                             Version above = new Version(
                                     held.cell().version().timestamp() + 1,
                                     cell.version().node());
@@ -1944,10 +1945,11 @@ enum Mutant {
     /** A retry of an atomic operation is treated as a new operation. */
     TREAT_RETRY_AS_NEW_OPERATION(Scenario.ATOMIC) {
         @Override
-        Origin mutateOrigin(Origin origin) {
+        IdempotencyKey mutateOrigin(IdempotencyKey origin) {
             Version version = origin.version();
             return origin.isRetry()
-                    ? new Origin(new Version(version.timestamp() + 1, version.node()), origin.sinceNanos(), false)
+                    ? new IdempotencyKey(
+                            new Version(version.timestamp() + 1, version.node()), origin.sinceNanos(), false)
                     : origin;
         }
     },
@@ -1986,10 +1988,10 @@ enum Mutant {
     /** A retry that stops for missing pages is recorded as applied, so that it can never complete. */
     RECORD_POSTPONED_ATTEMPT(Scenario.QUEUES) {
         @Override
-        <R> ChangeFunction<R> mutatePagedChange(ChangeFunction<R> function) {
-            return new ChangeFunction.OfCell<>() {
+        <R> UpdateFunction<R> mutatePagedChange(UpdateFunction<R> function) {
+            return new UpdateFunction.OfCell<>() {
                 @Override
-                public Step<R> applyToCell(Cell current, long wallMillis) {
+                public Update<R> applyToCell(Cell current, long wallMillis) {
                     return function.applyToCell(current, wallMillis);
                 }
 
@@ -2026,9 +2028,9 @@ enum Mutant {
     REPLACE_DROPS_TTL(Scenario.ATOMIC) {
         @Override
         ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
-            return request instanceof ClientRequest.Change it
+            return request instanceof ClientRequest.AtomicUpdate it
                             && it.operation() instanceof AtomicOperation.Replace replace
-                    ? new ClientRequest.Change(
+                    ? new ClientRequest.AtomicUpdate(
                             it.id(),
                             it.epoch(),
                             it.deadlineNanos(),
@@ -2044,8 +2046,9 @@ enum Mutant {
     REPEAT_RETRIED_TOUCH(Scenario.ATOMIC) {
         @Override
         ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
-            return request instanceof ClientRequest.Change it && it.operation() instanceof AtomicOperation.GetAndTouch
-                    ? new ClientRequest.Change(it.id(), it.epoch(), it.deadlineNanos(), it.key(), it.operation())
+            return request instanceof ClientRequest.AtomicUpdate it
+                            && it.operation() instanceof AtomicOperation.GetAndTouch
+                    ? new ClientRequest.AtomicUpdate(it.id(), it.epoch(), it.deadlineNanos(), it.key(), it.operation())
                     : request;
         }
     },
@@ -2057,8 +2060,8 @@ enum Mutant {
             if (!(request instanceof PeerRequest.Accept it)) {
                 return request;
             }
-            List<PeerReply.Link> links = it.links().stream()
-                    .map(link -> new PeerReply.Link(
+            List<PeerReply.ProposalRecord> links = it.links().stream()
+                    .map(link -> new PeerReply.ProposalRecord(
                             link.version(),
                             link.basis(),
                             link.operations().stream()
@@ -2073,9 +2076,9 @@ enum Mutant {
     /** Operations that start within the same 16 ms get the same ID, even if they come from different clients. */
     COLLIDING_OPERATION_IDS(Scenario.ATOMIC) {
         @Override
-        Origin mutateOrigin(Origin origin) {
+        IdempotencyKey mutateOrigin(IdempotencyKey origin) {
             Version name = new Version(origin.version().timestamp() >>> 20 << 20, new NodeId(0, 0));
-            return new Origin(name, origin.sinceNanos(), origin.isRetry());
+            return new IdempotencyKey(name, origin.sinceNanos(), origin.isRetry());
         }
     },
 
@@ -2117,13 +2120,13 @@ enum Mutant {
         ATOMIC_CHANGES,
         /** {@link io.murmur.simulation.PermitScenario}. */
         LOCKS,
-        /** {@link io.murmur.simulation.QueueLoad}. */
+        /** {@link io.murmur.simulation.QueueWorkload}. */
         QUEUES,
         /** {@link io.murmur.simulation.CutsScenario}. */
         CUTS,
         /** {@link io.murmur.simulation.TransactionScenario}. */
         TRANSACTIONS,
-        /** {@link CollectionLoad}. */
+        /** {@link CollectionWorkload}. */
         COLLECTIONS,
         /** {@link io.murmur.simulation.TagScenario}. */
         TAGS,
@@ -2194,12 +2197,12 @@ enum Mutant {
     }
 
     /** Returns the atomic operation that a transaction or the page store runs instead of {@code step}. */
-    ChangeFunction<?> mutateStep(ChangeFunction<?> step) {
+    UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
         return step;
     }
 
     /** Returns the level at which the page store runs an atomic operation. */
-    Level mutatePageStepLevel(Level level) {
+    Consistency mutatePageStepLevel(Consistency level) {
         return level;
     }
 
@@ -2222,8 +2225,8 @@ enum Mutant {
     }
 
     /** Returns an atomic operation that reports success without changing anything. */
-    private static ChangeFunction<Boolean> skipped() {
-        return (current, wallMillis) -> new ChangeFunction.Step.Keep<>(true);
+    private static UpdateFunction<Boolean> skipped() {
+        return (current, wallMillis) -> new UpdateFunction.Update.Keep<>(true);
     }
 
     /** Returns the key on which a transaction runs a step. */
@@ -2310,7 +2313,7 @@ enum Mutant {
     }
 
     /** Returns a client's atomic operation as the page store submits it. */
-    <R> ChangeFunction<R> mutatePagedChange(ChangeFunction<R> function) {
+    <R> UpdateFunction<R> mutatePagedChange(UpdateFunction<R> function) {
         return function;
     }
 
@@ -2373,12 +2376,13 @@ enum Mutant {
         return false;
     }
 
-    private static ClientRequest rewritten(ClientRequest.Change change, Key key, PermitOperation operation) {
-        return new ClientRequest.Change(
+    private static ClientRequest rewritten(ClientRequest.AtomicUpdate change, Key key, PermitOperation operation) {
+        return new ClientRequest.AtomicUpdate(
                 change.id(), change.epoch(), change.deadlineNanos(), key, operation, change.traced(), change.origin());
     }
 
-    private static ClientRequest rewritten(ClientRequest.View view, ViewOperation operation, @Nullable Origin origin) {
+    private static ClientRequest rewritten(
+            ClientRequest.View view, ViewOperation operation, @Nullable IdempotencyKey origin) {
         return new ClientRequest.View(
                 view.id(),
                 view.epoch(),
@@ -2442,12 +2446,12 @@ enum Mutant {
     }
 
     /** Returns the consistency level of key listings. */
-    Level mutateListingLevel(Level level) {
+    Consistency mutateListingLevel(Consistency level) {
         return level;
     }
 
     /** Returns the origin of a client operation as the coordinator receives it. */
-    Origin mutateOrigin(Origin origin) {
+    IdempotencyKey mutateOrigin(IdempotencyKey origin) {
         return origin;
     }
 
@@ -2502,7 +2506,7 @@ enum Mutant {
         return environment.withNetwork((to, message) -> environment.network().send(to, change.apply(message)));
     }
 
-    /** Returns an environment whose network removes clear marks from anti-entropy and catch-up messages. */
+    /** Returns an environment whose network removes range tombstones from anti-entropy and catch-up messages. */
     private static NodeEnvironment withoutClears(NodeEnvironment environment) {
         return environment.withNetwork((to, message) -> environment
                 .network()
@@ -2524,8 +2528,10 @@ enum Mutant {
                         }));
     }
 
-    private static List<Storage.Entry> withoutClears(List<Storage.Entry> entries) {
-        return entries.stream().filter(entry -> !ClearMark.isKey(entry.key())).toList();
+    private static List<Storage.KeyedCell> withoutClears(List<Storage.KeyedCell> entries) {
+        return entries.stream()
+                .filter(entry -> !RangeTombstone.isKey(entry.key()))
+                .toList();
     }
 
     /** Returns whether the node treats one replica's change report as coming from all replicas. */
@@ -2651,29 +2657,30 @@ enum Mutant {
                 new PeerReply.History(promised.history().lastPlainWrite(), evidence));
     }
 
-    private static @Nullable Level oneLess(@Nullable Level requested, Key key, NodeEnvironment environment) {
-        Level level = requested == null ? ClusterScenario.CACHE.writeLevel() : requested;
+    private static @Nullable Consistency oneLess(
+            @Nullable Consistency requested, Key key, NodeEnvironment environment) {
+        Consistency level = requested == null ? ClusterScenario.CACHE.writeLevel() : requested;
         int owners = environment
                 .ring()
                 .get()
                 .owners(environment.ring().get().partitionOf(key.slot()), ClusterScenario.replicasOf(key))
                 .size();
         return switch (level) {
-            case Level.Count count -> count(count.replicas() - 1);
-            case Level.Named named ->
+            case Consistency.Count count -> count(count.replicas() - 1);
+            case Consistency.Named named ->
                 switch (named) {
                     case ANY, ONE, LOCAL_ONE -> named;
                     case TWO -> count(1);
                     case THREE -> count(2);
                     case QUORUM, EACH_QUORUM, SERIAL -> count(owners / 2);
                     case ALL -> count(owners - 1);
-                    case LOCAL_QUORUM, LOCAL_SERIAL -> Level.LOCAL_ONE;
+                    case LOCAL_QUORUM, LOCAL_SERIAL -> Consistency.LOCAL_ONE;
                 };
         };
     }
 
-    private static Level count(int owners) {
-        return new Level.Count(Math.max(1, owners));
+    private static Consistency count(int owners) {
+        return new Consistency.Count(Math.max(1, owners));
     }
 
     /** Delegates all methods except {@link #find}. */

@@ -1,7 +1,7 @@
 package io.murmur.scenarios;
 
 import io.murmur.cluster.Storage;
-import io.murmur.datatypes.store.PageKeys;
+import io.murmur.datatypes.page.PageKeys;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.StoredRoot;
@@ -39,7 +39,7 @@ record PageAudit(World world, List<NodeId> nodes) {
         return violations;
     }
 
-    /** Returns the newest value of each key, including the keys of companion caches. */
+    /** Returns the newest value of each key, including the keys of system caches. */
     Map<Key, byte[]> values() {
         Map<Key, Cell> newest = new TreeMap<>();
         int[] pending = {nodes.size()};
@@ -50,7 +50,7 @@ record PageAudit(World world, List<NodeId> nodes) {
                 List<Storage> storages = ((MurmurProcess) process).replica().storages();
                 pending[0] += storages.size() - 1;
                 storages.forEach(storage -> storage.scan(0, Slots.COUNT - 1, null, Integer.MAX_VALUE, outcome -> {
-                    ((Storage.ScanOutcome.Page) outcome)
+                    ((Storage.ScanOutcome.CellPage) outcome)
                             .entries()
                             .forEach(entry -> newest.merge(entry.key(), entry.cell(), Cell::mergePresent));
                     pending[0]--;

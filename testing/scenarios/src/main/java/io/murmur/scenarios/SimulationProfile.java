@@ -9,7 +9,7 @@ import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.CutsScenario;
 import io.murmur.simulation.HealingScenario;
 import io.murmur.simulation.PermitScenario;
-import io.murmur.simulation.QueueLoad;
+import io.murmur.simulation.QueueWorkload;
 import io.murmur.simulation.RegionScenario;
 import io.murmur.simulation.ScenarioSettings;
 import io.murmur.simulation.SeedRunner;
@@ -268,9 +268,9 @@ enum SimulationProfile {
     static SeedRunner.Scenario queues(Mutant mutant) {
         return (seed, transcript) -> seed % 3 == 0
                 ? ChangeScenario.run(
-                        seed, QUEUES.scenario(), MurmurProcess.changing(mutant, QUEUES), QueueLoad::new, transcript)
+                        seed, QUEUES.scenario(), MurmurProcess.changing(mutant, QUEUES), QueueWorkload::new, transcript)
                 : ClusterScenario.run(
-                        seed, QUEUES.scenario(), MurmurProcess.with(mutant, QUEUES), QueueLoad::new, transcript);
+                        seed, QUEUES.scenario(), MurmurProcess.with(mutant, QUEUES), QueueWorkload::new, transcript);
     }
 
     /** Returns the scenario with locks, semaphores and rate limiters. The ring changes in every third seed. */
@@ -305,13 +305,21 @@ enum SimulationProfile {
             return switch ((int) (seed % 5)) {
                 case 0 ->
                     ChangeScenario.run(
-                            seed, settings, MurmurProcess.changing(mutant, profile), CollectionLoad::new, transcript);
+                            seed,
+                            settings,
+                            MurmurProcess.changing(mutant, profile),
+                            CollectionWorkload::new,
+                            transcript);
                 case 4 ->
                     UpgradeScenario.run(
-                            seed, settings, MurmurProcess.upgrading(mutant, profile), CollectionLoad::new, transcript);
+                            seed,
+                            settings,
+                            MurmurProcess.upgrading(mutant, profile),
+                            CollectionWorkload::new,
+                            transcript);
                 default ->
                     ClusterScenario.run(
-                            seed, settings, MurmurProcess.with(mutant, profile), CollectionLoad::new, transcript);
+                            seed, settings, MurmurProcess.with(mutant, profile), CollectionWorkload::new, transcript);
             };
         };
     }

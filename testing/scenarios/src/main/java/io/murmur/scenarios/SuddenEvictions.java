@@ -1,9 +1,9 @@
 package io.murmur.scenarios;
 
 import io.murmur.cluster.message.PeerRequest;
-import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Replication;
 import io.murmur.model.ring.Ring;
@@ -70,8 +70,8 @@ final class SuddenEvictions {
                 0,
                 ring.ownershipEpoch(partition),
                 environment.clock().monotonicNanos() + TIMEOUT.toNanos(),
-                ClearMark.key(key.cache(), firstSlot, firstSlot + ring.slotsPerPartition() - 1),
-                ClearMark.evicting(upToTimestamp));
+                RangeTombstone.key(key.cache(), firstSlot, firstSlot + ring.slotsPerPartition() - 1),
+                RangeTombstone.evicting(upToTimestamp));
         Replication replication = ring.replication(key.cache(), ClusterScenario.replicasOf(key));
         for (NodeId owner : new ReplicaPlan(ring, partition, replication, environment.id()).owners()) {
             if (random.nextInt(MISS_ODDS) != 0) {

@@ -3,7 +3,7 @@ package io.murmur.scenarios;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.Disk;
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.ScanOutcome;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.RingMessage;
@@ -13,12 +13,12 @@ import io.murmur.cluster.message.SyncRequest;
 import io.murmur.engine.Engine;
 import io.murmur.model.CacheRange;
 import io.murmur.model.Cell;
-import io.murmur.model.CompanionCache;
+import io.murmur.model.Consistency;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
+import io.murmur.model.SystemCache;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
@@ -76,9 +76,9 @@ class CleanupTest {
         List<Key> keys = IntStream.range(0, 140)
                 .mapToObj(i -> Key.of(ClusterScenario.CACHE.name(), i + "-key"))
                 .toList();
-        keys.forEach(key -> cluster.put(SEED, key, 1, Level.ALL));
+        keys.forEach(key -> cluster.put(SEED, key, 1, Consistency.ALL));
         cluster.canShareCells = false;
-        keys.stream().skip(70).forEach(key -> cluster.put(FORMER, key, 2, Level.ONE));
+        keys.stream().skip(70).forEach(key -> cluster.put(FORMER, key, 2, Consistency.ONE));
         cluster.join();
         cluster.world.crash(FORMER);
         cluster.canShareCells = true;
@@ -93,7 +93,7 @@ class CleanupTest {
     void doesNotHandOverWritesFromBeforeThePurgeBoundary(Mutant mutant) {
         Cluster cluster = new Cluster(mutant, SimulationProfile.BRIEF);
         cluster.canShareCells = false;
-        KEYS.forEach(key -> cluster.put(FORMER, key, 2, Level.ONE));
+        KEYS.forEach(key -> cluster.put(FORMER, key, 2, Consistency.ONE));
         cluster.join();
         cluster.world.crash(FORMER);
         cluster.world.run(UNTIL_PURGED);
@@ -158,7 +158,7 @@ class CleanupTest {
         List<Key> keys = KEYS.stream().map(key -> new Key(cache, key.bytes())).toList();
         cluster.request(new RingChange.SetReplicas(cache, 3));
         cluster.world.run(Duration.ofSeconds(30));
-        keys.forEach(key -> cluster.put(SEED, key, 2, Level.ALL));
+        keys.forEach(key -> cluster.put(SEED, key, 2, Consistency.ALL));
         cluster.request(new RingChange.SetReplicas(cache, 1));
         cluster.await(() -> cluster.former().cleanup().pendingPartitions() > 0);
         cluster.world.run(Duration.ofSeconds(5));
@@ -173,10 +173,10 @@ class CleanupTest {
     }
 
     @Test
-    void companionFollowsTheFactorOfItsParent() {
+    void systemCacheFollowsTheFactorOfItsParent() {
         Cluster cluster = new Cluster(Mutant.NONE, SimulationProfile.LONG);
         String parent = ClusterScenario.SMALL.name();
-        List<Key> keys = cluster.putInCompanion(SEED, parent, Level.ALL);
+        List<Key> keys = cluster.putInSystemCache(SEED, parent, Consistency.ALL);
 
         cluster.request(new RingChange.SetReplicas(parent, 3));
         cluster.world.run(Duration.ofSeconds(30));
@@ -191,10 +191,10 @@ class CleanupTest {
     }
 
     @Test
-    void handsOverCompanionWrites() {
+    void handsOverSystemCacheWrites() {
         Cluster cluster = new Cluster(Mutant.NONE, SimulationProfile.ROUNDS_ALONE);
         cluster.canShareCells = false;
-        List<Key> keys = cluster.putInCompanion(FORMER, ClusterScenario.CACHE.name(), Level.ONE);
+        List<Key> keys = cluster.putInSystemCache(FORMER, ClusterScenario.CACHE.name(), Consistency.ONE);
         cluster.join();
         cluster.world.crash(FORMER);
         cluster.canShareCells = true;
@@ -204,7 +204,7 @@ class CleanupTest {
 
         assertThat(cluster.moved(keys))
                 .isNotEmpty()
-                .map(key -> cluster.call(SEED, deadline -> new ClientRequest.Get(0, 0, deadline, key, Level.ALL)))
+                .map(key -> cluster.call(SEED, deadline -> new ClientRequest.Get(0, 0, deadline, key, Consistency.ALL)))
                 .allMatch(result -> result instanceof ClientReply.Value value && value.cell() != null);
     }
 
@@ -258,7 +258,7 @@ class CleanupTest {
             });
             world.startAll();
             awaitMembers(3);
-            KEYS.forEach(key -> put(SEED, key, 1, Level.ALL));
+            KEYS.forEach(key -> put(SEED, key, 1, Consistency.ALL));
         }
 
         private MurmurProcess start(NodeEnvironment node, Mutant mutant, SimulationProfile profile) throws IOException {
@@ -334,7 +334,8 @@ class CleanupTest {
             world.runInProcess(
                     FORMER, process -> former().store().remover().findStored(cache -> List.of(), flushed::add));
             await(() -> !flushed.isEmpty());
-            ClientReply.Result deleted = send(SEED, new ClientRequest.Delete(++lastId, 0, deadline(), key, Level.ALL));
+            ClientReply.Result deleted =
+                    send(SEED, new ClientRequest.Delete(++lastId, 0, deadline(), key, Consistency.ALL));
             Cell tombstone = new Cell.Tombstone(((ClientReply.Written) deleted).version());
             world.runInProcess(
                     FORMER,
@@ -384,13 +385,13 @@ class CleanupTest {
                             .forEach(storage -> storage.scan(0, Slots.COUNT - 1, null, 1_000, pages::add)));
             await(() -> pages.size() == former().shards().size());
             return pages.stream()
-                    .flatMap(page -> ((ScanOutcome.Page) page).entries().stream())
+                    .flatMap(page -> ((ScanOutcome.CellPage) page).entries().stream())
                     .filter(entry -> entry.cell() instanceof Cell.Live)
-                    .map(Entry::key)
+                    .map(KeyedCell::key)
                     .toList();
         }
 
-        void put(NodeId node, Key key, int value, Level level) {
+        void put(NodeId node, Key key, int value, Consistency level) {
             byte[] bytes = {(byte) value};
             assertThat(send(
                             node,
@@ -403,16 +404,16 @@ class CleanupTest {
             return keys.stream()
                     .map(key -> {
                         ClientReply.Result read =
-                                send(SEED, new ClientRequest.Get(++lastId, 0, deadline(), key, Level.ALL));
+                                send(SEED, new ClientRequest.Get(++lastId, 0, deadline(), key, Consistency.ALL));
                         Cell.Live cell = ((ClientReply.Value) read).cell();
                         return cell == null ? 0 : (int) cell.value()[0];
                     })
                     .toList();
         }
 
-        List<Key> putInCompanion(NodeId node, String parent, Level level) {
+        List<Key> putInSystemCache(NodeId node, String parent, Consistency level) {
             List<Key> keys = KEYS.stream()
-                    .map(key -> new Key(CompanionCache.of(parent), key.bytes()))
+                    .map(key -> new Key(SystemCache.of(parent), key.bytes()))
                     .toList();
             for (Key key : keys) {
                 assertThat(call(node, deadline -> new ClientRequest.Put(0, 0, deadline, key, new byte[1], 0, level)))
@@ -421,7 +422,7 @@ class CleanupTest {
             return keys;
         }
 
-        /** Runs a request inside a node, where it may name a companion cache. */
+        /** Runs a request inside a node, where it may name a system cache. */
         ClientReply.Result call(NodeId node, LongFunction<ClientRequest> withDeadline) {
             world.runInProcess(node, process -> {
                 Engine engine = ((MurmurProcess) process).engine();

@@ -3,8 +3,8 @@ package io.murmur.scenarios;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.RingPlanner;
@@ -50,7 +50,7 @@ class ClockErrorsTest {
         cluster.takeLease();
 
         cluster.skew(A, hours * HOUR);
-        cluster.put(A, Level.ONE);
+        cluster.put(A, Consistency.ONE);
         cluster.assertLeaseIsHeld();
         cluster.run(PURGE_SECONDS);
         cluster.assertOnlyARejectsWrites();
@@ -82,7 +82,7 @@ class ClockErrorsTest {
         cluster.takeLease();
         for (int second = 0; second <= 60; second++) {
             cluster.skew(A, Math.min(second, 60 - second) * millisPerSecond);
-            cluster.put(A, Level.ONE);
+            cluster.put(A, Consistency.ONE);
             cluster.run(1);
             if (second == 30) {
                 cluster.assertOnlyARejectsWrites();
@@ -98,11 +98,11 @@ class ClockErrorsTest {
         cluster.crashAll();
 
         cluster.restart(A, 5 * HOUR);
-        assertThat(failure(cluster.put(A, Level.QUORUM))).isInstanceOf(Failure.Unavailable.class);
-        assertThat(failure(cluster.put(A, Level.SERIAL))).isInstanceOf(Failure.Unavailable.class);
+        assertThat(failure(cluster.put(A, Consistency.QUORUM))).isInstanceOf(Failure.Unavailable.class);
+        assertThat(failure(cluster.put(A, Consistency.SERIAL))).isInstanceOf(Failure.Unavailable.class);
         cluster.restart(B, 0);
         cluster.run(2);
-        assertThat(failure(cluster.put(A, Level.ONE))).isInstanceOf(Failure.ClockDrift.class);
+        assertThat(failure(cluster.put(A, Consistency.ONE))).isInstanceOf(Failure.ClockDrift.class);
         cluster.restart(C, 0);
         cluster.run(2);
         cluster.assertOnlyARejectsWrites();
@@ -133,7 +133,7 @@ class ClockErrorsTest {
         Cluster cluster = new Cluster(3);
         cluster.crashAll();
         cluster.restart(A, 5 * HOUR);
-        assertThat(cluster.put(A, Level.ONE)).isInstanceOf(ClientReply.Written.class);
+        assertThat(cluster.put(A, Consistency.ONE)).isInstanceOf(ClientReply.Written.class);
 
         cluster.restart(B, 0);
         cluster.restart(C, 0);
@@ -255,15 +255,16 @@ class ClockErrorsTest {
         }
 
         void takeLease() {
-            assertWritten(call(A, new ClientRequest.Put(1, 0, deadline(), LEASE, new byte[1], 90_000, Level.ALL)));
+            assertWritten(
+                    call(A, new ClientRequest.Put(1, 0, deadline(), LEASE, new byte[1], 90_000, Consistency.ALL)));
         }
 
-        ClientReply.Result put(NodeId node, Level level) {
+        ClientReply.Result put(NodeId node, Consistency level) {
             return call(node, new ClientRequest.Put(1, 0, deadline(), KEY, new byte[1], ClientRequest.TTL_NONE, level));
         }
 
         ClientReply.Result getLease(NodeId node) {
-            return call(node, new ClientRequest.Get(1, 0, deadline(), LEASE, Level.ONE));
+            return call(node, new ClientRequest.Get(1, 0, deadline(), LEASE, Consistency.ONE));
         }
 
         boolean isLeaseHeldAt(NodeId node) {
@@ -278,7 +279,7 @@ class ClockErrorsTest {
         }
 
         void assertOnlyARejectsWrites() {
-            for (Level level : List.of(Level.ONE, Level.ALL, Level.SERIAL)) {
+            for (Consistency level : List.of(Consistency.ONE, Consistency.ALL, Consistency.SERIAL)) {
                 Failure failure = failure(put(A, level));
                 assertThat(failure).isInstanceOf(Failure.ClockDrift.class);
                 assertThat(failure.effect()).isEqualTo(Failure.Effect.NONE);
@@ -288,10 +289,10 @@ class ClockErrorsTest {
 
         void assertWritable() {
             for (NodeId node : world.nodes()) {
-                assertWritten(put(node, Level.ALL));
-                assertWritten(call(node, new ClientRequest.Delete(1, 0, deadline(), KEY, Level.ALL)));
+                assertWritten(put(node, Consistency.ALL));
+                assertWritten(call(node, new ClientRequest.Delete(1, 0, deadline(), KEY, Consistency.ALL)));
                 assertWritten(call(node, new ClientRequest.Clear(1, 0, deadline(), KEY.cache(), null)));
-                assertWritten(put(node, Level.SERIAL));
+                assertWritten(put(node, Consistency.SERIAL));
             }
         }
 
@@ -299,7 +300,8 @@ class ClockErrorsTest {
         void assertUndamaged() {
             assertLeaseIsHeld();
             assertWritable();
-            long written = ((ClientReply.Written) put(A, Level.ALL)).version().wallMillis();
+            long written =
+                    ((ClientReply.Written) put(A, Consistency.ALL)).version().wallMillis();
             assertThat(written - client.clock().wallMillis()).isBetween(-500L, 500L);
         }
 

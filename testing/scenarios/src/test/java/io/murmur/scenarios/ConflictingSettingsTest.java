@@ -3,9 +3,9 @@ package io.murmur.scenarios;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.CacheSettings;
+import io.murmur.model.Consistency;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.protocol.AtomicOperation;
@@ -113,7 +113,12 @@ class ConflictingSettingsTest {
             ChangeScenario.Plan plan = new ChangeScenario.Plan(
                     self, List.of(FIRST), founders, configuration.partitions(), configuration.replicas(), null);
             CacheSettings cache = new CacheSettings(
-                    "locks", configuration.cacheReplicas(), Level.QUORUM, Level.QUORUM, Durability.FSYNC, null);
+                    "locks",
+                    configuration.cacheReplicas(),
+                    Consistency.QUORUM,
+                    Consistency.QUORUM,
+                    Durability.FSYNC,
+                    null);
             return new MurmurProcess(node, mutant, configuration.profile(), plan, Map.of(cache.name(), cache));
         }
 
@@ -153,7 +158,7 @@ class ConflictingSettingsTest {
         private boolean acquire(NodeId node, Key lock) {
             long deadline = client.clock().monotonicNanos() + TIMEOUT.toNanos();
             AtomicOperation operation = new AtomicOperation.PutIfAbsent(new byte[1], ClientRequest.TTL_NONE);
-            client.network().send(node, new ClientRequest.Change(++lastId, 0, deadline, lock, operation));
+            client.network().send(node, new ClientRequest.AtomicUpdate(++lastId, 0, deadline, lock, operation));
             assertThat(world.runUntil(() -> !replies.isEmpty(), TIMEOUT)).isTrue();
             return ((ClientReply.One) replies.remove()).result() instanceof ClientReply.Changed changed
                     && changed.applied();

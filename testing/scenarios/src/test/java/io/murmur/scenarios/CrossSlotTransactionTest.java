@@ -376,7 +376,7 @@ class CrossSlotTransactionTest {
             inFlight++;
             world.runInProcess(
                     node,
-                    process -> process.changeAll(sorted(keys), TIMEOUT, function, outcome -> {
+                    process -> process.transact(sorted(keys), TIMEOUT, function, outcome -> {
                         inFlight--;
                         slowestNanos = Math.max(slowestNanos, world.nowNanos() - startNanos);
                         switch (outcome) {

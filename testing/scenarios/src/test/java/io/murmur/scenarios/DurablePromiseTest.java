@@ -100,8 +100,8 @@ class DurablePromiseTest {
 
         Message accept(Version ballot) {
             Cell held = new Cell.Live(ballot, Cell.NEVER, new byte[] {1});
-            List<PeerReply.Link> lineage = List.of(new PeerReply.Link(ballot, null, List.of()));
-            return send(new PeerRequest.Accept(++lastId, RING.epoch(), deadline(), LOCK, held, lineage, null));
+            List<PeerReply.ProposalRecord> ancestry = List.of(new PeerReply.ProposalRecord(ballot, null, List.of()));
+            return send(new PeerRequest.Accept(++lastId, RING.epoch(), deadline(), LOCK, held, ancestry, null));
         }
 
         private long deadline() {

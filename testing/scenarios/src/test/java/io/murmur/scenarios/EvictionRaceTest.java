@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
-import io.murmur.model.ClearMark;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
@@ -47,13 +47,13 @@ class EvictionRaceTest {
 
     @ParameterizedTest
     @EnumSource(names = {"LOCAL_QUORUM", "QUORUM", "SERIAL"})
-    void counterStaysAbsent(Level.Named level) {
+    void counterStaysAbsent(Consistency.Named level) {
         assertThat(new Race(Mutant.NONE).run(level)).isNull();
     }
 
     @Test
     void mutantResurrectsTheCounter() {
-        assertThat(new Race(Mutant.EVICTION_BYPASSES_ACCEPTOR).run(Level.SERIAL))
+        assertThat(new Race(Mutant.EVICTION_BYPASSES_ACCEPTOR).run(Consistency.SERIAL))
                 .containsExactly(42);
     }
 
@@ -74,7 +74,7 @@ class EvictionRaceTest {
         }
 
         /** Returns the final value of the counter, or null if it is absent. */
-        byte @Nullable [] run(Level level) {
+        byte @Nullable [] run(Consistency level) {
             Cell initial = new Cell.Live(nextVersion(), Cell.NEVER, new byte[] {41});
             send(new PeerRequest.Write(++lastId, RING.epoch(), deadline(), COUNTER, initial));
             Version ballot = nextVersion();
@@ -87,8 +87,8 @@ class EvictionRaceTest {
             assertThat(read(level)).as("the evicted counter").isNull();
 
             Cell incremented = new Cell.Live(ballot, Cell.NEVER, new byte[] {42});
-            List<PeerReply.Link> lineage = List.of(new PeerReply.Link(ballot, initial.version()));
-            send(new PeerRequest.Accept(++lastId, RING.epoch(), deadline(), COUNTER, incremented, lineage, null));
+            List<PeerReply.ProposalRecord> ancestry = List.of(new PeerReply.ProposalRecord(ballot, initial.version()));
+            send(new PeerRequest.Accept(++lastId, RING.epoch(), deadline(), COUNTER, incremented, ancestry, null));
             return read(level);
         }
 
@@ -99,15 +99,15 @@ class EvictionRaceTest {
 
         private void evictUpTo(Version version) {
             int firstSlot = RING.firstSlot(RING.partitionOf(COUNTER.slot()));
-            Key key = ClearMark.key(COUNTER.cache(), firstSlot, firstSlot + RING.slotsPerPartition() - 1);
-            Cell mark = ClearMark.evicting(version.timestamp());
+            Key key = RangeTombstone.key(COUNTER.cache(), firstSlot, firstSlot + RING.slotsPerPartition() - 1);
+            Cell mark = RangeTombstone.evicting(version.timestamp());
             client.network().send(REPLICA, new PeerRequest.Write(++lastId, RING.epoch(), deadline(), key, mark));
             // The mutant does not reply to eviction marks.
             world.run(Duration.ofMillis(500));
             replies.clear();
         }
 
-        private byte @Nullable [] read(Level level) {
+        private byte @Nullable [] read(Consistency level) {
             Message reply = send(new ClientRequest.Get(++lastId, RING.epoch(), deadline(), COUNTER, level));
             Cell.Live cell = ((ClientReply.Value) ((ClientReply.One) reply).result()).cell();
             return cell == null ? null : cell.value();

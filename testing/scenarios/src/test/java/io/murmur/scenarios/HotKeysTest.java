@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.RingPlanner;
@@ -162,11 +162,17 @@ class HotKeysTest {
 
         private void put(String key) {
             send(new ClientRequest.Put(
-                    ++lastId, 1, deadline(), Key.of(CACHE, key), new byte[1], ClientRequest.TTL_NONE, Level.QUORUM));
+                    ++lastId,
+                    1,
+                    deadline(),
+                    Key.of(CACHE, key),
+                    new byte[1],
+                    ClientRequest.TTL_NONE,
+                    Consistency.QUORUM));
         }
 
         private long get(String key) {
-            send(new ClientRequest.Get(++lastId, 1, deadline(), Key.of(CACHE, key), Level.QUORUM));
+            send(new ClientRequest.Get(++lastId, 1, deadline(), Key.of(CACHE, key), Consistency.QUORUM));
             return lastId;
         }
 

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
-import io.murmur.model.ClearMark;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
@@ -84,8 +84,8 @@ class KeyCountsAndPatternsTest {
 
         int first = RING.firstSlot(RING.partitionOf(key("x").slot()));
         cluster.write(
-                ClearMark.key(CACHE, first, first + RING.slotsPerPartition() - 1),
-                ClearMark.cell(cluster.nextVersion()),
+                RangeTombstone.key(CACHE, first, first + RING.slotsPerPartition() - 1),
+                RangeTombstone.cell(cluster.nextVersion()),
                 B,
                 C);
         assertThat(cluster.count()).isZero();
@@ -170,7 +170,16 @@ class KeyCountsAndPatternsTest {
                 Message reply = send(
                         A,
                         new ClientRequest.GetKeys(
-                                1, 0, deadline(), CACHE, prefix.slot(), after, 10, Level.QUORUM, 0, prefix.bytes()));
+                                1,
+                                0,
+                                deadline(),
+                                CACHE,
+                                prefix.slot(),
+                                after,
+                                10,
+                                Consistency.QUORUM,
+                                0,
+                                prefix.bytes()));
                 ClientReply.Keys page = (ClientReply.Keys) ((ClientReply.One) reply).result();
                 found.addAll(page.live());
                 after = page.after();

@@ -7,7 +7,7 @@ import io.murmur.cluster.message.PeerReply;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.Failure;
-import io.murmur.protocol.Origin;
+import io.murmur.protocol.IdempotencyKey;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -30,7 +30,7 @@ class LargeResultRetryTest {
     private static ClientReply.Result retryAfterCrash(Mutant mutant, AtomicOperation operation) {
         SingleKeyClient client = new SingleKeyClient(mutant);
         client.apply(set(FIRST), null);
-        Origin origin = client.newOrigin();
+        IdempotencyKey origin = client.newOrigin();
         client.apply(operation, origin);
         client.crashLastCoordinator();
         client.apply(set(THIRD), null);
@@ -46,7 +46,7 @@ class LargeResultRetryTest {
         SingleKeyClient client = new SingleKeyClient(Mutant.NONE);
         client.apply(set(FIRST), null);
         AtomicOperation operation = new AtomicOperation.CompareAndSet(SECOND, THIRD, TTL_NONE);
-        Origin delayed = client.newOrigin();
+        IdempotencyKey delayed = client.newOrigin();
         assertResult(client.attempt(operation, retryOf(delayed)), false, FIRST);
         client.apply(set(SECOND), null);
 
@@ -60,12 +60,12 @@ class LargeResultRetryTest {
         SingleKeyClient client = new SingleKeyClient(Mutant.NONE);
         client.apply(set(FIRST), null);
         AtomicOperation operation = new AtomicOperation.CompareAndSet(SECOND, THIRD, TTL_NONE);
-        Origin delayed = client.newOrigin();
+        IdempotencyKey delayed = client.newOrigin();
         assertResult(client.attempt(operation, retryOf(delayed)), false, FIRST);
         byte[] largest = value(4, PeerReply.MAX_RESULT_BYTES - 1);
         client.apply(set(largest), null);
         client.apply(set(largest), client.newOrigin());
-        Origin latest = client.newOrigin();
+        IdempotencyKey latest = client.newOrigin();
         client.apply(set(SECOND), latest);
 
         assertUnknown(client.attempt(operation, delayed));
@@ -78,7 +78,7 @@ class LargeResultRetryTest {
         SingleKeyClient client = new SingleKeyClient(Mutant.NONE);
         byte[] tooLarge = value(4, PeerReply.MAX_RESULT_BYTES);
         client.apply(set(tooLarge), null);
-        Origin origin = client.newOrigin();
+        IdempotencyKey origin = client.newOrigin();
 
         assertResult(client.attempt(set(FIRST), origin), true, tooLarge);
         assertUnknown(client.attempt(set(FIRST), retryOf(origin)));
@@ -98,8 +98,8 @@ class LargeResultRetryTest {
                         failed -> assertThat(failed.failure().effect()).isEqualTo(Failure.Effect.UNKNOWN));
     }
 
-    private static Origin retryOf(Origin first) {
-        return new Origin(first.version(), first.sinceNanos(), true);
+    private static IdempotencyKey retryOf(IdempotencyKey first) {
+        return new IdempotencyKey(first.version(), first.sinceNanos(), true);
     }
 
     private static AtomicOperation set(byte[] value) {

@@ -18,8 +18,8 @@ import io.murmur.protocol.AtomicOperation.TakePermits;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Message;
-import io.murmur.protocol.permit.PermitResult;
-import io.murmur.protocol.permit.Permits;
+import io.murmur.protocol.lock.PermitResult;
+import io.murmur.protocol.lock.Permits;
 import io.murmur.simulation.ClientEnvironment;
 import io.murmur.simulation.Transcript;
 import io.murmur.simulation.World;
@@ -210,7 +210,7 @@ class LockRulesTest {
         }
 
         long send(NodeId node, Key key, PermitOperation operation) {
-            client.network().send(node, new ClientRequest.Change(++lastId, 0, deadline(), key, operation));
+            client.network().send(node, new ClientRequest.AtomicUpdate(++lastId, 0, deadline(), key, operation));
             return lastId;
         }
 

@@ -75,10 +75,10 @@ class LockedKeyListingTest {
         for (Key key : List.of(ABSENT, PRESENT)) {
             Cell.Live previous = key.equals(ABSENT) ? null : new Cell.Live(ballot, Cell.NEVER, new byte[] {1});
             Cell lock = new Cell.Live(ballot, Cell.NEVER, new TransactionLock(ballot, previous, null).value());
-            List<PeerReply.Link> lineage = List.of(new PeerReply.Link(ballot, null, List.of()));
+            List<PeerReply.ProposalRecord> ancestry = List.of(new PeerReply.ProposalRecord(ballot, null, List.of()));
             coordinator
                     .network()
-                    .send(REPLICA, new PeerRequest.Accept(1, RING.epoch(), deadline, key, lock, lineage, null));
+                    .send(REPLICA, new PeerRequest.Accept(1, RING.epoch(), deadline, key, lock, ancestry, null));
         }
         world.runUntil(() -> replies.size() == 2, TIMEOUT);
         assertThat(replies).hasSize(2).hasOnlyElementsOfType(PeerReply.Accepted.class);

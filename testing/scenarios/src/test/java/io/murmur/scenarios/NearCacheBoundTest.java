@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineShard;
 import io.murmur.model.Cell;
-import io.murmur.model.ClearMark;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
@@ -124,19 +124,19 @@ class NearCacheBoundTest {
         assertBoundHoldsUnless(
                 Mutant.OMIT_MARKS_FROM_INVALIDATIONS,
                 cluster -> cluster.store(
-                        ClearMark.key(KEY.cache(), KEY.slot(), KEY.slot()),
-                        ClearMark.evicting(cluster.update.version().timestamp()),
+                        RangeTombstone.key(KEY.cache(), KEY.slot(), KEY.slot()),
+                        RangeTombstone.evicting(cluster.update.version().timestamp()),
                         A,
                         B,
                         C));
     }
 
     @Test
-    void ghostEntryInvalidatesCopy() {
+    void evictionTombstoneInvalidatesCopy() {
         Cluster cluster = new Cluster(Mutant.NONE);
         Version version = cluster.update.version();
 
-        cluster.store(KEY, new Cell.Live(version, Cell.ghostExpiry(version), new byte[0]), A, B, C);
+        cluster.store(KEY, new Cell.Live(version, Cell.evictionTombstoneExpiry(version), new byte[0]), A, B, C);
 
         assertThat(cluster.isStale()).isFalse();
     }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.Storage.ScanOutcome;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.Member;
@@ -84,7 +84,13 @@ class OldHintTest {
                 client,
                 hintHolder,
                 id -> new ClientRequest.Put(
-                        id, RING.epoch(), deadline(client), key, new byte[] {1}, ClientRequest.TTL_NONE, Level.QUORUM));
+                        id,
+                        RING.epoch(),
+                        deadline(client),
+                        key,
+                        new byte[] {1},
+                        ClientRequest.TTL_NONE,
+                        Consistency.QUORUM));
         assertThat(written).isInstanceOf(ClientReply.Written.class);
         world.run(Duration.ofSeconds(3));
         world.kill(hintHolder);
@@ -94,7 +100,7 @@ class OldHintTest {
                 world,
                 client,
                 replicas.get(0),
-                id -> new ClientRequest.Delete(id, RING.epoch(), deadline(client), key, Level.ALL));
+                id -> new ClientRequest.Delete(id, RING.epoch(), deadline(client), key, Consistency.ALL));
         assertThat(deleted).isInstanceOf(ClientReply.Written.class);
 
         world.run(Duration.ofMinutes(2));
@@ -114,7 +120,7 @@ class OldHintTest {
                 world,
                 reader,
                 replicas.get(0),
-                id -> new ClientRequest.Get(id, RING.epoch(), deadline(reader), key, Level.ALL));
+                id -> new ClientRequest.Get(id, RING.epoch(), deadline(reader), key, Consistency.ALL));
         assertThat(read).isInstanceOf(ClientReply.Value.class);
         Cell.Live live = ((ClientReply.Value) read).cell();
         return live == null ? null : live.value();
@@ -141,7 +147,7 @@ class OldHintTest {
                         .storages()
                         .get(0)
                         .scan(0, Slots.COUNT - 1, null, 1_000, outcome -> {
-                            if (outcome instanceof ScanOutcome.Page page) {
+                            if (outcome instanceof ScanOutcome.CellPage page) {
                                 found.add(page.entries().stream()
                                         .map(entry -> entry.cell())
                                         .toList());

@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
-import io.murmur.datatypes.store.OwnerRecord;
-import io.murmur.datatypes.store.PageCounter;
-import io.murmur.datatypes.store.PageKeys;
-import io.murmur.datatypes.store.RootSteps;
+import io.murmur.datatypes.page.OwnerRecord;
+import io.murmur.datatypes.page.PageCounter;
+import io.murmur.datatypes.page.PageKeys;
+import io.murmur.datatypes.page.RootSteps;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.MemoryPages;
 import io.murmur.datatypes.tree.MissingPages;
@@ -20,8 +20,8 @@ import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -295,7 +295,12 @@ class PageRulesTest {
         cluster.<Failure>await(
                 reader,
                 (operation, deadline, callback) -> operation.retain(
-                        A, Level.SERIAL, StoredRoot.of(root.value()).id(), Duration.ofSeconds(20), deadline, callback));
+                        A,
+                        Consistency.SERIAL,
+                        StoredRoot.of(root.value()).id(),
+                        Duration.ofSeconds(20),
+                        deadline,
+                        callback));
         resultOf(cluster.edit(writer, A, list -> list.remove(0, 29)));
         cluster.run(15);
         assertThat(resultOf(cluster.read(reader, A, root))).isEqualTo(30);
@@ -363,13 +368,14 @@ class PageRulesTest {
     /** Uploads the pages of a list, and returns its uncommitted root. */
     private byte[] upload() {
         CasOutcome<CollectionId> id = cluster.await(
-                writer, (operation, deadline, callback) -> operation.beginUpload(A, Level.SERIAL, deadline, callback));
+                writer,
+                (operation, deadline, callback) -> operation.beginUpload(A, Consistency.SERIAL, deadline, callback));
         StoredRoot root = StoredRoot.of(cluster.encode(
                 null, new MemoryPages(TreeShape.TINY, () -> resultOf(id)), list -> list.insert(0, elements(30))));
         Failure failure = cluster.await(
                 reader,
                 (operation, deadline, callback) ->
-                        operation.writePages(A, Level.SERIAL, root.inlinePages(), deadline, callback));
+                        operation.writePages(A, Consistency.SERIAL, root.inlinePages(), deadline, callback));
         assertThat(failure).isNull();
         return root.without(name -> true);
     }

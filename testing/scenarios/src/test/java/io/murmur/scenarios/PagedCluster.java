@@ -3,17 +3,17 @@ package io.murmur.scenarios;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.TransactionFunction;
-import io.murmur.datatypes.store.PageKeys;
-import io.murmur.datatypes.store.PageOperation;
-import io.murmur.datatypes.store.RootSteps;
+import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.datatypes.page.AtomicExecutor;
+import io.murmur.datatypes.page.PageKeys;
+import io.murmur.datatypes.page.RootSteps;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.engine.EngineShard;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
@@ -51,7 +51,7 @@ final class PagedCluster {
     private final Ring ring;
     private final List<NodeId> nodes;
     private final CheckedLists lists;
-    private final Level level;
+    private final Consistency level;
     private final List<Runnable> held = new ArrayList<>();
     private Predicate<Object> isHeld = request -> false;
     private BiPredicate<NodeId, Message> isDropped = (to, message) -> false;
@@ -62,7 +62,7 @@ final class PagedCluster {
                         new Member(new NodeId(1, n + 1), "node" + n, "host" + n, 7000, "region" + n / 3, "zone", 1))
                 .toList();
         nodes = members.stream().map(Member::id).toList();
-        level = regions == 1 ? Level.SERIAL : Level.LOCAL_SERIAL;
+        level = regions == 1 ? Consistency.SERIAL : Consistency.LOCAL_SERIAL;
         ring = RingPlanner.first(4, 3, members);
         world = new World(
                 1,
@@ -131,7 +131,7 @@ final class PagedCluster {
 
     /** An asynchronous request to a page store. */
     interface Request<T> {
-        void start(PageOperation operation, long deadlineNanos, Consumer<T> callback);
+        void start(AtomicExecutor operation, long deadlineNanos, Consumer<T> callback);
     }
 
     <T> T await(NodeId node, Request<T> request) {
@@ -159,10 +159,10 @@ final class PagedCluster {
         return IntStream.range(0, count).mapToObj(index -> "element-" + index).toList();
     }
 
-    <R> CasOutcome<R> change(NodeId node, Key key, Function<PageContext, ChangeFunction<R>> function) {
+    <R> CasOutcome<R> change(NodeId node, Key key, Function<PageContext, UpdateFunction<R>> function) {
         return await(
                 node,
-                (operation, deadline, callback) -> operation.change(
+                (operation, deadline, callback) -> operation.update(
                         key,
                         level,
                         deadline - TIMEOUT.toNanos(),
@@ -177,7 +177,7 @@ final class PagedCluster {
                 node,
                 key,
                 pages -> (cell, now) ->
-                        new ChangeFunction.Step.Put<>(value, ttlMillis == 0 ? Cell.NEVER : now + ttlMillis, true));
+                        new UpdateFunction.Update.Put<>(value, ttlMillis == 0 ? Cell.NEVER : now + ttlMillis, true));
     }
 
     byte[] encode(Cell.@Nullable Live cell, PageContext pages, Consumer<Editor> edit) {
@@ -190,7 +190,7 @@ final class PagedCluster {
         return change(
                 node,
                 key,
-                pages -> (cell, now) -> new ChangeFunction.Step.Put<>(encode(cell, pages, edit), Cell.NEVER, true));
+                pages -> (cell, now) -> new UpdateFunction.Update.Put<>(encode(cell, pages, edit), Cell.NEVER, true));
     }
 
     void append(NodeId node, Key key, int count) {
@@ -206,7 +206,7 @@ final class PagedCluster {
     CasOutcome<Boolean> transact(NodeId node, Key one, Key other, UnaryOperator<List<Cell>> function) {
         return await(
                 node,
-                (operation, deadline, callback) -> operation.changeAll(
+                (operation, deadline, callback) -> operation.transact(
                         Stream.of(one, other).sorted().toList(),
                         level,
                         deadline - TIMEOUT.toNanos(),

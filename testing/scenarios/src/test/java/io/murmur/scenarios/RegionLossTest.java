@@ -7,8 +7,8 @@ import io.murmur.engine.ClusterView;
 import io.murmur.engine.Engine;
 import io.murmur.engine.Membership;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.CacheChange;
 import io.murmur.model.ring.Member;
@@ -101,7 +101,7 @@ class RegionLossTest {
     void quorumWriteOnOneSurvivorIsNotLost(Mutant mutant) {
         Cluster cluster = new Cluster(mutant);
         cluster.isDropped = (to, message) -> !WEST.contains(to) && !to.equals(E1) && message instanceof Message.Request;
-        cluster.put(W1, "acknowledged", Level.QUORUM);
+        cluster.put(W1, "acknowledged", Consistency.QUORUM);
         WEST.forEach(cluster.world::lose);
         cluster.awaitDead(EAST, WEST);
         cluster.isDropped = (to, message) -> false;
@@ -110,7 +110,7 @@ class RegionLossTest {
         cluster.awaitMembers(EAST);
         cluster.world.kill(E1);
 
-        assertThat(cluster.get(E2, Level.QUORUM)).isEqualTo(mutant == Mutant.NONE ? "acknowledged" : null);
+        assertThat(cluster.get(E2, Consistency.QUORUM)).isEqualTo(mutant == Mutant.NONE ? "acknowledged" : null);
     }
 
     /** West keeps running: it decides newer rings, starts to add a node, and collects hints for east. */
@@ -124,14 +124,14 @@ class RegionLossTest {
         assertThat(cluster.recover(E1, WEST)).isEqualTo(OK);
         cluster.awaitMembers(EAST);
         Ring recovered = cluster.ring(E1);
-        cluster.put(E1, "east", Level.ALL);
-        cluster.put(W1, "west", Level.LOCAL_QUORUM);
-        cluster.put(W4, "west", Level.LOCAL_QUORUM);
+        cluster.put(E1, "east", Consistency.ALL);
+        cluster.put(W1, "west", Consistency.LOCAL_QUORUM);
+        cluster.put(W4, "west", Consistency.LOCAL_QUORUM);
 
         cluster.world.heal();
         cluster.run(SETTLING);
 
-        assertThat(cluster.get(E1, Level.ALL)).isEqualTo(mutant == Mutant.NONE ? "east" : "west");
+        assertThat(cluster.get(E1, Consistency.ALL)).isEqualTo(mutant == Mutant.NONE ? "east" : "west");
         if (mutant == Mutant.NONE) {
             assertThat(cluster.fenced).containsExactlyInAnyOrder(W1, W2, W3, W4);
             assertThat(EAST).map(cluster::ring).containsOnly(recovered);
@@ -222,7 +222,7 @@ class RegionLossTest {
     @Test
     void regionCanBeAddedAfterwards() {
         Cluster cluster = new Cluster(Mutant.NONE);
-        cluster.put(E1, "value", Level.QUORUM);
+        cluster.put(E1, "value", Consistency.QUORUM);
         WEST.forEach(cluster.world::lose);
         cluster.awaitDead(EAST, WEST);
         assertThat(cluster.recover(E1, WEST)).isEqualTo(OK);
@@ -230,7 +230,7 @@ class RegionLossTest {
         cluster.world.start(W4);
 
         cluster.awaitMembers(List.of(W4, E1, E2, E3));
-        assertThat(cluster.get(W4, Level.LOCAL_ONE)).isEqualTo("value");
+        assertThat(cluster.get(W4, Consistency.LOCAL_ONE)).isEqualTo("value");
     }
 
     @Test
@@ -249,7 +249,7 @@ class RegionLossTest {
         Cluster cluster = new Cluster(seed, Mutant.NONE, SimulationProfile.LONG);
         World world = cluster.world;
         RandomGenerator random = world.newRandom();
-        cluster.put(W1, "before", Level.QUORUM);
+        cluster.put(W1, "before", Consistency.QUORUM);
         if (seed % 2 == 0) {
             cluster.startJoin(E4);
         } else {
@@ -258,7 +258,7 @@ class RegionLossTest {
         }
         cluster.run(Duration.ofMillis(random.nextInt(60)));
         cluster.cutRegions();
-        cluster.put(W1, "west", Level.LOCAL_QUORUM);
+        cluster.put(W1, "west", Consistency.LOCAL_QUORUM);
 
         world.conditions(world.conditions().withLoss(0.1).withDuplication(0.1));
         cluster.request(E1, WEST, true);
@@ -277,7 +277,7 @@ class RegionLossTest {
         cluster.run(SETTLING);
         assertThat(cluster.fenced).as("seed %d", seed).hasSameElementsAs(WEST);
         assertThat(EAST).as("seed %d", seed).map(cluster::ring).containsOnly(cluster.ring(E3));
-        assertThat(cluster.get(E1, Level.ALL)).as("seed %d", seed).isEqualTo("before");
+        assertThat(cluster.get(E1, Consistency.ALL)).as("seed %d", seed).isEqualTo("before");
     }
 
     private static Engine engine(SimulatedProcess process) {
@@ -390,7 +390,7 @@ class RegionLossTest {
             return await(request(node, lost, true));
         }
 
-        void put(NodeId node, String value, Level level) {
+        void put(NodeId node, String value, Consistency level) {
             byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
             assertThat(call(
                             node,
@@ -400,7 +400,7 @@ class RegionLossTest {
         }
 
         @Nullable
-        String get(NodeId node, Level level) {
+        String get(NodeId node, Consistency level) {
             ClientReply.Result result = call(node, new ClientRequest.Get(++lastId, 0, deadline(), KEY, level));
             assertThat(result).as("seed %d", seed).isInstanceOf(ClientReply.Value.class);
             Cell.Live cell = ((ClientReply.Value) result).cell();

@@ -7,8 +7,8 @@ import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
@@ -70,8 +70,9 @@ class RegionRulesTest {
             List<Runnable> requests = List.of(
                     () -> assertThat(cluster.increment(EAST, KEY)).isEqualTo("1"),
                     () -> assertThat(cluster.increment(EAST_2, KEY)).isEqualTo("2"),
-                    () -> assertThat(cluster.get(EAST, KEY, Level.LOCAL_SERIAL)).isEqualTo("2"),
-                    () -> cluster.incrementBoth(Level.LOCAL_SERIAL, () -> {}),
+                    () -> assertThat(cluster.get(EAST, KEY, Consistency.LOCAL_SERIAL))
+                            .isEqualTo("2"),
+                    () -> cluster.incrementBoth(Consistency.LOCAL_SERIAL, () -> {}),
                     () -> assertThat(cluster.get(EAST_2, KEY, null)).isEqualTo("3"),
                     () -> cluster.putTagged(EAST),
                     () -> assertThat(cluster.increment(EAST, KEY)).isEqualTo("8"),
@@ -99,7 +100,7 @@ class RegionRulesTest {
         Cluster cluster = new Cluster(Mutant.NONE);
         Key far = Key.of(CACHE, "far");
         cluster.cut();
-        cluster.startIncrement(Stream.of(KEY, far).sorted().toList(), Level.LOCAL_SERIAL, () -> {});
+        cluster.startIncrement(Stream.of(KEY, far).sorted().toList(), Consistency.LOCAL_SERIAL, () -> {});
         cluster.world.run(DISTANCE);
         assertThat(cluster.get(EAST_2, KEY, null)).isEqualTo("1");
         cluster.heal();
@@ -129,12 +130,12 @@ class RegionRulesTest {
         cluster.increment(WEST, KEY);
         cluster.increment(WEST, OTHER);
         // The key is absent in this region.
-        cluster.delete(EAST, OTHER, Level.LOCAL_SERIAL);
+        cluster.delete(EAST, OTHER, Consistency.LOCAL_SERIAL);
         cluster.heal();
 
         for (NodeId node : NODES) {
-            assertThat(cluster.get(node, KEY, Level.ONE)).isEqualTo("1");
-            assertThat(cluster.get(node, OTHER, Level.ONE)).isNull();
+            assertThat(cluster.get(node, KEY, Consistency.ONE)).isEqualTo("1");
+            assertThat(cluster.get(node, OTHER, Consistency.ONE)).isNull();
         }
     }
 
@@ -152,9 +153,9 @@ class RegionRulesTest {
     void serialOperationDoesNotShareALocalBatch() {
         Cluster cluster = new Cluster(Mutant.NONE);
         cluster.cut();
-        List<ClientReply> local = cluster.send(EAST, increment(KEY, Level.LOCAL_SERIAL));
+        List<ClientReply> local = cluster.send(EAST, increment(KEY, Consistency.LOCAL_SERIAL));
 
-        assertThat(cluster.attempt(EAST, increment(KEY, Level.SERIAL)))
+        assertThat(cluster.attempt(EAST, increment(KEY, Consistency.SERIAL)))
                 .isEqualTo(new ClientReply.Failed(new Failure.Unavailable(3, 4)));
         cluster.world.runUntil(() -> !local.isEmpty(), TIMEOUT);
         assertThat(cluster.increment(EAST, KEY)).isEqualTo("2");
@@ -165,7 +166,7 @@ class RegionRulesTest {
         Cluster cluster = new Cluster(Mutant.NONE);
         cluster.increment(EAST, KEY);
         cluster.increment(EAST, KEY);
-        cluster.call(EAST, increment(KEY, Level.SERIAL));
+        cluster.call(EAST, increment(KEY, Consistency.SERIAL));
 
         assertThat(cluster.betweenRegions).anyMatch(PeerRequest.Prepare.class::isInstance);
     }
@@ -175,7 +176,8 @@ class RegionRulesTest {
         Cluster cluster =
                 new Cluster(RING.withVersion(ClusterVersion.V1), SimulationProfile.LONG, Mutant.NONE, Mutant.NONE);
 
-        assertThat(cluster.attempt(EAST, increment(KEY, Level.LOCAL_SERIAL)).toString())
+        assertThat(cluster.attempt(EAST, increment(KEY, Consistency.LOCAL_SERIAL))
+                        .toString())
                 .contains("upgrade finalize");
     }
 
@@ -219,7 +221,7 @@ class RegionRulesTest {
         cluster.cut();
         int count = 0;
         for (int millis = 0; millis < 30; millis++) {
-            List<CasOutcome<Boolean>> outcomes = cluster.startIncrementBoth(Level.LOCAL_SERIAL, () -> {});
+            List<CasOutcome<Boolean>> outcomes = cluster.startIncrementBoth(Consistency.LOCAL_SERIAL, () -> {});
             cluster.world.run(Duration.ofMillis(millis));
             cluster.world.crash(EAST);
             cluster.world.run(Duration.ofMillis(400));
@@ -236,20 +238,21 @@ class RegionRulesTest {
 
     @Test
     void otherRegionFinishesACommittedTransactionWhoseLockItFinds() {
-        assertThat(withAbandonedLocks(Level.LOCAL_SERIAL, Mutant.NONE).increment(WEST, KEY))
+        assertThat(withAbandonedLocks(Consistency.LOCAL_SERIAL, Mutant.NONE).increment(WEST, KEY))
                 .isEqualTo("3");
-        assertThat(withAbandonedLocks(Level.LOCAL_SERIAL, Mutant.OMIT_REGION_FROM_LOCKS)
+        assertThat(withAbandonedLocks(Consistency.LOCAL_SERIAL, Mutant.OMIT_REGION_FROM_LOCKS)
                         .increment(WEST, KEY))
                 .isEqualTo("2");
     }
 
     @Test
     void regionDoesNotAbortTheTransactionOfAnUnreachableRegion() {
-        Cluster cluster = withAbandonedLocks(Level.LOCAL_SERIAL, Mutant.NONE);
+        Cluster cluster = withAbandonedLocks(Consistency.LOCAL_SERIAL, Mutant.NONE);
         cluster.cut();
 
         assertThat(cluster.get(WEST, KEY, null)).isEqualTo("1");
-        assertThat(cluster.attempt(WEST, increment(KEY, Level.LOCAL_SERIAL))).isInstanceOf(ClientReply.Failed.class);
+        assertThat(cluster.attempt(WEST, increment(KEY, Consistency.LOCAL_SERIAL)))
+                .isInstanceOf(ClientReply.Failed.class);
         assertThat(cluster.get(EAST_2, KEY, null)).isEqualTo("2");
         cluster.heal();
         assertThat(cluster.get(WEST, KEY, null)).isEqualTo("2");
@@ -257,10 +260,10 @@ class RegionRulesTest {
 
     @Test
     void deleteOverwritesALockThatItsRegionCannotRelease() {
-        for (Level level : List.of(Level.SERIAL, Level.LOCAL_SERIAL)) {
+        for (Consistency level : List.of(Consistency.SERIAL, Consistency.LOCAL_SERIAL)) {
             Cluster cluster = withAbandonedLocks(level, Mutant.NONE);
             cluster.cut();
-            cluster.delete(WEST, KEY, Level.LOCAL_SERIAL);
+            cluster.delete(WEST, KEY, Consistency.LOCAL_SERIAL);
 
             assertThat(cluster.get(WEST, KEY, null)).isNull();
         }
@@ -270,10 +273,10 @@ class RegionRulesTest {
     void deleteAndSerialTransactionDoNotBlockEachOther() {
         Cluster cluster = new Cluster(Mutant.NONE);
         for (int millis = 0; millis < 700; millis += 50) {
-            List<CasOutcome<Boolean>> outcomes = cluster.startIncrementBoth(Level.SERIAL, () -> {});
+            List<CasOutcome<Boolean>> outcomes = cluster.startIncrementBoth(Consistency.SERIAL, () -> {});
             cluster.world.run(Duration.ofMillis(millis));
             long startNanos = cluster.world.nowNanos();
-            cluster.delete(EAST_2, KEY, Level.LOCAL_SERIAL);
+            cluster.delete(EAST_2, KEY, Consistency.LOCAL_SERIAL);
 
             assertThat(cluster.world.nowNanos() - startNanos).isLessThan(DISTANCE.toNanos());
             cluster.world.run(Duration.ofSeconds(2));
@@ -282,7 +285,7 @@ class RegionRulesTest {
     }
 
     /** Commits a transaction from 1 to 2 in the east, loses its coordinator, and lets repair copy the locks. */
-    private static Cluster withAbandonedLocks(Level level, Mutant mutant) {
+    private static Cluster withAbandonedLocks(Consistency level, Mutant mutant) {
         Cluster cluster = new Cluster(RING, SimulationProfile.LONG, mutant, mutant);
         cluster.increment(EAST, KEY);
         cluster.incrementBoth(level, () -> cluster.isLost = (from, to) -> from.equals(EAST));
@@ -291,8 +294,8 @@ class RegionRulesTest {
         return cluster;
     }
 
-    private static LongFunction<ClientRequest> increment(Key key, Level level) {
-        return deadline -> new ClientRequest.Change(
+    private static LongFunction<ClientRequest> increment(Key key, Consistency level) {
+        return deadline -> new ClientRequest.AtomicUpdate(
                 0, 0, deadline, key, new AtomicOperation.Increment(1, 0), false, null, List.of(), level);
     }
 
@@ -386,19 +389,19 @@ class RegionRulesTest {
 
         String increment(NodeId coordinator, Key key) {
             ClientReply.Changed sum =
-                    (ClientReply.Changed) call(coordinator, RegionRulesTest.increment(key, Level.LOCAL_SERIAL));
+                    (ClientReply.Changed) call(coordinator, RegionRulesTest.increment(key, Consistency.LOCAL_SERIAL));
             return new String(Objects.requireNonNull(sum.value()), UTF_8);
         }
 
         @Nullable
-        String get(NodeId coordinator, Key key, @Nullable Level level) {
+        String get(NodeId coordinator, Key key, @Nullable Consistency level) {
             Cell.Live cell = ((ClientReply.Value)
                             call(coordinator, deadline -> new ClientRequest.Get(0, 0, deadline, key, level)))
                     .cell();
             return cell == null ? null : new String(cell.value(), UTF_8);
         }
 
-        void delete(NodeId coordinator, Key key, @Nullable Level level) {
+        void delete(NodeId coordinator, Key key, @Nullable Consistency level) {
             call(coordinator, deadline -> new ClientRequest.Delete(0, 0, deadline, key, level));
         }
 
@@ -413,11 +416,11 @@ class RegionRulesTest {
                             0, 0, deadline, KEY, "7".getBytes(UTF_8), ttlMillis, null, false, false, null, tags));
         }
 
-        List<CasOutcome<Boolean>> startIncrementBoth(Level level, Runnable onCommit) {
+        List<CasOutcome<Boolean>> startIncrementBoth(Consistency level, Runnable onCommit) {
             return startIncrement(List.of(KEY, OTHER), level, onCommit);
         }
 
-        List<CasOutcome<Boolean>> startIncrement(List<Key> keys, Level level, Runnable onCommit) {
+        List<CasOutcome<Boolean>> startIncrement(List<Key> keys, Consistency level, Runnable onCommit) {
             List<CasOutcome<Boolean>> outcomes = new ArrayList<>();
             TransactionFunction<Boolean> function = (cells, wallMillis) -> new TransactionFunction.Changed<>(
                     cells.stream().map(RegionRulesTest::incremented).toList(), true);
@@ -426,7 +429,7 @@ class RegionRulesTest {
                 long now = node.monotonicNanos();
                 node.engine()
                         .shardOf(keys.getFirst())
-                        .changeAll(keys, level, now, now + TIMEOUT.toNanos(), function, Runnable::run, outcome -> {
+                        .transact(keys, level, now, now + TIMEOUT.toNanos(), function, Runnable::run, outcome -> {
                             outcomes.add(outcome);
                             onCommit.run();
                         });
@@ -434,7 +437,7 @@ class RegionRulesTest {
             return outcomes;
         }
 
-        void incrementBoth(Level level, Runnable onCommit) {
+        void incrementBoth(Consistency level, Runnable onCommit) {
             List<CasOutcome<Boolean>> outcomes = startIncrementBoth(level, onCommit);
             world.runUntil(() -> !outcomes.isEmpty(), TIMEOUT);
             assertThat(outcomes).singleElement().isInstanceOf(CasOutcome.Done.class);

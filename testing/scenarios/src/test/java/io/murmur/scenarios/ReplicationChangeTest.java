@@ -7,8 +7,8 @@ import io.murmur.cluster.message.RingMessage;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
@@ -55,7 +55,7 @@ class ReplicationChangeTest {
         SetReplicas change = new SetReplicas(cache, 1);
         NodeId remaining = cluster.firstOwnerAfter(change);
         cluster.world.kill(remaining);
-        cluster.put(cluster.outsider(), KEY, Level.QUORUM);
+        cluster.put(cluster.outsider(), KEY, Consistency.QUORUM);
 
         cluster.request(change);
         cluster.world.start(remaining);
@@ -69,7 +69,7 @@ class ReplicationChangeTest {
         Cluster cluster = new Cluster(Mutant.NONE, 3);
         NodeId holder = cluster.owner(2);
         cluster.world.cut(Set.of(holder), Set.of(cluster.owner(0), cluster.owner(1)));
-        cluster.put(holder, KEY, Level.ONE);
+        cluster.put(holder, KEY, Consistency.ONE);
         cluster.world.crash(holder);
 
         cluster.request(new SetReplicas(CACHE, 1));
@@ -89,7 +89,7 @@ class ReplicationChangeTest {
         cluster.request(new SetReplicas(CACHE, 3));
         cluster.await(ring -> !RingSteps.pendingNodes(ring).contains(cluster.owner(1)));
 
-        cluster.put(cluster.outsider(), KEY, Level.QUORUM);
+        cluster.put(cluster.outsider(), KEY, Consistency.QUORUM);
 
         assertThat(cluster.stores(cluster.owner(1), KEY)).isEqualTo(isFound);
         cluster.world.start(cluster.owner(2));
@@ -105,7 +105,7 @@ class ReplicationChangeTest {
         cluster.awaitFactor(3);
 
         cluster.world.after(Duration.ofMillis(100), unblock);
-        cluster.put(cluster.outsider(), KEY, Level.QUORUM);
+        cluster.put(cluster.outsider(), KEY, Consistency.QUORUM);
         cluster.world.kill(cluster.owner(0));
 
         assertThat(cluster.isFound(KEY)).isEqualTo(isFound);
@@ -114,11 +114,11 @@ class ReplicationChangeTest {
     @Test
     void raisingAgainDoesNotResurrectDeletedValue() {
         Cluster cluster = new Cluster(Mutant.NONE, 3, SimulationProfile.BRIEF);
-        cluster.put(cluster.outsider(), KEY, Level.ALL);
+        cluster.put(cluster.outsider(), KEY, Consistency.ALL);
         cluster.request(new SetReplicas(CACHE, 1));
         cluster.awaitFactor(1);
         cluster.world.kill(cluster.owner(2));
-        cluster.send(cluster.outsider(), new ClientRequest.Delete(0, 0, cluster.deadline(), KEY, Level.ALL));
+        cluster.send(cluster.outsider(), new ClientRequest.Delete(0, 0, cluster.deadline(), KEY, Consistency.ALL));
         cluster.world.start(cluster.owner(2));
         cluster.world.run(TIMEOUT);
 
@@ -133,8 +133,8 @@ class ReplicationChangeTest {
     void raisingCopiesOnlyThatCacheAndSurvivesPowerFailureOfAllNodes() {
         Cluster cluster = new Cluster(Mutant.NONE, 1);
         Key other = Key.of("other", "key");
-        cluster.put(cluster.outsider(), KEY, Level.QUORUM);
-        cluster.put(cluster.outsider(), other, Level.QUORUM);
+        cluster.put(cluster.outsider(), KEY, Consistency.QUORUM);
+        cluster.put(cluster.outsider(), other, Consistency.QUORUM);
 
         cluster.request(new SetReplicas(CACHE, 3));
         NODES.forEach(cluster.world::crash);
@@ -154,7 +154,7 @@ class ReplicationChangeTest {
         List<Key> keys =
                 IntStream.range(0, 40).mapToObj(i -> Key.of(CACHE, "key" + i)).toList();
 
-        keys.forEach(key -> cluster.put(cluster.outsider(), key, Level.QUORUM));
+        keys.forEach(key -> cluster.put(cluster.outsider(), key, Consistency.QUORUM));
         cluster.world.run(TIMEOUT);
 
         assertThat(keys.stream().filter(cluster::isFound)).hasSizeBetween(1, Cluster.MAX_ENTRIES);
@@ -240,15 +240,16 @@ class ReplicationChangeTest {
             return client.clock().monotonicNanos() + TIMEOUT.toNanos();
         }
 
-        void put(NodeId coordinator, Key key, Level level) {
+        void put(NodeId coordinator, Key key, Consistency level) {
             send(
                     coordinator,
                     new ClientRequest.Put(++lastId, 0, deadline(), key, new byte[1], ClientRequest.TTL_NONE, level));
         }
 
         boolean isFound(Key key) {
-            return ((ClientReply.Value)
-                                    send(outsider(), new ClientRequest.Get(++lastId, 0, deadline(), key, Level.QUORUM)))
+            return ((ClientReply.Value) send(
+                                    outsider(),
+                                    new ClientRequest.Get(++lastId, 0, deadline(), key, Consistency.QUORUM)))
                             .cell()
                     != null;
         }

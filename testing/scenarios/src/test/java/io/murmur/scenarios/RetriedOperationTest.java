@@ -8,7 +8,7 @@ import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingPlanner;
-import io.murmur.protocol.Origin;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.simulation.ClientEnvironment;
 import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.Transcript;
@@ -121,9 +121,9 @@ class RetriedOperationTest {
         Result incrementDuringPause() {
             Version name = newName();
             REPLICAS.forEach(node -> world.stall(node, Duration.ofMillis(300)));
-            CompletableFuture<Result> first = send(0, INCREMENT, new Origin(name, 0, false));
+            CompletableFuture<Result> first = send(0, INCREMENT, new IdempotencyKey(name, 0, false));
             world.run(Duration.ofMillis(100));
-            CompletableFuture<Result> retry = send(1, INCREMENT, new Origin(name, 0, true));
+            CompletableFuture<Result> retry = send(1, INCREMENT, new IdempotencyKey(name, 0, true));
             await(first);
             return await(retry);
         }
@@ -131,9 +131,10 @@ class RetriedOperationTest {
         /** Increments, overwrites the sum, and returns the result of a retry of the increment. */
         Result retryAfterOverwrite() {
             Version name = newName();
-            assertThat(await(send(0, INCREMENT, new Origin(name, 0, false)))).isEqualTo(new Done("1"));
+            assertThat(await(send(0, INCREMENT, new IdempotencyKey(name, 0, false))))
+                    .isEqualTo(new Done("1"));
             run(PUT);
-            return await(send(1, INCREMENT, new Origin(name, 0, true)));
+            return await(send(1, INCREMENT, new IdempotencyKey(name, 0, true)));
         }
 
         Result run(RegisterAction action) {
@@ -146,7 +147,8 @@ class RetriedOperationTest {
             return new Version(Version.before(environment.clock().wallMillis()).timestamp(), ID);
         }
 
-        private CompletableFuture<Result> send(int coordinator, RegisterAction action, @Nullable Origin origin) {
+        private CompletableFuture<Result> send(
+                int coordinator, RegisterAction action, @Nullable IdempotencyKey origin) {
             CompletableFuture<Result> result = new CompletableFuture<>();
             world.runInProcess(
                     COORDINATORS.get(coordinator), node -> node.change(KEY, action, TIMEOUT, origin, result::complete));

@@ -3,8 +3,8 @@ package io.murmur.scenarios;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage.Changes;
 import io.murmur.cluster.message.TransactionMessage.Join;
@@ -13,8 +13,8 @@ import io.murmur.cluster.message.TransactionMessage.Outcome;
 import io.murmur.cluster.message.TransactionMessage.Verdict;
 import io.murmur.engine.EngineShard;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.ReservedKey;
 import io.murmur.model.Version;
@@ -228,8 +228,8 @@ class SharedTransactionTest {
         }
         cluster.world.run(Duration.ofMillis(20));
         List<CasOutcome<Boolean>> outcomes = new ArrayList<>();
-        ChangeFunction<Boolean> delete = (current, now) -> new ChangeFunction.Step.Remove<>(true);
-        cluster.onShard(GUEST, (shard, deadline) -> shard.change(key, deadline, delete, outcomes::add));
+        UpdateFunction<Boolean> delete = (current, now) -> new UpdateFunction.Update.Remove<>(true);
+        cluster.onShard(GUEST, (shard, deadline) -> shard.update(key, deadline, delete, outcomes::add));
         cluster.world.run(Duration.ofSeconds(1));
         assertThat(outcomes).singleElement().isInstanceOf(CasOutcome.Done.class);
     }
@@ -401,7 +401,7 @@ class SharedTransactionTest {
             inFlight.add(node);
             onShard(
                     node,
-                    (shard, deadline) -> shard.changeAll(KEYS, deadline, function, outcome -> {
+                    (shard, deadline) -> shard.transact(KEYS, deadline, function, outcome -> {
                         inFlight.remove(node);
                         switch (outcome) {
                             case CasOutcome.Done<Integer> done -> {
@@ -422,7 +422,7 @@ class SharedTransactionTest {
             onShard(
                     GUEST,
                     (shard, deadline) -> shard.coordinate(
-                            new ClientRequest.Put(1, RING.epoch(), deadline, key, value, 0, Level.QUORUM),
+                            new ClientRequest.Put(1, RING.epoch(), deadline, key, value, 0, Consistency.QUORUM),
                             replies::add));
             await(() -> !replies.isEmpty());
             return ((ClientReply.One) replies.getFirst()).result();

@@ -3,8 +3,8 @@ package io.murmur.scenarios;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.model.ring.ClusterVersion;
@@ -14,8 +14,8 @@ import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Changed;
 import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
-import io.murmur.protocol.Origin;
 import io.murmur.protocol.ViewOperation;
 import io.murmur.simulation.ClientEnvironment;
 import io.murmur.simulation.ClusterScenario;
@@ -60,23 +60,23 @@ final class SingleKeyClient {
         world.run(Duration.ofSeconds(3));
     }
 
-    Origin newOrigin() {
+    IdempotencyKey newOrigin() {
         Version id =
                 new Version(Version.before(environment.clock().wallMillis()).timestamp(), ID);
-        return new Origin(id, environment.clock().monotonicNanos(), false);
+        return new IdempotencyKey(id, environment.clock().monotonicNanos(), false);
     }
 
-    Changed apply(AtomicOperation operation, @Nullable Origin origin) {
+    Changed apply(AtomicOperation operation, @Nullable IdempotencyKey origin) {
         ClientReply.Result result = attempt(operation, origin);
         assertThat(result).matches(it -> it instanceof Changed changed && changed.applied(), "applied");
         return (Changed) result;
     }
 
-    ClientReply.Result attempt(AtomicOperation operation, @Nullable Origin origin) {
-        return send(new ClientRequest.Change(++lastId, 0, deadline(), KEY, operation, false, origin));
+    ClientReply.Result attempt(AtomicOperation operation, @Nullable IdempotencyKey origin) {
+        return send(new ClientRequest.AtomicUpdate(++lastId, 0, deadline(), KEY, operation, false, origin));
     }
 
-    ClientReply.Result attempt(ViewOperation operation, @Nullable Origin origin) {
+    ClientReply.Result attempt(ViewOperation operation, @Nullable IdempotencyKey origin) {
         return send(view(operation, origin));
     }
 
@@ -85,9 +85,9 @@ final class SingleKeyClient {
         environment.network().send(coordinators.getFirst(), view(operation, null));
     }
 
-    private ClientRequest view(ViewOperation operation, @Nullable Origin origin) {
+    private ClientRequest view(ViewOperation operation, @Nullable IdempotencyKey origin) {
         return new ClientRequest.View(
-                ++lastId, 0, deadline(), KEY, operation, ClientRequest.TTL_NONE, Level.SERIAL, origin);
+                ++lastId, 0, deadline(), KEY, operation, ClientRequest.TTL_NONE, Consistency.SERIAL, origin);
     }
 
     void advance(Duration duration) {
@@ -123,7 +123,7 @@ final class SingleKeyClient {
     }
 
     byte @Nullable [] read() {
-        ClientReply.Result result = send(new ClientRequest.Get(++lastId, 0, deadline(), KEY, Level.SERIAL));
+        ClientReply.Result result = send(new ClientRequest.Get(++lastId, 0, deadline(), KEY, Consistency.SERIAL));
         Cell.Live cell = ((ClientReply.Value) result).cell();
         return cell == null ? null : cell.value();
     }

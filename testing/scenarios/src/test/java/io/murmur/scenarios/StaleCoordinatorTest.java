@@ -14,8 +14,8 @@ import io.murmur.model.ring.RingPlanner;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
-import io.murmur.protocol.Origin;
 import io.murmur.simulation.ClientEnvironment;
 import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.Transcript;
@@ -89,9 +89,9 @@ class StaleCoordinatorTest {
         Key counter = Key.of(LOCK.cache(), "{lock}counter");
         AtomicOperation increment = new AtomicOperation.Increment(1, 0);
         // The client's clock is ahead. Otherwise the coordinator would treat the late attempt as a retry.
-        Origin now = cluster.newOrigin();
-        Origin first = new Origin(now.version().later(300), now.sinceNanos(), false);
-        Origin retry = new Origin(first.version(), first.sinceNanos(), true);
+        IdempotencyKey now = cluster.newOrigin();
+        IdempotencyKey first = new IdempotencyKey(now.version().later(300), now.sinceNanos(), false);
+        IdempotencyKey retry = new IdempotencyKey(first.version(), first.sinceNanos(), true);
         cluster.withoutCoordinator(() -> cluster.change(MEMBERS.getLast(), counter, increment, retry));
         // A repair carries the cell but not the operation's ID, so only the peers can detect the duplicate.
         cluster.repairCoordinator(counter);
@@ -131,7 +131,7 @@ class StaleCoordinatorTest {
         }
 
         void storeLock(List<Member> replicas) {
-            Origin origin = newOrigin();
+            IdempotencyKey origin = newOrigin();
             Cell taken = new Cell.Live(origin.version(), Cell.NEVER, new byte[] {1});
             for (Member replica : replicas) {
                 send(replica, new PeerRequest.Write(++lastId, RING.epoch(), deadline(), LOCK, taken, origin));
@@ -159,9 +159,9 @@ class StaleCoordinatorTest {
             world.run(TIMEOUT.multipliedBy(3));
         }
 
-        Origin newOrigin() {
+        IdempotencyKey newOrigin() {
             Version id = new Version(Version.before(client.clock().wallMillis()).timestamp(), CLIENT);
-            return new Origin(id, client.clock().monotonicNanos(), false);
+            return new IdempotencyKey(id, client.clock().monotonicNanos(), false);
         }
 
         boolean isApplied(Key key, AtomicOperation operation) {
@@ -169,9 +169,9 @@ class StaleCoordinatorTest {
                     .applied();
         }
 
-        ClientReply.Changed change(Member node, Key key, AtomicOperation operation, @Nullable Origin origin) {
+        ClientReply.Changed change(Member node, Key key, AtomicOperation operation, @Nullable IdempotencyKey origin) {
             Message reply =
-                    send(node, new ClientRequest.Change(++lastId, 0, deadline(), key, operation, false, origin));
+                    send(node, new ClientRequest.AtomicUpdate(++lastId, 0, deadline(), key, operation, false, origin));
             return (ClientReply.Changed) ((ClientReply.One) reply).result();
         }
 

@@ -7,8 +7,8 @@ import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
@@ -98,7 +98,7 @@ class TagRecordsTest {
     private static boolean survivesWithLongerTtl(Mutant mutant) {
         Cluster cluster = new Cluster(mutant);
         cluster.put(KEY, TIMEOUT);
-        cluster.call(deadline -> new ClientRequest.Change(
+        cluster.call(deadline -> new ClientRequest.AtomicUpdate(
                 0,
                 0,
                 deadline,
@@ -134,10 +134,10 @@ class TagRecordsTest {
         Cluster cluster = new Cluster(Mutant.NONE);
         List<TagGeneration> tags = cluster.acquire(TIMEOUT);
         cluster.invalidate();
-        cluster.send(deadline ->
-                new ClientRequest.Change(0, 0, deadline, KEY, new AtomicOperation.Increment(10, 0), false, null, tags));
+        cluster.send(deadline -> new ClientRequest.AtomicUpdate(
+                0, 0, deadline, KEY, new AtomicOperation.Increment(10, 0), false, null, tags));
         ClientReply.Result sum = cluster.call(
-                deadline -> new ClientRequest.Change(0, 0, deadline, KEY, new AtomicOperation.Increment(1, 0)));
+                deadline -> new ClientRequest.AtomicUpdate(0, 0, deadline, KEY, new AtomicOperation.Increment(1, 0)));
         assertThat(((ClientReply.Changed) sum).value()).containsExactly('1');
     }
 
@@ -188,15 +188,15 @@ class TagRecordsTest {
         void put(Key key, Duration ttl) {
             List<TagGeneration> tags = acquire(ttl);
             call(deadline -> new ClientRequest.Put(
-                    0, 0, deadline, key, VALUE, ttl.toMillis(), Level.QUORUM, false, false, null, tags));
+                    0, 0, deadline, key, VALUE, ttl.toMillis(), Consistency.QUORUM, false, false, null, tags));
         }
 
         void invalidate() {
-            call(deadline -> new ClientRequest.Delete(0, 0, deadline, RECORD, Level.SERIAL));
+            call(deadline -> new ClientRequest.Delete(0, 0, deadline, RECORD, Consistency.SERIAL));
         }
 
         ClientReply.Value get(Key key) {
-            return (ClientReply.Value) call(deadline -> new ClientRequest.Get(0, 0, deadline, key, Level.QUORUM));
+            return (ClientReply.Value) call(deadline -> new ClientRequest.Get(0, 0, deadline, key, Consistency.QUORUM));
         }
 
         /** Sends a request to the first running node, and returns the list that will receive the reply. */

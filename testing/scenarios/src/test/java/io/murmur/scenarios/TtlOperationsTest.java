@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientRequest;
-import io.murmur.protocol.Origin;
+import io.murmur.protocol.IdempotencyKey;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -42,10 +42,10 @@ class TtlOperationsTest {
         SingleKeyClient client = new SingleKeyClient(mutant);
         client.apply(new AtomicOperation.PutIfAbsent(LARGE, ClientRequest.TTL_NONE), null);
         AtomicOperation touch = new AtomicOperation.GetAndTouch(TTL.toMillis());
-        Origin first = client.newOrigin();
+        IdempotencyKey first = client.newOrigin();
         assertThat(client.apply(touch, first).value()).isEqualTo(LARGE);
         client.apply(new AtomicOperation.Expire(ClientRequest.TTL_NONE), null);
-        client.apply(touch, new Origin(first.version(), first.sinceNanos(), true));
+        client.apply(touch, new IdempotencyKey(first.version(), first.sinceNanos(), true));
         return isPresentAfterTtl(client);
     }
 

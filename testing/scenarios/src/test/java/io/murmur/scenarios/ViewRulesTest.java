@@ -8,7 +8,7 @@ import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.Failure;
-import io.murmur.protocol.Origin;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation;
 import io.murmur.protocol.ViewOperation.Opcode;
@@ -49,7 +49,7 @@ class ViewRulesTest {
                 .isEmpty();
 
         ViewOperation increment = ViewOperation.of(Opcode.MAP_INCREMENT, List.of(fields.get(100)), 1);
-        Origin first = client.newOrigin();
+        IdempotencyKey first = client.newOrigin();
         List<ClientReply.Result> results = new ArrayList<>();
         results.add(client.attempt(increment, retryOf(first)));
         results.add(client.attempt(increment, first));
@@ -63,7 +63,7 @@ class ViewRulesTest {
     void retriedReceiveReturnsTheSameMessagesAfterCoordinatorCrashed() {
         SingleKeyClient client = new SingleKeyClient(Mutant.NONE);
         run(client, send(15));
-        Origin origin = client.newOrigin();
+        IdempotencyKey origin = client.newOrigin();
         ClientReply.Result first = client.attempt(RECEIVE, origin);
         client.crashLastCoordinator();
 
@@ -171,7 +171,7 @@ class ViewRulesTest {
         return (Elements) result;
     }
 
-    private static Origin retryOf(Origin first) {
-        return new Origin(first.version(), first.sinceNanos(), true);
+    private static IdempotencyKey retryOf(IdempotencyKey first) {
+        return new IdempotencyKey(first.version(), first.sinceNanos(), true);
     }
 }

@@ -3,13 +3,13 @@ package io.murmur.scenarios;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.ChangeFunction;
-import io.murmur.cluster.atomic.ChangeFunction.Step;
 import io.murmur.cluster.atomic.KeySnapshot;
 import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
@@ -116,21 +116,23 @@ class WatchTest {
         }
 
         private Cell read() {
-            return apply(new Step.Keep<>(true), cell -> cell);
+            return apply(new Update.Keep<>(true), cell -> cell);
         }
 
         private void write(boolean hasValue) {
             if (hasValue) {
-                apply(new Step.Put<>(VALUE, Cell.NEVER, true), cell -> new Cell.Live(Version.ZERO, Cell.NEVER, VALUE));
+                apply(
+                        new Update.Put<>(VALUE, Cell.NEVER, true),
+                        cell -> new Cell.Live(Version.ZERO, Cell.NEVER, VALUE));
             } else {
-                apply(new Step.Remove<>(true), cell -> new Cell.Tombstone(Version.ZERO));
+                apply(new Update.Remove<>(true), cell -> new Cell.Tombstone(Version.ZERO));
             }
         }
 
         /** Runs either a single-key operation or the equivalent transaction, and returns the cell that it found. */
-        private Cell apply(Step<Boolean> alone, UnaryOperator<Cell> inTransaction) {
+        private Cell apply(Update<Boolean> alone, UnaryOperator<Cell> inTransaction) {
             List<Cell> found = new ArrayList<>();
-            ChangeFunction.OfCell<Boolean> single = (cell, now) -> {
+            UpdateFunction.OfCell<Boolean> single = (cell, now) -> {
                 found.add(cell);
                 return alone;
             };
@@ -145,13 +147,13 @@ class WatchTest {
                 long now = node.monotonicNanos();
                 long deadline = now + TIMEOUT.toNanos();
                 if (random.nextBoolean()) {
-                    node.engine().change(KEY, Level.SERIAL, now, deadline, single, Runnable::run, outcomes::add);
+                    node.engine().update(KEY, Consistency.SERIAL, now, deadline, single, Runnable::run, outcomes::add);
                 } else {
                     node.engine()
                             .shardOf(KEY)
-                            .changeAll(
+                            .transact(
                                     List.of(KEY, NEIGHBOUR),
-                                    Level.SERIAL,
+                                    Consistency.SERIAL,
                                     now,
                                     deadline,
                                     transaction,

@@ -4,7 +4,7 @@ import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
-import io.murmur.protocol.Origin;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.simulation.register.RegisterAction;
 import io.murmur.simulation.register.RegisterAction.Read;
 import io.murmur.simulation.register.RegisterOperation;
@@ -126,7 +126,7 @@ final class AtomicClient {
     private void attempt(Attempt attempt, NodeId coordinator, int count) {
         attempts = count;
         Call call = attempt.call();
-        Origin origin = isRetrying ? new Origin(attempt.version(), 0, count > 1) : null;
+        IdempotencyKey origin = isRetrying ? new IdempotencyKey(attempt.version(), 0, count > 1) : null;
         afterLatency(() -> world.runInProcess(
                 coordinator,
                 process -> process.change(

@@ -1,18 +1,19 @@
 package io.murmur.simulation;
 
-/** Runs an {@link AtomicLoad} in a {@link ClusterScenario} (fixed ring) or a {@link ChangeScenario} (changing ring). */
+/** Runs an {@link AtomicWorkload} in a {@link ClusterScenario} (fixed ring) or a {@link ChangeScenario} (changing ring). */
 public final class AtomicScenario {
 
     private AtomicScenario() {}
 
     /** Runs one seed with a fixed ring. */
-    public static Outcome run(long seed, ScenarioSettings settings, ProcessFactory factory, Transcript transcript) {
-        return ClusterScenario.run(seed, settings, factory, AtomicLoad::new, transcript);
+    public static SimulationResult run(
+            long seed, ScenarioSettings settings, ProcessFactory factory, Transcript transcript) {
+        return ClusterScenario.run(seed, settings, factory, AtomicWorkload::new, transcript);
     }
 
     /** Runs one seed with a changing ring. */
-    public static Outcome run(
+    public static SimulationResult run(
             long seed, ScenarioSettings settings, ChangeScenario.ClusterFactory factory, Transcript transcript) {
-        return ChangeScenario.run(seed, settings, factory, AtomicLoad::new, transcript);
+        return ChangeScenario.run(seed, settings, factory, AtomicWorkload::new, transcript);
     }
 }

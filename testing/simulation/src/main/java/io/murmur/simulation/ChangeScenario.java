@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Simulates a cluster whose ring changes. The cluster bootstraps from its seed nodes. Under client load and faults,
  * nodes join, leave, move, fail permanently, and are removed or replaced. Some changes are requested concurrently, and
  * some are aborted. After the faults end, all nodes must converge on one ring. Then every key is read, and
- * {@link PlainLoad} or {@link AtomicLoad} checks the history.
+ * {@link PlainWorkload} or {@link AtomicWorkload} checks the history.
  *
  * <p>Some seeds target a case that random faults rarely produce: a node leaves without receiving the new ring, and its
  * clients keep using it. That node and one remaining replica form a majority of the old replicas but not of the new
@@ -89,7 +89,7 @@ public final class ChangeScenario {
     private final Map<NodeId, Member> machines = new LinkedHashMap<>();
     private final List<NodeId> spares = new ArrayList<>();
     private final Map<NodeId, NodeId> replacements = new LinkedHashMap<>();
-    private final Load load;
+    private final Workload load;
     private final FaultSchedule faults;
     private final int zones;
     private final long gapMillis;
@@ -99,7 +99,7 @@ public final class ChangeScenario {
             long seed,
             ScenarioSettings settings,
             ClusterFactory factory,
-            Load.Factory loadFactory,
+            Workload.Factory loadFactory,
             Transcript transcript) {
         this.seed = seed;
         this.settings = settings;
@@ -143,7 +143,7 @@ public final class ChangeScenario {
                 seeds.add(id);
             }
         }
-        this.load = loadFactory.create(new Load.Context(
+        this.load = loadFactory.create(new Workload.Context(
                 seed,
                 world,
                 random,
@@ -193,26 +193,27 @@ public final class ChangeScenario {
     }
 
     /** Runs the scenario for one random seed, with plain reads and writes and the default settings. */
-    public static Outcome run(long seed, ClusterFactory factory, Transcript transcript) {
+    public static SimulationResult run(long seed, ClusterFactory factory, Transcript transcript) {
         return run(seed, ScenarioSettings.DEFAULT, factory, transcript);
     }
 
     /** Runs the scenario for one random seed, with plain reads and writes. */
-    public static Outcome run(long seed, ScenarioSettings settings, ClusterFactory factory, Transcript transcript) {
-        return run(seed, settings, factory, PlainLoad::new, transcript);
+    public static SimulationResult run(
+            long seed, ScenarioSettings settings, ClusterFactory factory, Transcript transcript) {
+        return run(seed, settings, factory, PlainWorkload::new, transcript);
     }
 
     /** Runs the scenario for one random seed, with the given workload. */
-    public static Outcome run(
+    public static SimulationResult run(
             long seed,
             ScenarioSettings settings,
             ClusterFactory factory,
-            Load.Factory loadFactory,
+            Workload.Factory loadFactory,
             Transcript transcript) {
         return new ChangeScenario(seed, settings, factory, loadFactory, transcript).run();
     }
 
-    private Outcome run() {
+    private SimulationResult run() {
         int operators = hasStaleLeave ? 1 : random.nextInt(1, 3);
         String scenario = initialNodes + " initial nodes, " + seeds.size() + " seeds, " + zones + " zones, "
                 + partitions + " partitions, " + operators + " operators, " + load + "; " + faults;
@@ -288,9 +289,9 @@ public final class ChangeScenario {
         world.violation(new Violation(invariant, evidence));
     }
 
-    private Outcome outcome(String scenario) {
+    private SimulationResult outcome(String scenario) {
         load.check(world.nowNanos()).forEach(world::violation);
-        return new Outcome(seed, scenario, world.violations(), world.digest(), world.counts());
+        return new SimulationResult(seed, scenario, world.violations(), world.digest(), world.counts());
     }
 
     /** A simulated administrator who inspects the newest ring and requests changes through random nodes. */

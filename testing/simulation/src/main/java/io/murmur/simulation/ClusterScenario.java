@@ -1,9 +1,9 @@
 package io.murmur.simulation;
 
 import io.murmur.model.CacheSettings;
+import io.murmur.model.Consistency;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.ring.Member;
 import java.time.Duration;
 import java.util.Map;
@@ -13,7 +13,7 @@ import java.util.random.RandomGenerator;
 /**
  * Simulates a cluster with a fixed ring. The seed determines the topology, workload and faults. After the faults end
  * and all nodes are up, the replicas must converge without client traffic (invariant 4). Then every key is read, and
- * {@link PlainLoad} or {@link AtomicLoad} checks the history.
+ * {@link PlainWorkload} or {@link AtomicWorkload} checks the history.
  */
 public final class ClusterScenario {
 
@@ -24,7 +24,7 @@ public final class ClusterScenario {
      * A cache with two replicas instead of three. Runs with an even seed store half of their rarely used keys in it.
      */
     public static final CacheSettings SMALL =
-            new CacheSettings("small", 2, Level.LOCAL_QUORUM, Level.LOCAL_QUORUM, Durability.FSYNC, null);
+            new CacheSettings("small", 2, Consistency.LOCAL_QUORUM, Consistency.LOCAL_QUORUM, Durability.FSYNC, null);
 
     /** The caches that every process must define, by cache name. */
     public static final Map<String, CacheSettings> CACHES = Map.of(CACHE.name(), CACHE, SMALL.name(), SMALL);
@@ -57,14 +57,14 @@ public final class ClusterScenario {
     private final World world;
     private final RandomGenerator random;
     private final Topology topology;
-    private final Load load;
+    private final Workload load;
     private final FaultSchedule faults;
 
     private ClusterScenario(
             long seed,
             ScenarioSettings settings,
             ProcessFactory factory,
-            Load.Factory loadFactory,
+            Workload.Factory loadFactory,
             Transcript transcript) {
         this.seed = seed;
         this.settings = settings;
@@ -76,7 +76,7 @@ public final class ClusterScenario {
             world.addNode(member.id(), member.name());
         }
         world.publish(topology.ring());
-        this.load = loadFactory.create(new Load.Context(
+        this.load = loadFactory.create(new Workload.Context(
                 seed,
                 world,
                 random,
@@ -90,26 +90,27 @@ public final class ClusterScenario {
     }
 
     /** Runs the scenario for one random seed, with plain reads and writes and the default settings. */
-    public static Outcome run(long seed, ProcessFactory factory, Transcript transcript) {
+    public static SimulationResult run(long seed, ProcessFactory factory, Transcript transcript) {
         return run(seed, ScenarioSettings.DEFAULT, factory, transcript);
     }
 
     /** Runs the scenario for one random seed, with plain reads and writes. */
-    public static Outcome run(long seed, ScenarioSettings settings, ProcessFactory factory, Transcript transcript) {
-        return run(seed, settings, factory, PlainLoad::new, transcript);
+    public static SimulationResult run(
+            long seed, ScenarioSettings settings, ProcessFactory factory, Transcript transcript) {
+        return run(seed, settings, factory, PlainWorkload::new, transcript);
     }
 
     /** Runs the scenario for one random seed, with the given workload. */
-    public static Outcome run(
+    public static SimulationResult run(
             long seed,
             ScenarioSettings settings,
             ProcessFactory factory,
-            Load.Factory loadFactory,
+            Workload.Factory loadFactory,
             Transcript transcript) {
         return new ClusterScenario(seed, settings, factory, loadFactory, transcript).run();
     }
 
-    private Outcome run() {
+    private SimulationResult run() {
         String scenario = topology + "; " + load + "; " + faults;
         world.log("world", "seed " + seed + ": " + scenario);
         faults.start();
@@ -130,7 +131,7 @@ public final class ClusterScenario {
         load.startFinalReads(topology.ids());
         awaitClients("the final reads");
         load.check(healedNanos).forEach(world::violation);
-        return new Outcome(seed, scenario, world.violations(), world.digest(), world.counts());
+        return new SimulationResult(seed, scenario, world.violations(), world.digest(), world.counts());
     }
 
     private void awaitClients(String phase) {

@@ -5,10 +5,10 @@ import io.murmur.cluster.Storage;
 import io.murmur.cluster.Storage.ScanOutcome;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
-import io.murmur.model.ClearMark;
 import io.murmur.model.ExpiredStub;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Ring;
@@ -89,7 +89,8 @@ final class ConvergenceCheck {
             for (Key key : node.getValue().cells().keySet()) {
                 CacheSettings cache = ring.caches().get(Key.baseCache(key.cache()));
                 int replicas = cache == null ? ring.replicas() : cache.replicas();
-                if (!ClearMark.isKey(key) && !ring.isOwner(node.getKey(), ring.partitionOf(key.slot()), replicas)) {
+                if (!RangeTombstone.isKey(key)
+                        && !ring.isOwner(node.getKey(), ring.partitionOf(key.slot()), replicas)) {
                     return world.formatter().of(node.getKey()) + " holds " + key;
                 }
             }
@@ -127,7 +128,7 @@ final class ConvergenceCheck {
         int[] pendingScans = {replica.storages().size()};
         for (Storage storage : replica.storages()) {
             storage.scan(0, Slots.COUNT - 1, null, Integer.MAX_VALUE, outcome -> {
-                if (outcome instanceof ScanOutcome.Page page) {
+                if (outcome instanceof ScanOutcome.CellPage page) {
                     page.entries().forEach(entry -> cells.put(entry.key(), entry.cell()));
                     if (--pendingScans[0] == 0) {
                         callback.accept(new ReplicaContents(cells, purgeBoundaries(replica.purgeBoundaries())));

@@ -1,7 +1,7 @@
 package io.murmur.simulation;
 
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
@@ -86,12 +86,12 @@ public final class CutsScenario {
      *
      * @param hasConsumers whether to add a {@link SimulatedFeedConsumer}, which must receive every change
      */
-    public static Outcome run(
+    public static SimulationResult run(
             long seed, boolean hasConsumers, ChangeScenario.ClusterFactory factory, Transcript transcript) {
         return new CutsScenario(seed, factory, transcript).run(hasConsumers);
     }
 
-    private Outcome run(boolean hasConsumers) {
+    private SimulationResult run(boolean hasConsumers) {
         int cuts = random.nextInt(2, 7);
         String scenario = members.size() + " nodes, one of which is cut off " + cuts + " times";
         world.log("world", "seed " + seed + ": " + scenario);
@@ -113,7 +113,7 @@ public final class CutsScenario {
         } else {
             world.violation(new Violation("a cluster is founded", "no ring after " + FOUNDING_TIMEOUT));
         }
-        return new Outcome(seed, scenario, world.violations(), world.digest(), world.counts());
+        return new SimulationResult(seed, scenario, world.violations(), world.digest(), world.counts());
     }
 
     private boolean isFounded() {
@@ -153,8 +153,9 @@ public final class CutsScenario {
         long epoch = world.ringEpoch();
         require(
                 node,
-                new ClientRequest.Put(++lastId, epoch, deadline, key, value, ClientRequest.TTL_NONE, Level.QUORUM));
-        require(node, new ClientRequest.Get(++lastId, epoch, deadline, key, Level.QUORUM));
+                new ClientRequest.Put(
+                        ++lastId, epoch, deadline, key, value, ClientRequest.TTL_NONE, Consistency.QUORUM));
+        require(node, new ClientRequest.Get(++lastId, epoch, deadline, key, Consistency.QUORUM));
     }
 
     private void require(NodeId node, ClientRequest request) {

@@ -1,7 +1,7 @@
 package io.murmur.simulation;
 
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.simulation.Operation.Failed;
 import io.murmur.simulation.Operation.Get;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FinalReads implements ClientScript {
 
-    private static final List<Level> LEVELS = List.of(Level.QUORUM, Level.ALL);
+    private static final List<Consistency> LEVELS = List.of(Consistency.QUORUM, Consistency.ALL);
     private static final int MAX_TRIES = 20;
     private static final long PAUSE_NANOS = 100_000_000;
 

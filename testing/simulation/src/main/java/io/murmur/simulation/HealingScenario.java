@@ -1,7 +1,7 @@
 package io.murmur.simulation;
 
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.protocol.ClientRequest;
@@ -57,11 +57,11 @@ public final class HealingScenario {
      * @param hasConsumers whether to add a {@link SimulatedFeedConsumer}, which must receive every change. Its reads
      *     also repair replicas
      */
-    public static Outcome run(long seed, boolean hasConsumers, ProcessFactory factory, Transcript transcript) {
+    public static SimulationResult run(long seed, boolean hasConsumers, ProcessFactory factory, Transcript transcript) {
         return new HealingScenario(seed, factory, transcript).run(hasConsumers);
     }
 
-    private Outcome run(boolean hasConsumers) {
+    private SimulationResult run(boolean hasConsumers) {
         List<NodeId> nodes = topology.ids();
         NodeId downNode = nodes.get(random.nextInt(nodes.size()));
         List<NodeId> others =
@@ -93,7 +93,7 @@ public final class HealingScenario {
         world.heal();
         new ConvergenceCheck(world, topology::ring).await(CONVERGENCE_TIMEOUT);
         consumers.forEach(consumer -> consumer.finishAndCheck().forEach(world::violation));
-        return new Outcome(seed, scenario, world.violations(), world.digest(), world.counts());
+        return new SimulationResult(seed, scenario, world.violations(), world.digest(), world.counts());
     }
 
     private void write(List<NodeId> coordinators, String name) {
@@ -132,7 +132,7 @@ public final class HealingScenario {
             Key key = KEYS.get(random.nextInt(KEYS.size()));
             return SimulatedCall.of(
                     coordinator,
-                    random.nextInt(4) == 0 ? Level.ONE : Level.QUORUM,
+                    random.nextInt(4) == 0 ? Consistency.ONE : Consistency.QUORUM,
                     key,
                     random.nextInt(4) == 0 ? new Delete() : new Put(name + "." + remaining, ClientRequest.TTL_NONE));
         }

@@ -1,7 +1,7 @@
 package io.murmur.simulation;
 
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.simulation.LevelMix.WriteLevel;
@@ -70,7 +70,7 @@ final class HotKeyBursts implements ClientScript {
                 coordinator, strictWriteLevel(), key, new Put(client + "." + ++values, ClientRequest.TTL_NONE));
     }
 
-    private Level strictWriteLevel() {
+    private Consistency strictWriteLevel() {
         WriteLevel level = levels.write(random);
         while (level.countsHints()) {
             level = levels.write(random);

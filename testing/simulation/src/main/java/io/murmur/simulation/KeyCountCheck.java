@@ -78,7 +78,7 @@ final class KeyCountCheck {
         int[] pendingScans = {replica.storages().size()};
         for (Storage storage : replica.storages()) {
             storage.scan(0, Slots.COUNT - 1, null, Integer.MAX_VALUE, outcome -> {
-                if (outcome instanceof ScanOutcome.Page page) {
+                if (outcome instanceof ScanOutcome.CellPage page) {
                     page.entries().stream()
                             .filter(entry -> entry.key().cache().equals(cache))
                             .forEach(entry -> {

@@ -1,6 +1,6 @@
 package io.murmur.simulation;
 
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -12,39 +12,44 @@ import java.util.random.RandomGenerator;
  * @param sloppyFraction the fraction of writes that count hints as acknowledgements (ANY or a sloppy quorum), from 0 to
  *     1
  */
-record LevelMix(List<Level> writes, List<Level> reads, double weakFraction, double sloppyFraction) {
+record LevelMix(List<Consistency> writes, List<Consistency> reads, double weakFraction, double sloppyFraction) {
 
-    private static final List<Level> WEAK = List.of(Level.ONE, Level.LOCAL_ONE);
+    private static final List<Consistency> WEAK = List.of(Consistency.ONE, Consistency.LOCAL_ONE);
 
     /** A consistency level, and whether acknowledgements from fallback nodes count towards it. */
-    record WriteLevel(Level level, boolean sloppy) {
+    record WriteLevel(Consistency level, boolean sloppy) {
         boolean countsHints() {
-            return sloppy || level.equals(Level.ANY);
+            return sloppy || level.equals(Consistency.ANY);
         }
     }
 
-    private record Pair(List<Level> writes, List<Level> reads) {}
+    private record Pair(List<Consistency> writes, List<Consistency> reads) {}
 
     private static final List<Pair> IN_ONE_REGION = List.of(
-            new Pair(List.of(Level.QUORUM), List.of(Level.QUORUM)),
-            new Pair(List.of(Level.QUORUM), List.of(Level.QUORUM, Level.ALL, Level.TWO)),
-            new Pair(List.of(Level.LOCAL_QUORUM), List.of(Level.LOCAL_QUORUM)),
-            new Pair(List.of(new Level.Count(2)), List.of(new Level.Count(2))),
-            new Pair(List.of(Level.ALL), List.of(Level.ONE)),
-            new Pair(List.of(Level.ONE), List.of(Level.ALL)),
-            new Pair(List.of(Level.EACH_QUORUM), List.of(Level.LOCAL_QUORUM)),
-            new Pair(List.of(Level.QUORUM, Level.ALL), List.of(Level.QUORUM, Level.ONE)));
+            new Pair(List.of(Consistency.QUORUM), List.of(Consistency.QUORUM)),
+            new Pair(List.of(Consistency.QUORUM), List.of(Consistency.QUORUM, Consistency.ALL, Consistency.TWO)),
+            new Pair(List.of(Consistency.LOCAL_QUORUM), List.of(Consistency.LOCAL_QUORUM)),
+            new Pair(List.of(new Consistency.Count(2)), List.of(new Consistency.Count(2))),
+            new Pair(List.of(Consistency.ALL), List.of(Consistency.ONE)),
+            new Pair(List.of(Consistency.ONE), List.of(Consistency.ALL)),
+            new Pair(List.of(Consistency.EACH_QUORUM), List.of(Consistency.LOCAL_QUORUM)),
+            new Pair(List.of(Consistency.QUORUM, Consistency.ALL), List.of(Consistency.QUORUM, Consistency.ONE)));
 
     private static final List<Pair> IN_TWO_REGIONS = List.of(
-            new Pair(List.of(Level.QUORUM), List.of(Level.QUORUM)),
-            new Pair(List.of(Level.LOCAL_QUORUM), List.of(Level.LOCAL_QUORUM)),
-            new Pair(List.of(Level.EACH_QUORUM), List.of(Level.LOCAL_QUORUM)),
-            new Pair(List.of(Level.EACH_QUORUM, Level.QUORUM), List.of(Level.LOCAL_QUORUM, Level.QUORUM)),
-            new Pair(List.of(Level.ALL), List.of(Level.LOCAL_ONE)));
+            new Pair(List.of(Consistency.QUORUM), List.of(Consistency.QUORUM)),
+            new Pair(List.of(Consistency.LOCAL_QUORUM), List.of(Consistency.LOCAL_QUORUM)),
+            new Pair(List.of(Consistency.EACH_QUORUM), List.of(Consistency.LOCAL_QUORUM)),
+            new Pair(
+                    List.of(Consistency.EACH_QUORUM, Consistency.QUORUM),
+                    List.of(Consistency.LOCAL_QUORUM, Consistency.QUORUM)),
+            new Pair(List.of(Consistency.ALL), List.of(Consistency.LOCAL_ONE)));
 
     /** The levels for a changing ring: majorities, which intersect for any set of replicas. */
     static final LevelMix MAJORITIES = new LevelMix(
-            List.of(Level.QUORUM, Level.QUORUM, Level.ALL), List.of(Level.QUORUM, Level.LOCAL_QUORUM), 0.1, 0);
+            List.of(Consistency.QUORUM, Consistency.QUORUM, Consistency.ALL),
+            List.of(Consistency.QUORUM, Consistency.LOCAL_QUORUM),
+            0.1,
+            0);
 
     static LevelMix draw(RandomGenerator random, int regions) {
         List<Pair> pairs = regions == 1 ? IN_ONE_REGION : IN_TWO_REGIONS;
@@ -63,19 +68,19 @@ record LevelMix(List<Level> writes, List<Level> reads, double weakFraction, doub
     }
 
     WriteLevel write(RandomGenerator random) {
-        Level level = pick(random, writes);
+        Consistency level = pick(random, writes);
         if (sloppyFraction == 0 || random.nextDouble() >= sloppyFraction) {
             return new WriteLevel(level, false);
         }
-        return random.nextBoolean() ? new WriteLevel(Level.ANY, false) : new WriteLevel(level, true);
+        return random.nextBoolean() ? new WriteLevel(Consistency.ANY, false) : new WriteLevel(level, true);
     }
 
-    Level read(RandomGenerator random) {
+    Consistency read(RandomGenerator random) {
         return pick(random, reads);
     }
 
-    private Level pick(RandomGenerator random, List<Level> main) {
-        List<Level> from = random.nextDouble() < weakFraction ? WEAK : main;
+    private Consistency pick(RandomGenerator random, List<Consistency> main) {
+        List<Consistency> from = random.nextDouble() < weakFraction ? WEAK : main;
         return from.get(random.nextInt(from.size()));
     }
 

@@ -1,7 +1,7 @@
 package io.murmur.simulation;
 
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.simulation.Operation.Failed;
@@ -18,7 +18,7 @@ import java.util.Set;
  */
 final class ListingCheck {
 
-    private static final Set<Level> MAJORITIES = Set.of(Level.QUORUM, Level.ALL);
+    private static final Set<Consistency> MAJORITIES = Set.of(Consistency.QUORUM, Consistency.ALL);
 
     private final History history;
     private final boolean areValuesEvicted;

@@ -1,6 +1,6 @@
 package io.murmur.simulation;
 
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.model.Version;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,7 +61,7 @@ final class LostWriteCheck {
 
     private boolean isFinalReadAtLevelAll(Operation read) {
         return read.result() instanceof Operation.Read
-                && read.level().equals(Level.ALL)
+                && read.level().equals(Consistency.ALL)
                 && read.invokedNanos() >= healedNanos;
     }
 

@@ -1,7 +1,7 @@
 package io.murmur.simulation;
 
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
@@ -21,7 +21,7 @@ public record Operation(
         String client,
         NodeId coordinator,
         Key key,
-        Level level,
+        Consistency level,
         boolean sloppy,
         Action action,
         long invokedNanos,

@@ -1,17 +1,18 @@
 package io.murmur.simulation;
 
-/** Runs a {@link PermitLoad} in a {@link ClusterScenario} (fixed ring) or a {@link ChangeScenario} (changing ring). */
+/** Runs a {@link LockWorkload} in a {@link ClusterScenario} (fixed ring) or a {@link ChangeScenario} (changing ring). */
 public final class PermitScenario {
     private PermitScenario() {}
 
     /** Runs one seed with a fixed ring. */
-    public static Outcome run(long seed, ScenarioSettings settings, ProcessFactory factory, Transcript transcript) {
-        return ClusterScenario.run(seed, settings, factory, PermitLoad::new, transcript);
+    public static SimulationResult run(
+            long seed, ScenarioSettings settings, ProcessFactory factory, Transcript transcript) {
+        return ClusterScenario.run(seed, settings, factory, LockWorkload::new, transcript);
     }
 
     /** Runs one seed with a changing ring. */
-    public static Outcome run(
+    public static SimulationResult run(
             long seed, ScenarioSettings settings, ChangeScenario.ClusterFactory factory, Transcript transcript) {
-        return ChangeScenario.run(seed, settings, factory, PermitLoad::new, transcript);
+        return ChangeScenario.run(seed, settings, factory, LockWorkload::new, transcript);
     }
 }

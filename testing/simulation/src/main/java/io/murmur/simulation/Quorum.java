@@ -1,7 +1,7 @@
 package io.murmur.simulation;
 
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
@@ -42,7 +42,7 @@ record Quorum(Map<String, Integer> owners, int total, Map<String, Integer> perRe
         return new Quorum(owners, Math.max(0, total - hintedAcks), left);
     }
 
-    static Quorum of(Level level, Key key, NodeId coordinator, Ring ring, int replicas) {
+    static Quorum of(Consistency level, Key key, NodeId coordinator, Ring ring, int replicas) {
         Map<String, Integer> owners = new TreeMap<>();
         List<NodeId> ids = ring.owners(ring.partitionOf(key.slot()), replicas);
         for (NodeId id : ids) {
@@ -50,8 +50,8 @@ record Quorum(Map<String, Integer> owners, int total, Map<String, Integer> perRe
         }
         String local = member(ring, coordinator).region();
         return switch (level) {
-            case Level.Count count -> new Quorum(owners, count.replicas(), Map.of());
-            case Level.Named named ->
+            case Consistency.Count count -> new Quorum(owners, count.replicas(), Map.of());
+            case Consistency.Named named ->
                 switch (named) {
                     case ANY -> new Quorum(owners, 0, Map.of());
                     case ONE -> new Quorum(owners, 1, Map.of());
@@ -81,10 +81,10 @@ record Quorum(Map<String, Integer> owners, int total, Map<String, Integer> perRe
      * replicas both before and after a change. Weaker levels and hinted writes guarantee nothing.
      */
     static Quorum onChangingRing(Operation operation) {
-        boolean isMajority = operation.level().equals(Level.QUORUM)
-                || operation.level().equals(Level.SERIAL)
-                || operation.level().equals(Level.LOCAL_QUORUM)
-                || operation.level().equals(Level.ALL);
+        boolean isMajority = operation.level().equals(Consistency.QUORUM)
+                || operation.level().equals(Consistency.SERIAL)
+                || operation.level().equals(Consistency.LOCAL_QUORUM)
+                || operation.level().equals(Consistency.ALL);
         return new Quorum(Map.of("all", 1), isMajority && operation.hintedAcks() == 0 ? 1 : 0, Map.of());
     }
 

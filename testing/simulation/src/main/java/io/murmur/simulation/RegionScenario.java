@@ -1,7 +1,7 @@
 package io.murmur.simulation;
 
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.ClientRequest;
 import java.time.Duration;
@@ -11,14 +11,14 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * Runs an {@link AtomicLoad} in one of two regions, whose history must be linearizable. In addition to the usual faults,
+ * Runs an {@link AtomicWorkload} in one of two regions, whose history must be linearizable. In addition to the usual faults,
  * the regions are cut off from each other repeatedly, and a client reads the same keys in the other region.
  */
 public final class RegionScenario {
 
-    private static final Load.Factory LOAD = new Load.Factory() {
+    private static final Workload.Factory LOAD = new Workload.Factory() {
         @Override
-        public Load create(Load.Context context) {
+        public Workload create(Workload.Context context) {
             return new RegionLoad(context);
         }
 
@@ -31,21 +31,22 @@ public final class RegionScenario {
     private RegionScenario() {}
 
     /** Runs one seed with a fixed ring. */
-    public static Outcome run(long seed, ScenarioSettings settings, ProcessFactory factory, Transcript transcript) {
+    public static SimulationResult run(
+            long seed, ScenarioSettings settings, ProcessFactory factory, Transcript transcript) {
         return ClusterScenario.run(seed, settings, factory, LOAD, transcript);
     }
 
     /** Runs one seed with a changing ring. */
-    public static Outcome run(
+    public static SimulationResult run(
             long seed, ScenarioSettings settings, ChangeScenario.ClusterFactory factory, Transcript transcript) {
         return ChangeScenario.run(seed, settings, factory, LOAD, transcript);
     }
 
-    private static final class RegionLoad implements Load {
+    private static final class RegionLoad implements Workload {
 
         private final World world;
         private final RandomGenerator random;
-        private final AtomicLoad home;
+        private final AtomicWorkload home;
         private final ClientEnvironment reader;
         private long lastId;
 
@@ -53,7 +54,7 @@ public final class RegionScenario {
             world = context.world();
             random = world.newRandom();
             reader = world.addClient(Topology.idOf("~", 1), "remote-reader", (from, reply) -> {});
-            home = new AtomicLoad(new Context(
+            home = new AtomicWorkload(new Context(
                     context.seed(),
                     world,
                     context.random(),
@@ -86,7 +87,7 @@ public final class RegionScenario {
                     reader.network()
                             .send(
                                     remote.get(random.nextInt(remote.size())),
-                                    new ClientRequest.Get(++lastId, 0, deadlineNanos, key, Level.LOCAL_QUORUM));
+                                    new ClientRequest.Get(++lastId, 0, deadlineNanos, key, Consistency.LOCAL_QUORUM));
                     readRemotely();
                 }
             });

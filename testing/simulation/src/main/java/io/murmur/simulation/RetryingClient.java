@@ -6,10 +6,10 @@ import io.murmur.model.NodeId;
 import io.murmur.protocol.AtomicOperation.PermitOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
-import io.murmur.protocol.Origin;
-import io.murmur.protocol.permit.LeaseClaim.Reply;
-import io.murmur.protocol.permit.PermitResult;
+import io.murmur.protocol.lock.LeaseClaim.Reply;
+import io.murmur.protocol.lock.PermitResult;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,7 +23,7 @@ final class RetryingClient {
 
     /** Creates the request for each attempt. */
     interface RequestFactory {
-        ClientRequest create(long id, long deadlineNanos, Origin origin);
+        ClientRequest create(long id, long deadlineNanos, IdempotencyKey origin);
     }
 
     /** Receives the result of the last attempt, or null if that got no reply. */
@@ -78,7 +78,7 @@ final class RetryingClient {
     void send(Key key, PermitOperation operation, Consumer<Reply> callback) {
         call(
                 (id, deadline, origin) ->
-                        new ClientRequest.Change(id, world.ringEpoch(), deadline, key, operation, false, origin),
+                        new ClientRequest.AtomicUpdate(id, world.ringEpoch(), deadline, key, operation, false, origin),
                 (result, wasRetried) -> callback.accept(
                         result instanceof ClientReply.Changed changed
                                 ? new Reply.Decided(PermitResult.of(changed), wasRetried)
@@ -90,10 +90,10 @@ final class RetryingClient {
 
     /** Sends a request, and retries it once if the reply is slow. */
     void call(RequestFactory requests, Callback callback) {
-        attempt(requests, new Origin(versions.stamp(), world.nowNanos(), false), callback);
+        attempt(requests, new IdempotencyKey(versions.stamp(), world.nowNanos(), false), callback);
     }
 
-    private void attempt(RequestFactory requests, Origin origin, Callback callback) {
+    private void attempt(RequestFactory requests, IdempotencyKey origin, Callback callback) {
         long id = ++lastId;
         long deadlineNanos = origin.sinceNanos() + ClusterScenario.CLIENT_TIMEOUT.toNanos();
         Runnable cancelTimeout =
@@ -102,7 +102,7 @@ final class RetryingClient {
                     if (deadlineNanos <= world.nowNanos()) {
                         callback.onDone(null, origin.isRetry());
                     } else {
-                        attempt(requests, new Origin(origin.version(), origin.sinceNanos(), true), callback);
+                        attempt(requests, new IdempotencyKey(origin.version(), origin.sinceNanos(), true), callback);
                     }
                 });
         pending.put(id, result -> {

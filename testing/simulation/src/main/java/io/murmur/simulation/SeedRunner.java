@@ -29,7 +29,7 @@ public final class SeedRunner {
     /** A simulation that is determined by its seed. */
     @FunctionalInterface
     public interface Scenario {
-        Outcome run(long seed, Transcript transcript);
+        SimulationResult run(long seed, Transcript transcript);
     }
 
     /**
@@ -88,10 +88,10 @@ public final class SeedRunner {
     }
 
     /** The outcomes of both runs of a seed. They are the same object if the seed ran only once. */
-    private record Pair(Outcome outcome, Outcome rerun) {}
+    private record Pair(SimulationResult outcome, SimulationResult rerun) {}
 
     private Pair run(long seed) {
-        Outcome outcome = scenario.run(seed, Transcript.NONE);
+        SimulationResult outcome = scenario.run(seed, Transcript.NONE);
         return new Pair(outcome, seed % RERUN_INTERVAL == 0 ? scenario.run(seed, Transcript.NONE) : outcome);
     }
 
@@ -115,7 +115,7 @@ public final class SeedRunner {
         return failed;
     }
 
-    private boolean passed(Outcome outcome, Outcome rerun) {
+    private boolean passed(SimulationResult outcome, SimulationResult rerun) {
         boolean deterministic = outcome.digest() == rerun.digest();
         if (outcome.violations().isEmpty() && deterministic) {
             return true;
@@ -131,7 +131,7 @@ public final class SeedRunner {
 
     /** Runs one seed and prints its transcript. Returns 1 if it failed, and 0 otherwise. */
     public int replay(long seed) {
-        Outcome outcome = scenario.run(seed, Transcript.to(out::println));
+        SimulationResult outcome = scenario.run(seed, Transcript.to(out::println));
         outcome.counts().forEach((name, count) -> out.printf("%,12d %s%n", count, name));
         outcome.violations().forEach(out::println);
         return outcome.violations().isEmpty() ? 0 : 1;

@@ -1,10 +1,10 @@
 package io.murmur.simulation;
 
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.ClientRequest;
-import io.murmur.protocol.Origin;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.simulation.Operation.Action;
 import io.murmur.simulation.Operation.Delete;
 import io.murmur.simulation.Operation.Get;
@@ -20,7 +20,7 @@ import java.util.List;
  * @param batched whether to send GetAll, PutAll or, for deletes, Clear. The targets of a clear are all keys that
  *     clients use in that cache
  */
-record SimulatedCall(NodeId coordinator, Level level, boolean sloppy, boolean batched, List<Target> targets) {
+record SimulatedCall(NodeId coordinator, Consistency level, boolean sloppy, boolean batched, List<Target> targets) {
 
     /** Single-key requests are traced, to exercise tracing under every fault. */
     private static final boolean TRACED = true;
@@ -28,11 +28,11 @@ record SimulatedCall(NodeId coordinator, Level level, boolean sloppy, boolean ba
     /** A key and the action to perform on it. */
     record Target(Key key, Action action) {}
 
-    static SimulatedCall of(NodeId coordinator, Level level, Key key, Action action) {
+    static SimulatedCall of(NodeId coordinator, Consistency level, Key key, Action action) {
         return of(coordinator, level, false, key, action);
     }
 
-    static SimulatedCall of(NodeId coordinator, Level level, boolean sloppy, Key key, Action action) {
+    static SimulatedCall of(NodeId coordinator, Consistency level, boolean sloppy, Key key, Action action) {
         return new SimulatedCall(coordinator, level, sloppy, false, List.of(new Target(key, action)));
     }
 
@@ -40,7 +40,7 @@ record SimulatedCall(NodeId coordinator, Level level, boolean sloppy, boolean ba
     static SimulatedCall clear(NodeId coordinator, List<Key> keys) {
         return new SimulatedCall(
                 coordinator,
-                Level.QUORUM,
+                Consistency.QUORUM,
                 false,
                 true,
                 keys.stream().map(key -> new Target(key, new Delete())).toList());
@@ -55,7 +55,7 @@ record SimulatedCall(NodeId coordinator, Level level, boolean sloppy, boolean ba
      *
      * @param origin identifies the operation, and is the same for every retry
      */
-    ClientRequest request(long id, long epoch, long deadlineNanos, Origin origin) {
+    ClientRequest request(long id, long epoch, long deadlineNanos, IdempotencyKey origin) {
         Target first = targets.get(0);
         Key key = first.key();
         return switch (first.action()) {
@@ -89,11 +89,11 @@ record SimulatedCall(NodeId coordinator, Level level, boolean sloppy, boolean ba
         return targets.stream().map(Target::key).toList();
     }
 
-    private List<ClientRequest.Entry> entries() {
-        List<ClientRequest.Entry> entries = new ArrayList<>();
+    private List<ClientRequest.PutEntry> entries() {
+        List<ClientRequest.PutEntry> entries = new ArrayList<>();
         for (Target target : targets) {
             if (target.action() instanceof Put put) {
-                entries.add(new ClientRequest.Entry(target.key(), bytes(put)));
+                entries.add(new ClientRequest.PutEntry(target.key(), bytes(put)));
             }
         }
         return entries;

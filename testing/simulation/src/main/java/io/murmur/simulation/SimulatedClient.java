@@ -8,8 +8,8 @@ import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.Failure.Effect;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
-import io.murmur.protocol.Origin;
 import io.murmur.simulation.Operation.Failed;
 import io.murmur.simulation.Operation.Get;
 import io.murmur.simulation.Operation.Read;
@@ -122,7 +122,7 @@ final class SimulatedClient {
         lastId++;
         long deadlineNanos =
                 environment.clock().monotonicNanos() + timeout.toNanos() - (world.nowNanos() - invokedNanos);
-        Origin origin = new Origin(Objects.requireNonNull(version), invokedNanos, wasRetried);
+        IdempotencyKey origin = new IdempotencyKey(Objects.requireNonNull(version), invokedNanos, wasRetried);
         environment.network().send(coordinator, call.request(lastId, world.ringEpoch(), deadlineNanos, origin));
         if (isRetrying && lastId - firstId + 1 < MAX_ATTEMPTS) {
             Duration wait = Duration.ofMillis(random.nextLong(MIN_WAIT_MILLIS, MAX_WAIT_MILLIS));

@@ -1,8 +1,8 @@
 package io.murmur.simulation;
 
 import io.murmur.cluster.Timers.Timer;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.protocol.ChangePosition;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * A simulated change-feed consumer of one cache, which fails over to another node when a request fails. It must never
  * receive an older version of a key after a newer one, and its final view must match the cluster's data.
  *
- * <p>In a {@link PlainLoad}, each value delivered in the feed is also recorded and checked as a QUORUM read.
+ * <p>In a {@link PlainWorkload}, each value delivered in the feed is also recorded and checked as a QUORUM read.
  */
 final class SimulatedFeedConsumer {
 
@@ -84,7 +84,7 @@ final class SimulatedFeedConsumer {
     }
 
     /** Starts one consumer per cache if the scenario enables the change feed. */
-    static List<SimulatedFeedConsumer> startAll(Load.Context context, List<Key> keys, Consumer<Operation> reads) {
+    static List<SimulatedFeedConsumer> startAll(Workload.Context context, List<Key> keys, Consumer<Operation> reads) {
         return context.settings().hasConsumers()
                 ? startAll(
                         context.world(),
@@ -140,7 +140,7 @@ final class SimulatedFeedConsumer {
                                         MAX_KEYS_PER_PAGE,
                                         ClientRequest.GetChanges.ALL_SHARES)
                                 : new ClientRequest.GetAll(
-                                        lastId, world.ringEpoch(), deadlineNanos, unread, Level.QUORUM, false));
+                                        lastId, world.ringEpoch(), deadlineNanos, unread, Consistency.QUORUM, false));
         timeoutTimer = environment.timers().after(TIMEOUT, this::failOver);
     }
 
@@ -166,7 +166,7 @@ final class SimulatedFeedConsumer {
     }
 
     private void handle(NodeId from, ClientReply.Result result) {
-        ChangePosition.Step step = position.advance(result);
+        ChangePosition.PollResult step = position.advance(result);
         if (step.isRestart()) {
             world.count("consumers restarted from a snapshot");
             received.clear();
@@ -188,7 +188,7 @@ final class SimulatedFeedConsumer {
                         "consumer",
                         from,
                         key,
-                        Level.QUORUM,
+                        Consistency.QUORUM,
                         false,
                         new Operation.Get(),
                         requestNanos,

@@ -1,8 +1,8 @@
 package io.murmur.simulation;
 
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -38,20 +38,20 @@ public final class SimulatedNearCache {
     private final Supplier<NodeId> feedNodes;
     private final Supplier<NodeId> coordinators;
     private final LocalCopies copies;
-    private final Map<Key, Entry> entries = new HashMap<>();
-    private final Map<Entry, Operation> lastHits = new LinkedHashMap<>();
+    private final Map<Key, CachedCopy> entries = new HashMap<>();
+    private final Map<CachedCopy, Operation> lastHits = new LinkedHashMap<>();
     private final Map<Long, Consumer<ClientReply.Result>> callbacks = new HashMap<>();
     private long lastId;
     private int reads;
 
-    private final class Entry extends LocalCopies.Copy {
+    private final class CachedCopy extends LocalCopies.Copy {
         private final NodeId coordinator = coordinators.get();
         private final long readNanos = world.nowNanos();
 
         /** Null while the read is in flight. */
         private Operation.@Nullable Read result;
 
-        Entry(LocalCopies copies, Key key, long nowNanos) {
+        CachedCopy(LocalCopies copies, Key key, long nowNanos) {
             copies.super(key, nowNanos);
         }
     }
@@ -91,7 +91,7 @@ public final class SimulatedNearCache {
 
     /** Returns the local result for a key. On a miss, starts a read and returns null. */
     public Operation.@Nullable Read get(Key key) {
-        Entry entry = entries.get(key);
+        CachedCopy entry = entries.get(key);
         if (entry != null) {
             Operation.Read result = entry.result;
             if (result == null) {
@@ -109,13 +109,13 @@ public final class SimulatedNearCache {
         return null;
     }
 
-    private void recordHit(Key key, Entry entry, Operation.Read result, long sinceNanos) {
+    private void recordHit(Key key, CachedCopy entry, Operation.Read result, long sinceNanos) {
         if (sinceNanos > entry.readNanos) {
             Operation hit = new Operation(
                     "near cache",
                     entry.coordinator,
                     key,
-                    Level.LOCAL_QUORUM,
+                    Consistency.LOCAL_QUORUM,
                     false,
                     new Operation.Get(),
                     sinceNanos,
@@ -128,10 +128,11 @@ public final class SimulatedNearCache {
     }
 
     private void read(Key key) {
-        Entry entry = new Entry(copies, key, world.nowNanos());
+        CachedCopy entry = new CachedCopy(copies, key, world.nowNanos());
         entries.put(key, entry);
         reads++;
-        ClientRequest get = new ClientRequest.Get(++lastId, world.ringEpoch(), deadline(), key, Level.LOCAL_QUORUM);
+        ClientRequest get =
+                new ClientRequest.Get(++lastId, world.ringEpoch(), deadline(), key, Consistency.LOCAL_QUORUM);
         send(entry.coordinator, get, result -> {
             if (result instanceof ClientReply.Value value) {
                 Cell.Live cell = value.cell();

@@ -7,8 +7,8 @@ import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
-import io.murmur.protocol.Origin;
 import io.murmur.simulation.register.RegisterAction;
 import io.murmur.simulation.register.RegisterOperation;
 import java.time.Duration;
@@ -39,7 +39,7 @@ public interface SimulatedProcess {
             Key key,
             RegisterAction action,
             Duration timeout,
-            @Nullable Origin origin,
+            @Nullable IdempotencyKey origin,
             Consumer<RegisterOperation.Result> callback) {
         throw new UnsupportedOperationException("atomic operations");
     }
@@ -49,7 +49,7 @@ public interface SimulatedProcess {
      *
      * @param callback called once on the event loop, unless the process exits first
      */
-    default <R> void changeAll(
+    default <R> void transact(
             List<Key> keys, Duration timeout, TransactionFunction<R> function, Consumer<CasOutcome<R>> callback) {
         throw new UnsupportedOperationException("transactions");
     }

@@ -280,7 +280,7 @@ public final class SimulatedStorage implements Storage {
 
     @Override
     public void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
-        List<Entry> page = new ArrayList<>();
+        List<KeyedCell> page = new ArrayList<>();
         for (var entry : (after == null ? cells : cells.tailMap(after, false)).entrySet()) {
             int slot = entry.getKey().slot();
             if (slot > lastSlot) {
@@ -288,12 +288,12 @@ public final class SimulatedStorage implements Storage {
             }
             if (slot >= firstSlot) {
                 if (page.size() == limit) {
-                    callback.accept(new ScanOutcome.Page(page, true));
+                    callback.accept(new ScanOutcome.CellPage(page, true));
                     return;
                 }
-                page.add(new Entry(entry.getKey(), entry.getValue()));
+                page.add(new KeyedCell(entry.getKey(), entry.getValue()));
             }
         }
-        callback.accept(new ScanOutcome.Page(page, false));
+        callback.accept(new ScanOutcome.CellPage(page, false));
     }
 }

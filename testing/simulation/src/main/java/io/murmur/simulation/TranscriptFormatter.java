@@ -12,9 +12,9 @@ import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.VersionMessage;
 import io.murmur.cluster.message.WritesStored;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.protocol.AtomicOperation;
@@ -99,7 +99,7 @@ final class TranscriptFormatter {
                 "DeleteAll "
                         + all.keys().stream().map(TranscriptFormatter::text).collect(Collectors.joining(", "))
                         + at(all.level(), all.sloppy());
-            case ClientRequest.Change change -> "Change " + text(change.key()) + " " + of(change.operation());
+            case ClientRequest.AtomicUpdate change -> "Change " + text(change.key()) + " " + of(change.operation());
             case ClientRequest.AcquireTag acquire -> "AcquireTag " + acquire.tag();
             case ClientRequest.Clear clear -> "Clear " + clear.cache();
             case ClientRequest.ManageCache ignored -> "ManageCache";
@@ -203,7 +203,7 @@ final class TranscriptFormatter {
     private String of(SyncRequest request) {
         String partition = " of partition " + request.partition();
         return switch (request) {
-            case SyncRequest.Page page ->
+            case SyncRequest.NextEntries page ->
                 "Page" + partition + (page.after() == null ? "" : " after " + text(page.after()));
             case SyncRequest.SlotDigests ignored -> "SlotDigests" + partition;
             case SyncRequest.SlotVersions versions -> "SlotVersions of slot " + versions.slot();
@@ -332,11 +332,11 @@ final class TranscriptFormatter {
         return quoted(new String(value, StandardCharsets.UTF_8));
     }
 
-    private static String at(@Nullable Level level) {
+    private static String at(@Nullable Consistency level) {
         return level == null ? "" : " at " + level;
     }
 
-    private static String at(@Nullable Level level, boolean sloppy) {
+    private static String at(@Nullable Consistency level, boolean sloppy) {
         return at(level) + (sloppy ? ", sloppy" : "");
     }
 

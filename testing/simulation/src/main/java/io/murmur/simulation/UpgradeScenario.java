@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs a {@link ChangeScenario} during a rolling upgrade. Mixed builds found the cluster. An operator upgrades the nodes,
  * rolls them back, upgrades them again and finalizes, while also rolling nodes back at the worst moment. Odd seeds use
- * {@link PlainLoad}, and even seeds {@link AtomicLoad}.
+ * {@link PlainWorkload}, and even seeds {@link AtomicWorkload}.
  */
 public final class UpgradeScenario {
 
@@ -24,17 +24,17 @@ public final class UpgradeScenario {
     private UpgradeScenario() {}
 
     /** Runs the scenario for one random seed. */
-    public static Outcome run(
+    public static SimulationResult run(
             long seed, ScenarioSettings settings, InstalledBuilds.Factory factory, Transcript transcript) {
-        return run(seed, settings, factory, seed % 2 == 0 ? AtomicLoad::new : PlainLoad::new, transcript);
+        return run(seed, settings, factory, seed % 2 == 0 ? AtomicWorkload::new : PlainWorkload::new, transcript);
     }
 
     /** Runs the scenario for one random seed, with the given workload. */
-    public static Outcome run(
+    public static SimulationResult run(
             long seed,
             ScenarioSettings settings,
             InstalledBuilds.Factory factory,
-            Load.Factory loadFactory,
+            Workload.Factory loadFactory,
             Transcript transcript) {
         UpgradeScenario scenario = new UpgradeScenario();
         return ChangeScenario.run(
@@ -56,10 +56,10 @@ public final class UpgradeScenario {
     }
 
     /** Adds the upgrade to a workload. */
-    private static final class Operator implements Load {
+    private static final class Operator implements Workload {
         private final World world;
         private final InstalledBuilds builds;
-        private final Load load;
+        private final Workload load;
         private final RandomGenerator random;
         private final int maxPauseMillis;
         private Phase phase = Phase.UP;
@@ -67,7 +67,7 @@ public final class UpgradeScenario {
         private boolean isAwaited = true;
         private boolean isComplete;
 
-        Operator(World world, InstalledBuilds builds, Load load) {
+        Operator(World world, InstalledBuilds builds, Workload load) {
             this.world = world;
             this.builds = builds;
             this.load = load;

@@ -9,8 +9,8 @@
  *       {@link SimulatedDisk} replace the operating system. {@link SimulatedStorage} serves tests that do not need the
  *       real store.
  *   <li>{@link ClusterScenario} (fixed ring) and {@link ChangeScenario} (changing ring) generate a cluster, a workload
- *       and a {@link FaultSchedule} from a seed, and return an {@link Outcome}.
- *   <li>{@link PlainLoad} and {@link AtomicLoad} are the workloads. They run instances of {@link SimulatedClient} and
+ *       and a {@link FaultSchedule} from a seed, and return an {@link SimulationResult}.
+ *   <li>{@link PlainWorkload} and {@link AtomicWorkload} are the workloads. They run instances of {@link SimulatedClient} and
  *       {@link AtomicClient}.
  *   <li>{@link OrderCheck}, {@link ValueCheck} and {@link LostWriteCheck} check the recorded {@link History}, and
  *       report each {@link Violation}.

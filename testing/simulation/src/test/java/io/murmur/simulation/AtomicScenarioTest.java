@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
-import io.murmur.protocol.Origin;
 import io.murmur.simulation.register.RegisterAction;
 import io.murmur.simulation.register.RegisterEffect;
 import io.murmur.simulation.register.RegisterOperation;
@@ -54,14 +54,14 @@ class AtomicScenarioTest {
         return () -> ++calls[0] % times == 0;
     }
 
-    private static List<Outcome> failed(BooleanSupplier isLost, BooleanSupplier isDoneTwice) {
+    private static List<SimulationResult> failed(BooleanSupplier isLost, BooleanSupplier isDoneTwice) {
         return LongStream.rangeClosed(1, SEEDS)
                 .mapToObj(seed -> run(seed, isLost, isDoneTwice))
                 .filter(outcome -> !outcome.violations().isEmpty())
                 .toList();
     }
 
-    private static Outcome run(long seed, BooleanSupplier isLost, BooleanSupplier isDoneTwice) {
+    private static SimulationResult run(long seed, BooleanSupplier isLost, BooleanSupplier isDoneTwice) {
         Map<Key, StoredValue> shared = new HashMap<>();
         Map<Version, RegisterEffect> done = new HashMap<>();
         ProcessFactory factory = environment -> new SharedMapProcess(environment, shared, done, isLost, isDoneTwice);
@@ -89,7 +89,7 @@ class AtomicScenarioTest {
                 Key key,
                 RegisterAction action,
                 Duration timeout,
-                @Nullable Origin origin,
+                @Nullable IdempotencyKey origin,
                 Consumer<RegisterOperation.Result> callback) {
             environment.timers().after(Duration.ofMillis(environment.random().nextInt(5)), () -> {
                 RegisterEffect effect = origin != null && done.containsKey(origin.version())

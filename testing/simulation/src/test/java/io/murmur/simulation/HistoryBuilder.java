@@ -1,7 +1,7 @@
 package io.murmur.simulation;
 
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
@@ -54,7 +54,7 @@ final class HistoryBuilder {
         return new Version(timestamp, node(0, 0));
     }
 
-    Quorum quorum(Level level, int region) {
+    Quorum quorum(Consistency level, int region) {
         return Quorum.of(level, KEY, node(region, 0), ring, 3);
     }
 
@@ -83,7 +83,7 @@ final class HistoryBuilder {
     final class Step {
         private final long invokedMillis;
         private final long completedMillis;
-        private Level level = Level.QUORUM;
+        private Consistency level = Consistency.QUORUM;
         private int hintedAcks;
         private NodeId coordinator = node(0, 0);
 
@@ -92,7 +92,7 @@ final class HistoryBuilder {
             this.completedMillis = completedMillis;
         }
 
-        Step at(Level other) {
+        Step at(Consistency other) {
             level = other;
             return this;
         }

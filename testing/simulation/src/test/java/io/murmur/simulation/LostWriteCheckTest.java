@@ -2,7 +2,7 @@ package io.murmur.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.protocol.Failure.Effect;
 import org.junit.jupiter.api.Test;
 
@@ -14,8 +14,8 @@ class LostWriteCheckTest {
 
     @Test
     void detectsLostHintedWrite() {
-        history.during(0, 1).at(Level.ANY).withHintedAcks(1).put("x", 10);
-        history.during(20, 21).at(Level.ALL).readsNoCell();
+        history.during(0, 1).at(Consistency.ANY).withHintedAcks(1).put("x", 10);
+        history.during(20, 21).at(Consistency.ALL).readsNoCell();
 
         assertThat(history.lostWriteViolations(20)).containsExactly(LOST);
     }
@@ -24,19 +24,19 @@ class LostWriteCheckTest {
     void rejectsOlderFinalValueAndAcceptsNewer() {
         history.during(0, 1).withHintedAcks(2).put("x", 10);
         history.during(2, 3).withHintedAcks(2).put("y", 20);
-        history.during(20, 21).at(Level.ALL).reads("x", 10);
+        history.during(20, 21).at(Consistency.ALL).reads("x", 10);
         assertThat(history.lostWriteViolations(20)).containsExactly(LOST);
 
         HistoryBuilder later = HistoryBuilder.inOneRegion();
         later.during(0, 1).withHintedAcks(2).put("x", 10);
-        later.during(20, 21).at(Level.ALL).reads("z", 30);
+        later.during(20, 21).at(Consistency.ALL).reads("z", 30);
         assertThat(later.lostWriteViolations(20)).isEmpty();
     }
 
     @Test
     void ignoresReadsBeforeRecoveryOrBelowLevelAll() {
         history.during(0, 1).withHintedAcks(2).put("x", 10);
-        history.during(2, 3).at(Level.ALL).readsNoCell();
+        history.during(2, 3).at(Consistency.ALL).readsNoCell();
         history.during(20, 21).readsNoCell();
 
         assertThat(history.lostWriteViolations(20)).isEmpty();
@@ -45,7 +45,7 @@ class LostWriteCheckTest {
     @Test
     void allowsLossOfUnacknowledgedWrite() {
         history.during(0, 1).putFails("x", Effect.UNKNOWN);
-        history.during(20, 21).at(Level.ALL).readsNoCell();
+        history.during(20, 21).at(Consistency.ALL).readsNoCell();
 
         assertThat(history.lostWriteViolations(20)).isEmpty();
     }

@@ -2,7 +2,7 @@ package io.murmur.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.protocol.Failure.Effect;
 import org.junit.jupiter.api.Test;
 
@@ -165,8 +165,8 @@ class OrderCheckTest {
     @Test
     void allowsNonMonotonicReadsAtLevelOne() {
         history.during(0, 9).put("y", 20);
-        history.during(1, 2).at(Level.ONE).reads("y", 20);
-        history.during(3, 4).at(Level.ONE).reads("x", 10);
+        history.during(1, 2).at(Consistency.ONE).reads("y", 20);
+        history.during(3, 4).at(Consistency.ONE).reads("x", 10);
 
         assertThat(history.orderViolations()).isEmpty();
     }
@@ -190,18 +190,18 @@ class OrderCheckTest {
 
     @Test
     void writeAtLevelOneMayLoseToEarlierWrite() {
-        history.during(0, 1).at(Level.ONE).put("x", 50);
-        history.during(2, 3).at(Level.ONE).put("y", 40);
-        history.during(4, 5).at(Level.ALL).reads("x", 50);
+        history.during(0, 1).at(Consistency.ONE).put("x", 50);
+        history.during(2, 3).at(Consistency.ONE).put("y", 40);
+        history.during(4, 5).at(Consistency.ALL).reads("x", 50);
 
         assertThat(history.orderViolations()).isEmpty();
     }
 
     @Test
     void readAtLevelAllMustSeeWriteAtLevelOne() {
-        history.during(0, 1).at(Level.ONE).put("x", 10);
+        history.during(0, 1).at(Consistency.ONE).put("x", 10);
         history.during(2, 3).readsNoCell();
-        history.during(4, 5).at(Level.ALL).readsNoCell();
+        history.during(4, 5).at(Consistency.ALL).readsNoCell();
 
         assertThat(history.orderViolations()).containsExactly(UNREAD);
     }
@@ -213,15 +213,15 @@ class OrderCheckTest {
         history.during(2, 3).readsNoCell();
         assertThat(history.orderViolations()).isEmpty();
 
-        history.during(4, 5).at(Level.ALL).readsNoCell();
+        history.during(4, 5).at(Consistency.ALL).readsNoCell();
         assertThat(history.orderViolations()).containsExactly(UNREAD);
     }
 
     @Test
     void readsMayMissWriteStoredOnlyAsHints() {
-        history.during(0, 1).at(Level.ANY).withHintedAcks(1).put("x", 10);
+        history.during(0, 1).at(Consistency.ANY).withHintedAcks(1).put("x", 10);
         history.during(2, 3).withHintedAcks(2).put("y", 20);
-        history.during(4, 5).at(Level.ALL).readsNoCell();
+        history.during(4, 5).at(Consistency.ALL).readsNoCell();
 
         assertThat(history.orderViolations()).isEmpty();
     }
@@ -239,8 +239,8 @@ class OrderCheckTest {
     @Test
     void excludesHintedAcksFromLocalQuorum() {
         HistoryBuilder twoRegions = HistoryBuilder.inTwoRegions();
-        twoRegions.during(0, 1).at(Level.LOCAL_QUORUM).withHintedAcks(1).put("x", 10);
-        twoRegions.during(2, 3).at(Level.LOCAL_QUORUM).readsNoCell();
+        twoRegions.during(0, 1).at(Consistency.LOCAL_QUORUM).withHintedAcks(1).put("x", 10);
+        twoRegions.during(2, 3).at(Consistency.LOCAL_QUORUM).readsNoCell();
 
         assertThat(twoRegions.orderViolations()).isEmpty();
     }
@@ -259,19 +259,19 @@ class OrderCheckTest {
         HistoryBuilder twoRegions = HistoryBuilder.inTwoRegions();
         twoRegions
                 .during(0, 1)
-                .at(Level.LOCAL_QUORUM)
+                .at(Consistency.LOCAL_QUORUM)
                 .via(HistoryBuilder.node(0, 0))
                 .put("x", 10);
         twoRegions
                 .during(2, 3)
-                .at(Level.LOCAL_QUORUM)
+                .at(Consistency.LOCAL_QUORUM)
                 .via(HistoryBuilder.node(1, 0))
                 .readsNoCell();
         assertThat(twoRegions.orderViolations()).isEmpty();
 
         twoRegions
                 .during(4, 5)
-                .at(Level.LOCAL_QUORUM)
+                .at(Consistency.LOCAL_QUORUM)
                 .via(HistoryBuilder.node(0, 1))
                 .readsNoCell();
         assertThat(twoRegions.orderViolations()).containsExactly(UNREAD);
@@ -281,21 +281,21 @@ class OrderCheckTest {
     void computesQuorumIntersection() {
         HistoryBuilder two = HistoryBuilder.inTwoRegions();
 
-        assertThat(two.quorum(Level.QUORUM, 0).intersects(two.quorum(Level.QUORUM, 1)))
+        assertThat(two.quorum(Consistency.QUORUM, 0).intersects(two.quorum(Consistency.QUORUM, 1)))
                 .isTrue();
-        assertThat(two.quorum(Level.EACH_QUORUM, 0).intersects(two.quorum(Level.LOCAL_QUORUM, 1)))
+        assertThat(two.quorum(Consistency.EACH_QUORUM, 0).intersects(two.quorum(Consistency.LOCAL_QUORUM, 1)))
                 .isTrue();
-        assertThat(two.quorum(Level.EACH_QUORUM, 0).intersects(two.quorum(Level.QUORUM, 1)))
+        assertThat(two.quorum(Consistency.EACH_QUORUM, 0).intersects(two.quorum(Consistency.QUORUM, 1)))
                 .isTrue();
-        assertThat(two.quorum(Level.LOCAL_QUORUM, 0).intersects(two.quorum(Level.QUORUM, 0)))
+        assertThat(two.quorum(Consistency.LOCAL_QUORUM, 0).intersects(two.quorum(Consistency.QUORUM, 0)))
                 .isFalse();
-        assertThat(two.quorum(Level.ALL, 0).intersects(two.quorum(Level.LOCAL_ONE, 1)))
+        assertThat(two.quorum(Consistency.ALL, 0).intersects(two.quorum(Consistency.LOCAL_ONE, 1)))
                 .isTrue();
-        assertThat(two.quorum(Level.ALL, 0).intersects(two.quorum(Level.ANY, 1)))
+        assertThat(two.quorum(Consistency.ALL, 0).intersects(two.quorum(Consistency.ANY, 1)))
                 .isFalse();
-        assertThat(two.quorum(new Level.Count(3), 0).intersects(two.quorum(new Level.Count(3), 0)))
+        assertThat(two.quorum(new Consistency.Count(3), 0).intersects(two.quorum(new Consistency.Count(3), 0)))
                 .isFalse();
-        assertThat(two.quorum(new Level.Count(3), 0).intersects(two.quorum(new Level.Count(4), 0)))
+        assertThat(two.quorum(new Consistency.Count(3), 0).intersects(two.quorum(new Consistency.Count(4), 0)))
                 .isTrue();
     }
 }

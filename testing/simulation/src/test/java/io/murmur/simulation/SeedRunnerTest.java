@@ -87,7 +87,7 @@ class SeedRunnerTest {
     }
 
     private void assertAllFaultsAreExercised(int seeds) {
-        List<Outcome> outcomes = new ArrayList<>();
+        List<SimulationResult> outcomes = new ArrayList<>();
         for (int seed = 1; seed <= seeds; seed++) {
             outcomes.add(ClusterScenario.run(seed, ToyRegister.factory(Bug.NONE), Transcript.NONE));
         }

@@ -140,10 +140,10 @@ class SimulatedStorageTest {
         List<Key> found = new ArrayList<>();
         boolean more = true;
         while (more) {
-            List<Storage.ScanOutcome.Page> pages = new ArrayList<>();
+            List<Storage.ScanOutcome.CellPage> pages = new ArrayList<>();
             Key after = found.isEmpty() ? null : found.get(found.size() - 1);
             storage().scan(first, last, after, 4, outcome -> {
-                if (outcome instanceof Storage.ScanOutcome.Page page) {
+                if (outcome instanceof Storage.ScanOutcome.CellPage page) {
                     pages.add(page);
                 }
             });

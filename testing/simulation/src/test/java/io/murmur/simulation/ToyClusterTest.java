@@ -48,7 +48,7 @@ class ToyClusterTest {
         assertThat(seed).as("the first seed that catches it").isLessThanOrEqualTo(SEEDS);
     }
 
-    private static Outcome outcome(long seed, Bug bug) {
+    private static SimulationResult outcome(long seed, Bug bug) {
         return ClusterScenario.run(seed, ToyRegister.factory(bug), Transcript.NONE);
     }
 }

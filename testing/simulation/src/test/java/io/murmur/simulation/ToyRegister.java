@@ -5,10 +5,10 @@ import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Durability;
 import io.murmur.model.HybridClock;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
@@ -162,13 +162,13 @@ final class ToyRegister implements SimulatedProcess {
             case ClientRequest.PutAll all -> {
                 Batch batch = new Batch(all.id(), all.entries().size(), reply);
                 for (int i = 0; i < all.entries().size(); i++) {
-                    ClientRequest.Entry entry = all.entries().get(i);
+                    ClientRequest.PutEntry entry = all.entries().get(i);
                     Quorum quorum = quorum(entry.key(), all.level());
                     write(put(entry.value(), all.timeToLiveMillis()), entry.key(), batch.entry(i), quorum);
                 }
             }
             case ClientRequest.DeleteAll ignored -> throw new IllegalStateException("not used in this simulation");
-            case ClientRequest.Change ignored -> throw new IllegalStateException("not used in this simulation");
+            case ClientRequest.AtomicUpdate ignored -> throw new IllegalStateException("not used in this simulation");
             case ClientRequest.AcquireTag ignored -> throw new IllegalStateException("tags are not supported");
             case ClientRequest.Clear ignored -> throw new IllegalStateException("clear is not supported");
             case ClientRequest.ManageCache ignored -> throw new IllegalStateException("not used in this simulation");
@@ -181,7 +181,7 @@ final class ToyRegister implements SimulatedProcess {
         }
     }
 
-    private Quorum quorum(Key key, @Nullable Level level) {
+    private Quorum quorum(Key key, @Nullable Consistency level) {
         return Quorum.of(
                 Objects.requireNonNull(level),
                 key,

@@ -2,7 +2,7 @@ package io.murmur.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.protocol.Failure.Effect;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +15,7 @@ class ValueCheckTest {
     @Test
     void acceptsReadsOfWrittenValues() {
         history.during(0, 1).put("x", 10);
-        history.during(2, 3).at(Level.ONE).reads("x", 10);
+        history.during(2, 3).at(Consistency.ONE).reads("x", 10);
         history.during(4, 5).delete(20);
         history.during(6, 7).reads(null, 20);
 
@@ -25,7 +25,7 @@ class ValueCheckTest {
     @Test
     void detectsValueThatWasNeverWritten() {
         history.during(0, 1).put("x", 10);
-        history.during(2, 3).at(Level.ONE).reads("y", 10);
+        history.during(2, 3).at(Consistency.ONE).reads("y", 10);
 
         assertThat(history.valueViolations()).containsExactly("reads return only written values");
     }

@@ -2,7 +2,7 @@ package io.murmur.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.simulation.Operation.Get;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +17,7 @@ class WorkloadTest {
         while (levels.sloppyFraction() < sloppyFraction) {
             levels = levels.withSloppyWrites(sloppyFraction, random);
         }
-        Workload workload = Workload.draw(
+        RequestGenerator workload = RequestGenerator.draw(
                 random,
                 () -> List.of(Topology.idOf("a", 1)),
                 levels,
@@ -34,7 +34,7 @@ class WorkloadTest {
     }
 
     private static boolean countsHints(SimulatedCall call) {
-        return call.sloppy() || call.level().equals(Level.ANY);
+        return call.sloppy() || call.level().equals(Consistency.ANY);
     }
 
     private static boolean isRead(SimulatedCall call) {
@@ -54,6 +54,6 @@ class WorkloadTest {
         assertThat(calls).filteredOn(WorkloadTest::isRead).isNotEmpty().noneMatch(WorkloadTest::countsHints);
         assertThat(calls)
                 .anyMatch(SimulatedCall::sloppy)
-                .anyMatch(call -> call.level().equals(Level.ANY));
+                .anyMatch(call -> call.level().equals(Consistency.ANY));
     }
 }

@@ -8,9 +8,9 @@ import io.murmur.client.internal.cache.CacheRequests.ResultMapper;
 import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.connection.PendingCall;
 import io.murmur.client.internal.options.DefaultRequestOptions;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
-import io.murmur.model.Marker;
+import io.murmur.model.Placeholder;
 import io.murmur.model.TagGeneration;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply.Result;
@@ -38,7 +38,7 @@ public final class AtomicOperations<K, V> {
     }
 
     /**
-     * The state of one {@code putIfAbsent} operation. A {@link Marker}, such as a load lease, counts as absent and is
+     * The state of one {@code putIfAbsent} operation. A {@link Placeholder}, such as a load lease, counts as absent and is
      * replaced by compare-and-set.
      */
     private final class PutIfAbsentCall {
@@ -57,7 +57,7 @@ public final class AtomicOperations<K, V> {
         }
 
         CompletableFuture<ConditionalResult<V>> start() {
-            change(
+            update(
                             "putIfAbsent",
                             key,
                             () -> new AtomicOperation.PutIfAbsent(codec.value(value), options.wireTtl()),
@@ -73,22 +73,22 @@ public final class AtomicOperations<K, V> {
                 return;
             }
             try {
-                byte[] marker = codec.blockingMarker(reply.result());
-                if (marker == null) {
+                byte[] placeholder = codec.blockingPlaceholder(reply.result());
+                if (placeholder == null) {
                     future.complete(codec.change(reply.result(), reply.trace()));
                 } else {
-                    replaceMarker(marker);
+                    replacePlaceholder(placeholder);
                 }
             } catch (RuntimeException e) {
                 future.completeExceptionally(e);
             }
         }
 
-        private void replaceMarker(byte[] marker) {
-            change(
+        private void replacePlaceholder(byte[] placeholder) {
+            update(
                             "putIfAbsent",
                             key,
-                            () -> new AtomicOperation.CompareAndSet(marker, codec.value(value), options.wireTtl()),
+                            () -> new AtomicOperation.CompareAndSet(placeholder, codec.value(value), options.wireTtl()),
                             options,
                             codec::change)
                     .whenComplete((change, failure) -> {
@@ -97,7 +97,7 @@ public final class AtomicOperations<K, V> {
                         } else if (change.applied()) {
                             future.complete(change);
                         } else {
-                            // The marker was replaced or removed in the meantime.
+                            // The placeholder was replaced or removed in the meantime.
                             start();
                         }
                     });
@@ -105,7 +105,7 @@ public final class AtomicOperations<K, V> {
     }
 
     public CompletableFuture<ConditionalResult<V>> replace(K key, V value, DefaultRequestOptions options) {
-        return change(
+        return update(
                 "replace",
                 key,
                 () -> new AtomicOperation.Replace(codec.value(value), options.wireUpdateTtl()),
@@ -115,7 +115,7 @@ public final class AtomicOperations<K, V> {
 
     public CompletableFuture<ConditionalResult<V>> compareAndSet(
             K key, V expected, V value, DefaultRequestOptions options) {
-        return changeIfEqual(
+        return updateIfEqual(
                 "compareAndSet",
                 key,
                 expected,
@@ -136,7 +136,7 @@ public final class AtomicOperations<K, V> {
     }
 
     public CompletableFuture<ConditionalResult<V>> compareAndDelete(K key, V expected, DefaultRequestOptions options) {
-        return changeIfEqual("compareAndDelete", key, expected, null, AtomicOperation.CompareAndRemove::new, options);
+        return updateIfEqual("compareAndDelete", key, expected, null, AtomicOperation.CompareAndRemove::new, options);
     }
 
     /**
@@ -145,7 +145,7 @@ public final class AtomicOperations<K, V> {
      *
      * @param stored the bytes that the previous attempt found; null in the first attempt
      */
-    private CompletableFuture<ConditionalResult<V>> changeIfEqual(
+    private CompletableFuture<ConditionalResult<V>> updateIfEqual(
             String operation,
             K key,
             V expected,
@@ -158,12 +158,12 @@ public final class AtomicOperations<K, V> {
                             && change.currentValue()
                                     .filter(found -> codec.isEquivalent(found, expected))
                                     .isPresent()
-                    ? changeIfEqual(
+                    ? updateIfEqual(
                             operation, key, expected, CacheCodec.changed(result).value(), expecting, options)
                     : CompletableFuture.completedFuture(change);
         };
         CompletableFuture<ConditionalResult<V>> future = new CompletableFuture<>();
-        change(
+        update(
                         operation,
                         key,
                         () -> expecting.apply(stored == null ? codec.value(expected) : stored),
@@ -181,7 +181,7 @@ public final class AtomicOperations<K, V> {
     }
 
     public CompletableFuture<Optional<V>> getAndPut(K key, V value, DefaultRequestOptions options) {
-        return change(
+        return update(
                 "getAndPut",
                 key,
                 () -> new AtomicOperation.GetAndPut(codec.value(value), options.wireUpdateTtl()),
@@ -190,11 +190,11 @@ public final class AtomicOperations<K, V> {
     }
 
     public CompletableFuture<Optional<V>> getAndDelete(K key, DefaultRequestOptions options) {
-        return change("getAndDelete", key, AtomicOperation.GetAndRemove::new, options, codec::previousValue);
+        return update("getAndDelete", key, AtomicOperation.GetAndRemove::new, options, codec::previousValue);
     }
 
     public CompletableFuture<Boolean> expire(K key, DefaultRequestOptions options) {
-        return change(
+        return update(
                 "expire",
                 key,
                 () -> new AtomicOperation.Expire(options.wireTtl()),
@@ -227,7 +227,7 @@ public final class AtomicOperations<K, V> {
     }
 
     public CompletableFuture<Long> increment(K key, long delta, DefaultRequestOptions options) {
-        return change(
+        return update(
                 "increment",
                 key,
                 () -> new AtomicOperation.Increment(delta, options.wireTtl()),
@@ -235,7 +235,7 @@ public final class AtomicOperations<K, V> {
                 (result, trace) -> CacheCodec.sum(result));
     }
 
-    private <T> CompletableFuture<T> change(
+    private <T> CompletableFuture<T> update(
             String operation,
             K key,
             Supplier<AtomicOperation> change,
@@ -246,11 +246,11 @@ public final class AtomicOperations<K, V> {
 
     PendingCall call(Key wireKey, AtomicOperation wireChange, DefaultRequestOptions given) {
         DefaultRequestOptions options = requests.withSerialLevel(given);
-        Level level = Objects.requireNonNull(options.wireLevel());
+        Consistency level = Objects.requireNonNull(options.wireLevel());
         CompletableFuture<List<TagGeneration>> tags = requests.acquireTags(options);
         PendingCall call = requests.call(
                 wireKey,
-                (id, epoch, deadline, origin) -> new ClientRequest.Change(
+                (id, epoch, deadline, origin) -> new ClientRequest.AtomicUpdate(
                         id, epoch, deadline, wireKey, wireChange, options.isTraced(), origin, tags.join(), level),
                 true,
                 false,

@@ -130,8 +130,8 @@ public final class BatchOperations<K, V> {
         CompletableFuture<List<TagGeneration>> tags = requests.acquireTags(options);
         List<CompletableFuture<BatchResult<K, WriteResult>>> parts = new ArrayList<>();
         for (List<Item<K>> chunk : chunks(items)) {
-            List<ClientRequest.Entry> chunkEntries = chunk.stream()
-                    .map(item -> new ClientRequest.Entry(item.wireKey(), item.value()))
+            List<ClientRequest.PutEntry> chunkEntries = chunk.stream()
+                    .map(item -> new ClientRequest.PutEntry(item.wireKey(), item.value()))
                     .toList();
             PendingCall call = requests.call(
                             chunkEntries.get(0).key(),

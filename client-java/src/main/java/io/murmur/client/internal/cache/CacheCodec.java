@@ -24,7 +24,7 @@ import io.murmur.client.internal.result.Failures;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
-import io.murmur.model.Marker;
+import io.murmur.model.Placeholder;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
@@ -50,21 +50,21 @@ public final class CacheCodec<K, V> {
     private final String name;
     private final Codec<K> keys;
     private final Codec<V> values;
-    private final boolean seesMarkers;
+    private final boolean seesPlaceholders;
     private final LongSupplier leadMillis;
 
     /**
      * Creates the codec for the cache {@code name}.
      *
-     * @param seesMarkers whether a {@link Marker} is returned as bytes instead of being treated as absent
+     * @param seesPlaceholders whether a {@link Placeholder} is returned as bytes instead of being treated as absent
      * @param leadMillis supplies how far versions and expiry times are ahead of the real time
      */
-    public CacheCodec(String name, Codec<K> keys, Codec<V> values, boolean seesMarkers, LongSupplier leadMillis) {
+    public CacheCodec(String name, Codec<K> keys, Codec<V> values, boolean seesPlaceholders, LongSupplier leadMillis) {
         this.leadMillis = leadMillis;
         this.name = name;
         this.keys = keys;
         this.values = values;
-        this.seesMarkers = seesMarkers || values.equals(RawCodec.INSTANCE);
+        this.seesPlaceholders = seesPlaceholders || values.equals(RawCodec.INSTANCE);
     }
 
     public Key key(K key) {
@@ -223,16 +223,16 @@ public final class CacheCodec<K, V> {
     }
 
     /**
-     * Returns the {@link Marker}, such as a load lease, that made an atomic operation's condition fail, or null if
+     * Returns the {@link Placeholder}, such as a load lease, that made an atomic operation's condition fail, or null if
      * there was none.
      */
-    byte @Nullable [] blockingMarker(Result result) {
+    byte @Nullable [] blockingPlaceholder(Result result) {
         byte[] value = changed(result).value();
         return !changed(result).applied() && value != null && isHidden(value) ? value : null;
     }
 
     private boolean isHidden(byte[] value) {
-        return !seesMarkers && Marker.isMarker(value);
+        return !seesPlaceholders && Placeholder.isPlaceholder(value);
     }
 
     public static ClientReply.Keys keys(Result result) {

@@ -9,8 +9,8 @@ import io.murmur.client.internal.options.DefaultConsistencyLevel;
 import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.client.internal.result.DefaultRequestTrace;
 import io.murmur.model.Clock;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
 import io.murmur.model.ring.ClusterVersion;
@@ -34,9 +34,9 @@ public final class CacheRequests {
     private final Router router;
     private final Clock clock;
     private final Duration defaultTimeout;
-    private final Level serialLevel;
+    private final Consistency serialLevel;
 
-    public CacheRequests(String name, Router router, Clock clock, Duration defaultTimeout, Level serialLevel) {
+    public CacheRequests(String name, Router router, Clock clock, Duration defaultTimeout, Consistency serialLevel) {
         this.name = name;
         this.router = router;
         this.clock = clock;
@@ -57,7 +57,7 @@ public final class CacheRequests {
     }
 
     /** Returns the default level of atomic operations. */
-    public Level serialLevel() {
+    public Consistency serialLevel() {
         return serialLevel;
     }
 
@@ -70,11 +70,11 @@ public final class CacheRequests {
             DefaultRequestOptions options) {
         long deadline = clock.monotonicNanos() + timeout(options).toNanos();
         PendingCall call = new PendingCall(key, requestFactory, isWrite, isBatch, deadline);
-        Level level = options.wireLevel();
+        Consistency level = options.wireLevel();
         if (isWrite && level != null && level.isSerial()) {
             call.markAtomic();
         }
-        if (Level.LOCAL_SERIAL.equals(level)) {
+        if (Consistency.LOCAL_SERIAL.equals(level)) {
             call.pinToRegion();
         }
         return call;
@@ -90,7 +90,7 @@ public final class CacheRequests {
 
     /** Returns the level in the options, or {@code fixed} if the cluster's version supports no other for the request. */
     @Nullable
-    Level levelOrFixed(DefaultRequestOptions options, Level fixed) {
+    Consistency levelOrFixed(DefaultRequestOptions options, Consistency fixed) {
         Ring ring = router.ring();
         return ring == null || ring.version() < ClusterVersion.V2 ? fixed : options.wireLevel();
     }
@@ -130,7 +130,7 @@ public final class CacheRequests {
         PendingCall call = call(
                 TagRecord.key(name, tag),
                 (id, epoch, deadline, origin) -> new ClientRequest.AcquireTag(
-                        id, epoch, deadline, name, tag, options.wireTtl(), levelOrFixed(options, Level.QUORUM)),
+                        id, epoch, deadline, name, tag, options.wireTtl(), levelOrFixed(options, Consistency.QUORUM)),
                 false,
                 true,
                 options);

@@ -7,7 +7,7 @@ import io.murmur.client.ReadResult;
 import io.murmur.client.RequestOptions;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
-import io.murmur.model.Marker;
+import io.murmur.model.Placeholder;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 
@@ -25,7 +25,7 @@ public interface InternalCache<K, V> extends AsyncCache<K, V> {
     InternalCache<Key, byte[]> stored();
 
     /**
-     * Returns a view with undecoded values, which exposes load leases and other {@link Marker}s instead of treating
+     * Returns a view with undecoded values, which exposes load leases and other {@link Placeholder}s instead of treating
      * them as absent.
      */
     <Q> InternalCache<Q, byte[]> entries(Codec<Q> keys);

@@ -1,7 +1,7 @@
 package io.murmur.client.internal.cache;
 
 import io.murmur.model.Key;
-import io.murmur.model.Marker;
+import io.murmur.model.Placeholder;
 import io.murmur.protocol.ClientReply;
 import java.util.Collections;
 import java.util.Iterator;
@@ -34,7 +34,7 @@ public final class KeyIterator<K> implements Iterator<K> {
         while (!page.hasNext() && slot != ClientReply.Keys.NO_SLOT) {
             ClientReply.Keys next = pages.page(slot, after);
             page = next.live().stream()
-                    .filter(key -> !Marker.isRefreshLeaseKey(key.bytes()))
+                    .filter(key -> !Placeholder.isRefreshLeaseKey(key.bytes()))
                     .iterator();
             slot = next.nextSlot();
             after = next.after();

@@ -5,8 +5,8 @@ import io.murmur.client.TtlResult;
 import io.murmur.client.WriteResult;
 import io.murmur.client.internal.connection.PendingCall;
 import io.murmur.client.internal.options.DefaultRequestOptions;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
 import io.murmur.protocol.ClientReply;
@@ -128,7 +128,7 @@ public final class KeyOperations<K, V> {
                         epoch,
                         deadline,
                         record,
-                        requests.levelOrFixed(options, Level.SERIAL),
+                        requests.levelOrFixed(options, Consistency.SERIAL),
                         false,
                         options.isTraced(),
                         origin),
@@ -150,7 +150,7 @@ public final class KeyOperations<K, V> {
                                 deadline,
                                 requests.cacheName(),
                                 origin,
-                                requests.levelOrFixed(options, Level.QUORUM)),
+                                requests.levelOrFixed(options, Consistency.QUORUM)),
                         true,
                         true,
                         options),

@@ -6,7 +6,7 @@ import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
-import io.murmur.protocol.Origin;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.transport.Connection;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ public final class PendingCall {
          *
          * @param origin identifies a write across its attempts; null for reads
          */
-        ClientRequest request(long id, long epoch, long deadlineNanos, @Nullable Origin origin);
+        ClientRequest request(long id, long epoch, long deadlineNanos, @Nullable IdempotencyKey origin);
     }
 
     /** The routing key; null if any node can handle the request. */
@@ -259,7 +259,10 @@ public final class PendingCall {
         id = requestId;
         Version chosen = version;
         return requestFactory.request(
-                id, epoch, nodeDeadlineNanos, chosen == null ? null : new Origin(chosen, startNanos, mayHaveHappened));
+                id,
+                epoch,
+                nodeDeadlineNanos,
+                chosen == null ? null : new IdempotencyKey(chosen, startNanos, mayHaveHappened));
     }
 
     /**

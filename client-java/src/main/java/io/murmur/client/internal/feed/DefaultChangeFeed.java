@@ -228,7 +228,7 @@ public final class DefaultChangeFeed<K, V> implements ChangeFeed<K, V> {
         if (cursor.hasUnread()) {
             return cursor.readUnread(keys -> collectChanges(keys, Map.of(), changes));
         }
-        ChangePosition.Step step = calls.fetchChanges(cursor.position(), cursor.shares());
+        ChangePosition.PollResult step = calls.fetchChanges(cursor.position(), cursor.shares());
         cursor.expect(step.entryKeys(), step.next());
         ChangePosition.Restart restart = step.restart();
         if (restart != null) {

@@ -41,7 +41,7 @@ public final class FeedRequests {
     }
 
     /** Fetches the changes after a position, for the given shares of the key space. */
-    ChangePosition.Step fetchChanges(ChangePosition position, Set<Integer> shares) {
+    ChangePosition.PollResult fetchChanges(ChangePosition position, Set<Integer> shares) {
         int bits = shares.stream().mapToInt(share -> 1 << share).sum();
         return position.advance(send(
                 !position.isScanning(),

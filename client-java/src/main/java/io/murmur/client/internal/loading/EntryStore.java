@@ -12,7 +12,7 @@ import io.murmur.client.UnavailableException;
 import io.murmur.client.internal.cache.InternalCache;
 import io.murmur.client.internal.near.NearCacheSource.Found;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
-import io.murmur.model.Marker;
+import io.murmur.model.Placeholder;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -139,8 +139,8 @@ final class EntryStore<V> {
         if (entry == null) {
             return null;
         }
-        if (Marker.isMarker(entry)) {
-            return Marker.isLease(entry) ? null : Found.nothing();
+        if (Placeholder.isPlaceholder(entry)) {
+            return Placeholder.isLease(entry) ? null : Found.nothing();
         }
         try {
             return new Found<>(Optional.of(values.decode(entry)), entry.length);
@@ -165,7 +165,7 @@ final class EntryStore<V> {
                             : entries.compareAndSet(
                                     key,
                                     previous,
-                                    Marker.cachedMiss(),
+                                    Placeholder.cachedMiss(),
                                     RequestOptions.defaults().ttl(options.missTtl()));
                 })
                 .thenApply(result -> result.applied() ? result.version() : Optional.empty());

@@ -21,11 +21,11 @@ final class InFlightLoads<K, V> {
      *
      * @param tick a {@link #tick} after which the loader returned the result or the cluster confirmed it
      */
-    record Outcome<V>(Found<V> found, long tick) {
+    record LoadResult<V>(Found<V> found, long tick) {
 
         /** Returns an outcome that is too old for every waiting caller, so that they load the key themselves. */
-        static <V> Outcome<V> abandoned() {
-            return new Outcome<>(Found.nothing(), 0);
+        static <V> LoadResult<V> abandoned() {
+            return new LoadResult<>(Found.nothing(), 0);
         }
     }
 
@@ -34,7 +34,7 @@ final class InFlightLoads<K, V> {
      *
      * @param thread the thread that runs a blocking load; null for an asynchronous one
      */
-    record Load<V>(@Nullable Thread thread, CompletableFuture<Outcome<V>> outcome) {}
+    record Load<V>(@Nullable Thread thread, CompletableFuture<LoadResult<V>> outcome) {}
 
     /** Returns a positive number that is greater than all earlier ones. */
     long tick() {

@@ -5,9 +5,9 @@ import io.murmur.client.MurmurException;
 import io.murmur.client.ReadResult;
 import io.murmur.client.internal.connection.CallerExecutor;
 import io.murmur.client.internal.loading.InFlightLoads.Load;
-import io.murmur.client.internal.loading.InFlightLoads.Outcome;
+import io.murmur.client.internal.loading.InFlightLoads.LoadResult;
 import io.murmur.client.internal.near.NearCacheSource.Found;
-import io.murmur.model.Marker;
+import io.murmur.model.Placeholder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -166,7 +166,7 @@ final class LeasedLoad<K, V> {
                 ignored -> {
                     List<Miss<K>> remaining = new ArrayList<>();
                     loads.forEach((key, load) -> {
-                        Outcome<V> outcome = load.outcome().getNow(Outcome.abandoned());
+                        LoadResult<V> outcome = load.outcome().getNow(LoadResult.abandoned());
                         if (outcome.tick() > startTick) {
                             results.put(key, outcome.found());
                         } else {
@@ -184,7 +184,7 @@ final class LeasedLoad<K, V> {
         Steps.forEach(select(keys, State.LEASED), Runnable::run, key -> key.lease.release());
         for (OwnedKey key : keys) {
             key.lease.stopRenewing();
-            key.publish(Outcome.abandoned());
+            key.publish(LoadResult.abandoned());
         }
     }
 
@@ -223,7 +223,7 @@ final class LeasedLoad<K, V> {
             Found<V> found = store.decode(entry);
             if (found != null) {
                 finish(found, tick);
-            } else if (entry != null && Marker.isLease(entry)) {
+            } else if (entry != null && Placeholder.isLease(entry)) {
                 state = State.CONTENDED;
             } else {
                 state = State.FREE;
@@ -267,10 +267,10 @@ final class LeasedLoad<K, V> {
         private void finish(Found<V> found, long tick) {
             state = State.DONE;
             results.put(key, found);
-            publish(new Outcome<>(found, tick));
+            publish(new LoadResult<>(found, tick));
         }
 
-        void publish(Outcome<V> outcome) {
+        void publish(LoadResult<V> outcome) {
             inFlight.remove(key, load);
             load.outcome().complete(outcome);
         }

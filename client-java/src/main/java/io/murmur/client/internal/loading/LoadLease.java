@@ -4,7 +4,7 @@ import io.murmur.client.ConditionalResult;
 import io.murmur.client.RequestOptions;
 import io.murmur.client.internal.cache.InternalCache;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
-import io.murmur.model.Marker;
+import io.murmur.model.Placeholder;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.UUID;
@@ -21,7 +21,7 @@ final class LoadLease {
 
     private final InternalCache<byte[], byte[]> entries;
     private final byte[] name;
-    private final byte[] token = Marker.lease(UUID.randomUUID());
+    private final byte[] token = Placeholder.lease(UUID.randomUUID());
     private final DefaultLoadingOptions options;
     private final RequestOptions ttl;
     private volatile @Nullable CompletableFuture<Boolean> timer;

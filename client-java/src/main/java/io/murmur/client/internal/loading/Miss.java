@@ -1,6 +1,6 @@
 package io.murmur.client.internal.loading;
 
-import io.murmur.model.Marker;
+import io.murmur.model.Placeholder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +13,6 @@ record Miss<K>(EncodedKey<K> key, byte @Nullable [] undecodable, boolean isReach
 
     /** Returns the miss for an entry that is absent, a lease or undecodable. */
     static <K> Miss<K> of(EncodedKey<K> key, byte @Nullable [] entry) {
-        return new Miss<>(key, entry == null || Marker.isMarker(entry) ? null : entry, true);
+        return new Miss<>(key, entry == null || Placeholder.isPlaceholder(entry) ? null : entry, true);
     }
 }

@@ -6,7 +6,7 @@ import io.murmur.client.RequestOptions;
 import io.murmur.client.internal.connection.CallerExecutor;
 import io.murmur.client.internal.near.NearCacheSource.Found;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
-import io.murmur.model.Marker;
+import io.murmur.model.Placeholder;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -62,7 +62,9 @@ final class Refresher<K, V> {
 
     private boolean isDue(ReadResult<byte[]> read) {
         return (isStale(read) || isOld(read))
-                && read.value().filter(entry -> !Marker.isMarker(entry)).isPresent();
+                && read.value()
+                        .filter(entry -> !Placeholder.isPlaceholder(entry))
+                        .isPresent();
     }
 
     /** Starts a reload if the value needs one and none is in flight. */
@@ -97,7 +99,7 @@ final class Refresher<K, V> {
 
     private CompletableFuture<Void> refresh(
             EncodedKey<K> key, byte[] previous, Loader<K, V> loader, Executor executor) {
-        LoadLease lease = new LoadLease(store.entries(), Marker.refreshLeaseKey(key.bytes()), options);
+        LoadLease lease = new LoadLease(store.entries(), Placeholder.refreshLeaseKey(key.bytes()), options);
         return lease.acquire(null, List.of()).thenCompose(result -> {
             if (!result.applied()) {
                 return Steps.done();

@@ -9,7 +9,7 @@ import io.murmur.client.internal.cache.CacheRequests;
 import io.murmur.client.internal.cache.InternalCache;
 import io.murmur.client.internal.near.NearCacheSource.Found;
 import io.murmur.model.Key;
-import io.murmur.model.Marker;
+import io.murmur.model.Placeholder;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -48,7 +48,9 @@ public final class PlainNearCacheSource<K, V> implements NearCacheSource<K, V> {
     }
 
     private Found<V> found(byte[] entry) {
-        return Marker.isMarker(entry) ? Found.nothing() : new Found<>(Optional.of(values.decode(entry)), entry.length);
+        return Placeholder.isPlaceholder(entry)
+                ? Found.nothing()
+                : new Found<>(Optional.of(values.decode(entry)), entry.length);
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.murmur.client.internal.options;
 
 import io.murmur.client.RequestOptions;
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
@@ -66,14 +66,14 @@ public enum CacheOperation {
      */
     public DefaultRequestOptions check(RequestOptions options) {
         DefaultRequestOptions given = DefaultRequestOptions.of(options);
-        Level level = given.wireLevel();
+        Consistency level = given.wireLevel();
         if (level != null && supported.contains(Option.SERIAL)) {
             if (!level.isSerial()) {
                 throw new IllegalArgumentException(methodName
                         + " is atomic and supports only consistency level SERIAL or LOCAL_SERIAL, not " + level);
             }
         } else if (level != null && supported.contains(Option.READ_CONSISTENCY)) {
-            if (level.equals(Level.ANY)) {
+            if (level.equals(Consistency.ANY)) {
                 throw new IllegalArgumentException("level ANY is for writes; use ONE or above for " + methodName);
             }
         } else {

@@ -1,10 +1,10 @@
 package io.murmur.client.internal.options;
 
 import io.murmur.client.ConsistencyLevel;
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 
 /** Implements {@link ConsistencyLevel}. */
-public record DefaultConsistencyLevel(Level wireLevel) implements ConsistencyLevel {
+public record DefaultConsistencyLevel(Consistency wireLevel) implements ConsistencyLevel {
     @Override
     public String toString() {
         return wireLevel.toString();

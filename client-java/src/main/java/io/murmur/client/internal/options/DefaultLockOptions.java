@@ -1,7 +1,7 @@
 package io.murmur.client.internal.options;
 
 import io.murmur.client.LockOptions;
-import io.murmur.protocol.permit.Permits;
+import io.murmur.protocol.lock.Permits;
 import java.time.Duration;
 import java.util.Objects;
 

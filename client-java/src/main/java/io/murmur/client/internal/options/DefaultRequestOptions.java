@@ -2,7 +2,7 @@ package io.murmur.client.internal.options;
 
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.RequestOptions;
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
 import io.murmur.protocol.AtomicOperation;
@@ -22,7 +22,7 @@ public final class DefaultRequestOptions implements RequestOptions {
 
     /** Modified only before it is passed to the constructor, whose final field publishes it safely. */
     private static final class Settings {
-        private @Nullable Level level;
+        private @Nullable Consistency level;
         private long wireTtl = AtomicOperation.TTL_KEEP;
         private @Nullable Duration timeout;
         private boolean isSloppy;
@@ -100,7 +100,7 @@ public final class DefaultRequestOptions implements RequestOptions {
     }
 
     /** Returns the level as the protocol's type, or null for the cache's default. */
-    public @Nullable Level wireLevel() {
+    public @Nullable Consistency wireLevel() {
         return settings.level;
     }
 

@@ -16,7 +16,7 @@ public record DefaultRequestTrace(
         int partition,
         String outcome,
         Duration duration,
-        List<Step> steps,
+        List<ReplicaRequest> steps,
         int omittedSteps)
         implements RequestTrace {
 
@@ -37,20 +37,20 @@ public record DefaultRequestTrace(
                         trace.omitted());
     }
 
-    private static String outcome(Trace.Outcome outcome) {
-        if (outcome instanceof Trace.Outcome.InFlight) {
+    private static String outcome(Trace.RequestOutcome outcome) {
+        if (outcome instanceof Trace.RequestOutcome.InFlight) {
             return "underway";
         }
-        if (outcome instanceof Trace.Outcome.Done done) {
+        if (outcome instanceof Trace.RequestOutcome.Done done) {
             return "succeeded on " + done.owners() + (done.owners() == 1 ? " replica" : " replicas");
         }
-        if (outcome instanceof Trace.Outcome.Failed failed) {
+        if (outcome instanceof Trace.RequestOutcome.Failed failed) {
             return failed.failure().name();
         }
         throw new IllegalStateException("unknown trace outcome type: " + outcome);
     }
 
-    private static Step step(Trace.Step step, Trace trace, @Nullable Ring ring) {
+    private static ReplicaRequest step(Trace.TracedCall step, Trace trace, @Nullable Ring ring) {
         String response = step.response() instanceof Trace.StepResponse.Refused refused
                 ? "refused: " + refused.failure().message()
                 : Trace.displayName(step.response());
@@ -61,7 +61,7 @@ public record DefaultRequestTrace(
                 Trace.displayName(step.reason()),
                 step.attempt(),
                 micros(step.sentMicros()),
-                step.respondedMicros() == Trace.Step.NEVER
+                step.respondedMicros() == Trace.TracedCall.NEVER
                         ? Optional.empty()
                         : Optional.of(micros(step.respondedMicros())),
                 response + (trace.isLate(step) ? ", late" : ""));
@@ -79,5 +79,5 @@ public record DefaultRequestTrace(
             Duration sentAfter,
             Optional<Duration> respondedAfter,
             String response)
-            implements Step {}
+            implements ReplicaRequest {}
 }

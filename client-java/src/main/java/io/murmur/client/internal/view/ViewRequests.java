@@ -8,8 +8,8 @@ import io.murmur.client.internal.connection.PendingCall;
 import io.murmur.client.internal.options.CacheOperation;
 import io.murmur.client.internal.options.DefaultConsistencyLevel;
 import io.murmur.client.internal.options.DefaultRequestOptions;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.ViewElement;
@@ -33,7 +33,7 @@ public final class ViewRequests {
         this.requests = requests;
         this.key = key;
         this.readOptions = CacheOperation.VIEW.check(options);
-        Level level = readOptions.wireLevel();
+        Consistency level = readOptions.wireLevel();
         this.writeOptions = level != null && level.isSerial() ? readOptions : withLevel(requests.serialLevel());
     }
 
@@ -49,7 +49,7 @@ public final class ViewRequests {
         return new ViewRequests(requests, key, options);
     }
 
-    private DefaultRequestOptions withLevel(Level level) {
+    private DefaultRequestOptions withLevel(Consistency level) {
         return DefaultRequestOptions.of(readOptions.consistency(new DefaultConsistencyLevel(level)));
     }
 
@@ -92,7 +92,8 @@ public final class ViewRequests {
         long timeoutMillis = requests.timeout(readOptions).toMillis();
         // An attempt counts as late after a third of the timeout.
         long waitMillis = Math.min(Math.min(maxWaitMillis, ViewOperation.MAX_WAIT_MILLIS), timeoutMillis / 6);
-        Level level = Level.SERIAL.equals(writeOptions.wireLevel()) ? Level.QUORUM : Level.LOCAL_QUORUM;
+        Consistency level =
+                Consistency.SERIAL.equals(writeOptions.wireLevel()) ? Consistency.QUORUM : Consistency.LOCAL_QUORUM;
         PendingCall call =
                 call(ViewOperation.of(Opcode.QUEUE_AWAIT, List.of(), waitMillis, visibilityMillis), withLevel(level));
         return ((Elements) Futures.await(requests.send(call))).number() > 0;

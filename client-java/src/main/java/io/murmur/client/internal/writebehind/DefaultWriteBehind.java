@@ -9,7 +9,7 @@ import io.murmur.client.internal.cache.InternalCache;
 import io.murmur.client.internal.feed.FeedRequests;
 import io.murmur.client.internal.options.DefaultWriteBehindOptions;
 import io.murmur.model.Key;
-import io.murmur.model.Marker;
+import io.murmur.model.Placeholder;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -63,7 +63,7 @@ public final class DefaultWriteBehind<K, V> implements WriteBehind<K, V> {
     @Override
     public void delete(K key) {
         Objects.requireNonNull(key, "key");
-        store(key, Marker.deletion(UUID.randomUUID()));
+        store(key, Placeholder.deletion(UUID.randomUUID()));
     }
 
     private void store(K key, byte[] entry) {

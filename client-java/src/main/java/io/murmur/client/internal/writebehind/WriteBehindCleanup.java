@@ -8,7 +8,7 @@ import io.murmur.client.internal.cache.InternalCache;
 import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.feed.FeedRequests;
 import io.murmur.model.Key;
-import io.murmur.model.Marker;
+import io.murmur.model.Placeholder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Updates the cache after write-behind has written rows: removes deletion markers, and sets the TTL of values. Not
+ * Updates the cache after write-behind has written rows: removes deletion placeholders, and sets the TTL of values. Not
  * thread-safe.
  */
 final class WriteBehindCleanup {
@@ -49,7 +49,7 @@ final class WriteBehindCleanup {
     }
 
     /**
-     * Cleans up the cache entries of rows that are now in the database: removes deletion markers and sets the TTL of
+     * Cleans up the cache entries of rows that are now in the database: removes deletion placeholders and sets the TTL of
      * values. Skips entries that have changed in the meantime. Throws a {@link MurmurException} on failure.
      */
     void release(List<UnwrittenRow> rows) {
@@ -66,7 +66,7 @@ final class WriteBehindCleanup {
 
     private CompletableFuture<?> release(UnwrittenRow row) {
         byte[] stored = row.stored();
-        if (stored != null && Marker.isDeletion(stored)) {
+        if (stored != null && Placeholder.isDeletion(stored)) {
             return cache.compareAndDelete(row.key(), stored, FeedRequests.SERIAL);
         }
         if (stored == null

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The outcome of an atomic operation. After a failure, {@link Failure#effect} states whether it may still have been
  * applied.
  *
- * @param <R> the result type of the {@link ChangeFunction}
+ * @param <R> the result type of the {@link UpdateFunction}
  */
 public sealed interface CasOutcome<R> {
 

@@ -4,8 +4,8 @@ import io.murmur.model.Cell;
 import io.murmur.model.Digest;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
-import io.murmur.protocol.Origin;
 import io.murmur.protocol.wire.MessageCodec;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -81,7 +81,7 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
      *
      * @param cell the replica's cell at the time of the promise, or null if absent
      * @param settled whether the cell is {@link SettledState#SETTLED}
-     * @param links the known lineage of cells, newest first; at most {@link #MAX_LINKS} entries
+     * @param links the known ancestry of cells, newest first; at most {@link #MAX_LINKS} entries
      * @param applied the queried operations that were applied in the cell or one of its ancestors
      * @param forgotten the queried operations whose outcome the replica no longer knows
      * @param history evidence about the retried operations from before the last plain write
@@ -91,14 +91,14 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
             long epoch,
             @Nullable Cell cell,
             boolean settled,
-            List<Link> links,
+            List<ProposalRecord> links,
             List<AppliedOperation> applied,
             List<Version> forgotten,
             History history)
             implements PeerReply {
 
         /** Creates a reply without information about retried operations. */
-        public Promised(long id, long epoch, @Nullable Cell cell, boolean settled, List<Link> links) {
+        public Promised(long id, long epoch, @Nullable Cell cell, boolean settled, List<ProposalRecord> links) {
             this(id, epoch, cell, settled, links, List.of(), List.of(), History.NONE);
         }
     }
@@ -106,7 +106,7 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
     /**
      * A replica's evidence that retried operations were not applied before a plain write replaced the value.
      *
-     * @param lastPlainWrite the version of the plain write, clear or eviction at which the lineage of the replica's
+     * @param lastPlainWrite the version of the plain write, clear or eviction at which the ancestry of the replica's
      *     cell ends, or null if unknown
      * @param notApplied at most {@link PeerRequest#MAX_OPERATIONS} entries; the replica has no evidence about other
      *     operations
@@ -145,16 +145,16 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
     }
 
     /**
-     * One step in a key's lineage: an atomic operation derived one cell from another.
+     * One step in a key's ancestry: an atomic operation derived one cell from another.
      *
      * @param version the version of the resulting cell
      * @param basis the version of the input cell, or null if the key was absent
      * @param operations the client operations in this step that may be retried
      */
-    record Link(Version version, @Nullable Version basis, List<AppliedOperation> operations) {
+    record ProposalRecord(Version version, @Nullable Version basis, List<AppliedOperation> operations) {
 
-        /** Creates a lineage step that records no retryable client operations. */
-        public Link(Version version, @Nullable Version basis) {
+        /** Creates an ancestry step that records no retryable client operations. */
+        public ProposalRecord(Version version, @Nullable Version basis) {
             this(version, basis, List.of());
         }
     }
@@ -162,7 +162,7 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
     /**
      * A client operation that was applied in a cell, and takes effect if that cell is committed.
      *
-     * @param name the operation's id, which is the version of its {@link Origin}
+     * @param name the operation's id, which is the version of its {@link IdempotencyKey}
      * @param hasFullResult whether {@code value} is the complete result; false if the result was omitted or evicted
      * @param value the operation's result, or null if there is none
      */
@@ -185,7 +185,7 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
 
         /** Returns the operations without the large results that do not fit in one message with {@code cell}. */
         public static List<AppliedOperation> fitInMessage(Iterator<AppliedOperation> operations, @Nullable Cell cell) {
-            // The last quarter of the message is reserved for the lineage and the small results.
+            // The last quarter of the message is reserved for the ancestry and the small results.
             long freeBytes = MessageCodec.MAX_BODY_BYTES / 4 * 3L - (cell == null ? 0 : cell.weightBytes());
             long remainingBytes = Math.clamp(freeBytes, 0, MAX_RESULT_BYTES);
             List<AppliedOperation> fitted = new ArrayList<>();
@@ -203,7 +203,7 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
         }
     }
 
-    /** Maximum size of a result that replicas keep for as long as its {@link Link}. */
+    /** Maximum size of a result that replicas keep for as long as its {@link ProposalRecord}. */
     int MAX_SMALL_RESULT_BYTES = 256;
 
     /** Maximum size of one result, and of all large results in one message. */

@@ -7,8 +7,8 @@ import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
-import io.murmur.protocol.Origin;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +35,7 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
             long deadlineNanos,
             Key key,
             Cell cell,
-            @Nullable Origin origin) implements PeerRequest {
+            @Nullable IdempotencyKey origin) implements PeerRequest {
 
         /** Creates a write that copies a cell from another replica. */
         public Write(long id, long epoch, long deadlineNanos, Key key, Cell cell) {
@@ -73,7 +73,7 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
      * CASPaxos phase 1: asks the replica to promise durably to reject lower ballots, and to return its current cell.
      * The ballot is the version of the cell to be written.
      *
-     * @param since also requests the lineage of cells newer than this version; null for no lineage
+     * @param since also requests the ancestry of cells newer than this version; null for no ancestry
      * @param operations retried operations for which the replica reports whether they were applied; at most
      *     {@link #MAX_OPERATIONS}
      */
@@ -84,7 +84,7 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
             Key key,
             Version ballot,
             @Nullable Version since,
-            List<Origin> operations)
+            List<IdempotencyKey> operations)
             implements PeerRequest {
 
         /** Creates a Prepare that queries no retried operations. */
@@ -99,7 +99,7 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
     /**
      * CASPaxos phase 2: writes a cell durably, unless a ballot higher than its version has been promised.
      *
-     * @param links the cell's lineage as far as some replicas may lack it, newest first; 1 to
+     * @param links the cell's ancestry as far as some replicas may lack it, newest first; 1 to
      *     {@link PeerReply#MAX_LINKS} entries
      * @param next a higher ballot to promise at the same time, so that the next operation can skip phase 1; may be null
      * @param basis null if a majority has promised the ballot. Otherwise only the sender has, and this is the digest of
@@ -112,7 +112,7 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
             long deadlineNanos,
             Key key,
             Cell cell,
-            List<PeerReply.Link> links,
+            List<PeerReply.ProposalRecord> links,
             @Nullable Version next,
             @Nullable Digest basis)
             implements PeerRequest {
@@ -124,7 +124,7 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
                 long deadlineNanos,
                 Key key,
                 Cell cell,
-                List<PeerReply.Link> links,
+                List<PeerReply.ProposalRecord> links,
                 @Nullable Version next) {
             this(id, epoch, deadlineNanos, key, cell, links, next, null);
         }

@@ -1,6 +1,6 @@
 package io.murmur.cluster.message;
 
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
 import io.murmur.model.ExpiredStub;
@@ -20,7 +20,7 @@ public sealed interface SyncReply extends PeerMessage, Message.Reply {
      * The reply to Page and Cells requests, in key order. If {@code more} is true, the list is not empty and further
      * entries may follow.
      */
-    record Entries(long id, long epoch, List<Entry> entries, boolean more) implements SyncReply {}
+    record Entries(long id, long epoch, List<KeyedCell> entries, boolean more) implements SyncReply {}
 
     /**
      * The digest of each slot of the requested partition, in slot order.
@@ -56,7 +56,7 @@ public sealed interface SyncReply extends PeerMessage, Message.Reply {
     /**
      * The metadata of the requested keys, in key order. See {@link Entries} for {@code more}.
      *
-     * @param cleared the version of the replica's clear mark, which also hides cells of other replicas; null if the
+     * @param cleared the version of the replica's range tombstone, which also hides cells of other replicas; null if the
      *     cache was never cleared
      */
     record HeadsReply(long id, long epoch, @Nullable Version cleared, List<Head> heads, boolean more)
@@ -106,7 +106,7 @@ public sealed interface SyncReply extends PeerMessage, Message.Reply {
      */
     record Head(Key key, Version version, long liveUntilMillis, boolean needsRead) {
 
-        public static Head of(Entry entry) {
+        public static Head of(KeyedCell entry) {
             if (entry.cell() instanceof Cell.Live live) {
                 boolean needsRead = TypedValue.dependsOnOtherKeys(live);
                 return new Head(entry.key(), live.version(), ExpiredStub.originalExpiry(live), needsRead);
@@ -116,7 +116,7 @@ public sealed interface SyncReply extends PeerMessage, Message.Reply {
 
         /**
          * Returns whether the key was written or has expired since {@code sinceMillis}, inclusive. A
-         * {@linkplain Cell#ghostExpiry ghost entry} uses the write time of the evicted value.
+         * {@linkplain Cell#evictionTombstoneExpiry eviction tombstone} uses the write time of the evicted value.
          */
         public boolean isChangedSince(long sinceMillis, long nowMillis) {
             return (liveUntilMillis < 0 ? -liveUntilMillis : version.wallMillis()) >= sinceMillis

@@ -1,6 +1,6 @@
 package io.murmur.cluster.message;
 
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Key;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.ClientRequest;
@@ -36,7 +36,7 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
      * Requests the next entries of the slots {@code firstSlot..lastSlot} in key order, including tombstones and expired
      * values.
      */
-    record Page(
+    record NextEntries(
             long id,
             long epoch,
             long deadlineNanos,
@@ -94,7 +94,8 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
     record Cells(long id, long epoch, long deadlineNanos, int partition, List<Key> keys) implements SyncRequest {}
 
     /** Writes cells to the replica, which replies when they are durable. */
-    record Push(long id, long epoch, long deadlineNanos, int partition, List<Entry> entries) implements SyncRequest {
+    record Push(long id, long epoch, long deadlineNanos, int partition, List<KeyedCell> entries)
+            implements SyncRequest {
         public Push {
             checkCount(entries.size(), MAX_PUSHED);
         }

@@ -5,7 +5,7 @@ import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
-import io.murmur.protocol.Origin;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.wire.CellCodec;
 import io.murmur.protocol.wire.FailureCodec;
 import io.murmur.protocol.wire.FieldCodec;
@@ -74,7 +74,7 @@ final class PeerCodec {
             CellCodec.writeVersion(out, m.ballot());
             FieldCodec.writeOptionalVersion(out, m.since());
             out.writeCount(m.operations().size(), PeerRequest.MAX_OPERATIONS);
-            for (Origin operation : m.operations()) {
+            for (IdempotencyKey operation : m.operations()) {
                 header.writeOrigin(out, operation, null);
             }
         } else if (request instanceof PeerRequest.Accept m) {
@@ -238,9 +238,9 @@ final class PeerCodec {
                         from -> new PeerReply.NotApplied(CellCodec.readVersion(from), CellCodec.readVersion(from))));
     }
 
-    private static void writeLinks(WireWriter out, List<PeerReply.Link> links) {
+    private static void writeLinks(WireWriter out, List<PeerReply.ProposalRecord> links) {
         out.writeCount(links.size(), PeerReply.MAX_LINKS);
-        for (PeerReply.Link link : links) {
+        for (PeerReply.ProposalRecord link : links) {
             CellCodec.writeVersion(out, link.version());
             FieldCodec.writeOptionalVersion(out, link.basis());
             writeOperations(out, link.operations());
@@ -266,11 +266,11 @@ final class PeerCodec {
                 in.readBoolean() ? in.readBytes(PeerReply.MAX_RESULT_BYTES) : null);
     }
 
-    private static List<PeerReply.Link> readLinks(WireReader in) {
+    private static List<PeerReply.ProposalRecord> readLinks(WireReader in) {
         return FieldCodec.readList(
                 in,
                 PeerReply.MAX_LINKS,
-                from -> new PeerReply.Link(
+                from -> new PeerReply.ProposalRecord(
                         CellCodec.readVersion(from),
                         FieldCodec.readOptionalVersion(from),
                         FieldCodec.readList(from, PeerRequest.MAX_OPERATIONS, PeerCodec::readAppliedOperation)));

@@ -1,6 +1,6 @@
 package io.murmur.cluster.wire;
 
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncReply.Head;
 import io.murmur.cluster.message.SyncReply.KeyDigest;
@@ -64,7 +64,7 @@ final class SyncCodec {
     }
 
     static int typeOf(SyncRequest request) {
-        if (request instanceof SyncRequest.Page) {
+        if (request instanceof SyncRequest.NextEntries) {
             return PAGE;
         }
         if (request instanceof SyncRequest.SlotDigests) {
@@ -132,7 +132,7 @@ final class SyncCodec {
     }
 
     static void write(WireWriter out, SyncRequest request) {
-        if (request instanceof SyncRequest.Page m) {
+        if (request instanceof SyncRequest.NextEntries m) {
             writeScope(out, m.partition(), m.minReplicas());
             out.writeCount(m.firstSlot(), Slots.COUNT - 1);
             out.writeCount(m.lastSlot(), Slots.COUNT - 1);
@@ -193,7 +193,7 @@ final class SyncCodec {
     static SyncRequest readRequest(int type, long id, long epoch, long deadlineNanos, WireReader in) {
         return switch (type) {
             case PAGE ->
-                new SyncRequest.Page(
+                new SyncRequest.NextEntries(
                         id,
                         epoch,
                         deadlineNanos,
@@ -246,7 +246,7 @@ final class SyncCodec {
             }
             case PUSH -> {
                 int partition = in.readCount(Slots.COUNT - 1);
-                List<Entry> entries = readEntries(in, SyncRequest.MAX_PUSHED);
+                List<KeyedCell> entries = readEntries(in, SyncRequest.MAX_PUSHED);
                 atLeastOne(entries.size());
                 yield new SyncRequest.Push(id, epoch, deadlineNanos, partition, entries);
             }
@@ -395,19 +395,19 @@ final class SyncCodec {
         return List.copyOf(numbers);
     }
 
-    private static void writeEntries(WireWriter out, List<Entry> entries, int maxCount) {
+    private static void writeEntries(WireWriter out, List<KeyedCell> entries, int maxCount) {
         out.writeCount(entries.size(), maxCount);
-        for (Entry entry : entries) {
+        for (KeyedCell entry : entries) {
             CellCodec.writeKey(out, entry.key());
             CellCodec.writeCell(out, entry.cell());
         }
     }
 
-    private static List<Entry> readEntries(WireReader in, int maxCount) {
+    private static List<KeyedCell> readEntries(WireReader in, int maxCount) {
         int count = in.readCount(Math.min(maxCount, in.remaining()));
-        List<Entry> entries = new ArrayList<>();
+        List<KeyedCell> entries = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            entries.add(new Entry(CellCodec.readKey(in), CellCodec.readCell(in)));
+            entries.add(new KeyedCell(CellCodec.readKey(in), CellCodec.readCell(in)));
         }
         return List.copyOf(entries);
     }

@@ -7,8 +7,8 @@ import io.murmur.cluster.message.PeerMessage;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.Limits;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
@@ -18,8 +18,8 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Handshake;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
-import io.murmur.protocol.Origin;
 import io.murmur.protocol.Trace;
 import io.murmur.protocol.WireCredentials;
 import io.murmur.protocol.wire.MalformedException;
@@ -79,13 +79,13 @@ class MessageCodecTest {
 
     @Test
     void encodesOriginTimeAsAge() {
-        Origin origin = new Origin(new Version(7, new NodeId(1, 2)), Messages.NOW_NANOS - 5_000, true);
+        IdempotencyKey origin = new IdempotencyKey(new Version(7, new NodeId(1, 2)), Messages.NOW_NANOS - 5_000, true);
         ClientRequest.Delete sent =
                 new ClientRequest.Delete(1, 1, Messages.NOW_NANOS, Key.of("cache", "key"), null, false, false, origin);
 
         ClientRequest.Delete received = (ClientRequest.Delete) receiver.read(frame(sent));
 
-        assertThat(received.origin()).isEqualTo(new Origin(origin.version(), RECEIVED_NANOS - 5_000, true));
+        assertThat(received.origin()).isEqualTo(new IdempotencyKey(origin.version(), RECEIVED_NANOS - 5_000, true));
     }
 
     @Property(seed = "2", tries = 1000)
@@ -197,11 +197,11 @@ class MessageCodecTest {
                 1,
                 2,
                 0,
-                List.of(new ClientRequest.Entry(key, value), new ClientRequest.Entry(key, value)),
+                List.of(new ClientRequest.PutEntry(key, value), new ClientRequest.PutEntry(key, value)),
                 0,
-                Level.ONE);
-        ClientRequest.Entry longest = new ClientRequest.Entry(key, new byte[Limits.VALUE_CEILING_BYTES]);
-        Message tooLong = new ClientRequest.PutAll(1, 2, 0, List.of(longest, longest), 0, Level.ONE);
+                Consistency.ONE);
+        ClientRequest.PutEntry longest = new ClientRequest.PutEntry(key, new byte[Limits.VALUE_CEILING_BYTES]);
+        Message tooLong = new ClientRequest.PutAll(1, 2, 0, List.of(longest, longest), 0, Consistency.ONE);
         WireWriter copying = new WireWriter();
         WireWriter sharing = WireWriter.zeroCopy();
         for (WireWriter out : List.of(copying, sharing)) {
@@ -307,14 +307,14 @@ class MessageCodecTest {
     @Test
     void limitsTraceSteps() {
         NodeId node = new NodeId(1, 2);
-        Trace.Step step = new Trace.Step(
+        Trace.TracedCall step = new Trace.TracedCall(
                 node,
                 Trace.Action.CELL,
                 null,
                 Trace.Reason.LEVEL,
                 1,
                 0,
-                Trace.Step.NEVER,
+                Trace.TracedCall.NEVER,
                 Trace.StepResponse.Plain.NONE);
         Message largest = traced(Collections.nCopies(Trace.MAX_STEPS, step));
 
@@ -322,7 +322,7 @@ class MessageCodecTest {
         assertEncodingFails(traced(Collections.nCopies(Trace.MAX_STEPS + 1, step)));
     }
 
-    private static ClientReply.One traced(List<Trace.Step> steps) {
+    private static ClientReply.One traced(List<Trace.TracedCall> steps) {
         return new ClientReply.One(
                 1,
                 1,
@@ -332,10 +332,10 @@ class MessageCodecTest {
                         Key.of("c", "k"),
                         7,
                         new NodeId(3, 4),
-                        Level.QUORUM,
+                        Consistency.QUORUM,
                         5,
                         6,
-                        new Trace.Outcome.InFlight(),
+                        new Trace.RequestOutcome.InFlight(),
                         steps,
                         0));
     }
@@ -347,7 +347,7 @@ class MessageCodecTest {
     @ParameterizedTest
     @ValueSource(ints = {8, 7, 6, 2})
     void rejectsTraceWithUnknownCode(int beforeTheEnd) {
-        Trace.Step step = new Trace.Step(
+        Trace.TracedCall step = new Trace.TracedCall(
                 new NodeId(1, 2),
                 Trace.Action.HINT,
                 null,

@@ -27,12 +27,12 @@ import io.murmur.cluster.message.WritesStored;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
 import io.murmur.model.Durability;
 import io.murmur.model.Glob;
 import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.TagGeneration;
@@ -50,9 +50,9 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Handshake;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.IdentityClaim;
 import io.murmur.protocol.Message;
-import io.murmur.protocol.Origin;
 import io.murmur.protocol.Trace;
 import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation;
@@ -212,8 +212,8 @@ final class Messages {
                                 levels(),
                                 Arbitraries.of(false, true))
                         .as(ClientRequest.GetAll::new));
-        Arbitrary<List<ClientRequest.Entry>> entries = Combinators.combine(keys(), values())
-                .as(ClientRequest.Entry::new)
+        Arbitrary<List<ClientRequest.PutEntry>> entries = Combinators.combine(keys(), values())
+                .as(ClientRequest.PutEntry::new)
                 .list()
                 .ofMaxSize(4);
         kinds.put(
@@ -316,7 +316,7 @@ final class Messages {
                                 new ClientRequest.GetChanges(
                                         id, ~id, deadline, cache, journal, number, limit, shares, refusesEviction)));
         kinds.put(
-                ClientRequest.Change.class,
+                ClientRequest.AtomicUpdate.class,
                 Combinators.combine(
                                 longs(),
                                 deadlines(),
@@ -325,9 +325,10 @@ final class Messages {
                                 booleans(),
                                 origins(),
                                 tags(),
-                                Arbitraries.of(Level.SERIAL, Level.LOCAL_SERIAL))
-                        .as((id, deadline, key, operation, traced, origin, tags, level) -> new ClientRequest.Change(
-                                id, ~id, deadline, key, operation, traced, origin, tags, level)));
+                                Arbitraries.of(Consistency.SERIAL, Consistency.LOCAL_SERIAL))
+                        .as((id, deadline, key, operation, traced, origin, tags, level) ->
+                                new ClientRequest.AtomicUpdate(
+                                        id, ~id, deadline, key, operation, traced, origin, tags, level)));
         kinds.put(
                 ClientRequest.View.class,
                 Combinators.combine(
@@ -371,7 +372,7 @@ final class Messages {
                                 // Usually the write has not been restamped.
                                 origin == null || id % 3 == 0
                                         ? origin
-                                        : new Origin(cell.version(), origin.sinceNanos(), origin.isRetry()))));
+                                        : new IdempotencyKey(cell.version(), origin.sinceNanos(), origin.isRetry()))));
         kinds.put(
                 PeerRequest.Hint.class,
                 Combinators.combine(longs(), longs(), deadlines(), nodes(), keys(), cells())
@@ -475,12 +476,12 @@ final class Messages {
     }
 
     /** Generates origins that are up to 30 minutes old. */
-    private static Arbitrary<Origin> namedOrigins() {
+    private static Arbitrary<IdempotencyKey> namedOrigins() {
         return Combinators.combine(versions(), Arbitraries.integers().between(0, 1_800_000_000), booleans())
-                .as((version, ageMicros, again) -> new Origin(version, NOW_NANOS - 1000L * ageMicros, again));
+                .as((version, ageMicros, again) -> new IdempotencyKey(version, NOW_NANOS - 1000L * ageMicros, again));
     }
 
-    private static Arbitrary<@Nullable Origin> origins() {
+    private static Arbitrary<@Nullable IdempotencyKey> origins() {
         return namedOrigins().injectNull(0.3);
     }
 
@@ -617,17 +618,18 @@ final class Messages {
                 .list()
                 .ofMaxSize(5);
         Arbitrary<List<Integer>> partitions = slots.list().ofMinSize(1).ofMaxSize(5);
-        Arbitrary<List<Storage.Entry>> entries = Combinators.combine(keys(), cells())
-                .as(Storage.Entry::new)
+        Arbitrary<List<Storage.KeyedCell>> entries = Combinators.combine(keys(), cells())
+                .as(Storage.KeyedCell::new)
                 .list()
                 .ofMinSize(1)
                 .ofMaxSize(4);
         kinds.put(
-                SyncRequest.Page.class,
+                SyncRequest.NextEntries.class,
                 Combinators.combine(
                                 longs(), longs(), deadlines(), replicas, slots, slots, keys().injectNull(0.3), sizes)
-                        .as((id, epoch, deadline, minReplicas, first, last, after, bytes) -> new SyncRequest.Page(
-                                id, epoch, deadline, last, minReplicas, first, last, after, bytes)));
+                        .as((id, epoch, deadline, minReplicas, first, last, after, bytes) ->
+                                new SyncRequest.NextEntries(
+                                        id, epoch, deadline, last, minReplicas, first, last, after, bytes)));
         kinds.put(
                 SyncRequest.Roots.class,
                 Combinators.combine(
@@ -742,7 +744,7 @@ final class Messages {
                                 longs(),
                                 longs(),
                                 Combinators.combine(keys(), cells())
-                                        .as(Storage.Entry::new)
+                                        .as(Storage.KeyedCell::new)
                                         .list()
                                         .ofMaxSize(4),
                                 more)
@@ -796,9 +798,9 @@ final class Messages {
         return Arbitraries.of(PeerReply.SettledState.class);
     }
 
-    private static Arbitrary<List<PeerReply.Link>> links() {
+    private static Arbitrary<List<PeerReply.ProposalRecord>> links() {
         return Combinators.combine(versions(), versions().injectNull(0.3), appliedOperations())
-                .as(PeerReply.Link::new)
+                .as(PeerReply.ProposalRecord::new)
                 .list()
                 .ofMaxSize(4);
     }
@@ -979,7 +981,7 @@ final class Messages {
         return Combinators.combine(
                         keys(),
                         Arbitraries.integers().between(1, Ring.MAX_REPLICAS),
-                        levels().filter(level -> !Level.LOCAL_SERIAL.equals(level)),
+                        levels().filter(level -> !Consistency.LOCAL_SERIAL.equals(level)),
                         Arbitraries.of(Durability.class),
                         Arbitraries.longs()
                                 .between(1, 1L << 50)
@@ -990,8 +992,8 @@ final class Messages {
                 .as((key, replicas, level, durability, live, budget, events) -> new CacheSettings(
                         key.cache(),
                         replicas,
-                        Level.QUORUM,
-                        level == null ? Level.ANY : level,
+                        Consistency.QUORUM,
+                        level == null ? Consistency.ANY : level,
                         durability,
                         live,
                         budget,
@@ -1101,28 +1103,28 @@ final class Messages {
 
     private static Arbitrary<Trace> traces() {
         Arbitrary<Integer> times = Arbitraries.integers().greaterOrEqual(0);
-        Arbitrary<Trace.Outcome> outcomes = Arbitraries.oneOf(
-                Arbitraries.just(new Trace.Outcome.InFlight()),
-                counts().map(Trace.Outcome.Done::new),
-                failures().map(Trace.Outcome.Failed::new));
+        Arbitrary<Trace.RequestOutcome> outcomes = Arbitraries.oneOf(
+                Arbitraries.just(new Trace.RequestOutcome.InFlight()),
+                counts().map(Trace.RequestOutcome.Done::new),
+                failures().map(Trace.RequestOutcome.Failed::new));
         Arbitrary<Trace.StepResponse> answers = Arbitraries.oneOf(
                 Arbitraries.of(Trace.StepResponse.Plain.class).map(plain -> plain),
                 failures().map(Trace.StepResponse.Refused::new));
-        Arbitrary<Trace.Step> steps = Combinators.combine(
+        Arbitrary<Trace.TracedCall> steps = Combinators.combine(
                         nodes(),
                         Arbitraries.of(Trace.Action.class),
                         nodes().injectNull(0.7),
                         Arbitraries.of(Trace.Reason.class),
                         times,
                         times,
-                        Arbitraries.integers().greaterOrEqual(Trace.Step.NEVER),
+                        Arbitraries.integers().greaterOrEqual(Trace.TracedCall.NEVER),
                         answers)
-                .as(Trace.Step::new);
+                .as(Trace.TracedCall::new);
         return Combinators.combine(
                         Arbitraries.of(Trace.Kind.class),
                         keys(),
                         nodes(),
-                        levels().map(level -> level == null ? Level.QUORUM : level),
+                        levels().map(level -> level == null ? Consistency.QUORUM : level),
                         longs(),
                         times,
                         outcomes,
@@ -1154,13 +1156,13 @@ final class Messages {
     }
 
     /** Favours QUORUM, for which some requests have a type code of their own. */
-    private static Arbitrary<@Nullable Level> levelsOrQuorum() {
-        return Arbitraries.oneOf(levels(), Arbitraries.just(Level.QUORUM));
+    private static Arbitrary<@Nullable Consistency> levelsOrQuorum() {
+        return Arbitraries.oneOf(levels(), Arbitraries.just(Consistency.QUORUM));
     }
 
-    private static Arbitrary<@Nullable Level> levels() {
-        Arbitrary<Level> named = Arbitraries.of(Level.Named.class).map(level -> level);
-        Arbitrary<Level> counted = Arbitraries.integers().between(1, 255).map(Level.Count::new);
+    private static Arbitrary<@Nullable Consistency> levels() {
+        Arbitrary<Consistency> named = Arbitraries.of(Consistency.Named.class).map(level -> level);
+        Arbitrary<Consistency> counted = Arbitraries.integers().between(1, 255).map(Consistency.Count::new);
         return Arbitraries.oneOf(named, counted).injectNull(0.2);
     }
 

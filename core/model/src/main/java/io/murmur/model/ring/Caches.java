@@ -2,10 +2,10 @@ package io.murmur.model.ring;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit;
-import io.murmur.model.CompanionCache;
+import io.murmur.model.Consistency;
 import io.murmur.model.Database;
 import io.murmur.model.Durability;
-import io.murmur.model.Level;
+import io.murmur.model.SystemCache;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -48,10 +48,12 @@ public final class Caches {
      * The cache definitions of one ring.
      *
      * @param closed the caches that are being dropped
-     * @param companions the companions of all caches, open or closed; empty below cluster version 3
+     * @param system caches the system caches of all caches, open or closed; empty below cluster version 3
      */
     private record Definitions(
-            Map<String, CacheSettings> open, Map<String, CacheSettings> closed, Map<String, CacheSettings> companions) {
+            Map<String, CacheSettings> open,
+            Map<String, CacheSettings> closed,
+            Map<String, CacheSettings> systemCaches) {
 
         @Nullable
         CacheSettings inherited(String name) {
@@ -65,11 +67,11 @@ public final class Caches {
     private Caches(Map<String, CacheSettings> configured, long maxBytes) {
         this.maxBytes = maxBytes;
         this.configured = new LinkedHashMap<>(configured);
-        this.definitions = new Definitions(this.configured, Map.of(), companionsOf(configured.values().stream()));
+        this.definitions = new Definitions(this.configured, Map.of(), systemCachesOf(configured.values().stream()));
     }
 
-    private static Map<String, CacheSettings> companionsOf(Stream<CacheSettings> parents) {
-        return parents.map(CompanionCache::settings).collect(Collectors.toMap(CacheSettings::name, cache -> cache));
+    private static Map<String, CacheSettings> systemCachesOf(Stream<CacheSettings> parents) {
+        return parents.map(SystemCache::settings).collect(Collectors.toMap(CacheSettings::name, cache -> cache));
     }
 
     /** Creates an instance from the configured caches, without a node-wide size limit. */
@@ -109,13 +111,14 @@ public final class Caches {
     }
 
     private void define(Map<String, CacheSettings> open, Map<String, CacheSettings> closed, Ring ring) {
-        functions = new CacheSettings(FUNCTIONS, ring.replicas(), Level.QUORUM, Level.QUORUM, Durability.FSYNC, null);
+        functions = new CacheSettings(
+                FUNCTIONS, ring.replicas(), Consistency.QUORUM, Consistency.QUORUM, Durability.FSYNC, null);
         Definitions previous = definitions;
-        Map<String, CacheSettings> companions = ring.version() < ClusterVersion.V3
+        Map<String, CacheSettings> systemCaches = ring.version() < ClusterVersion.V3
                 ? Map.of()
-                : companionsOf(Stream.of(open.values(), closed.values(), List.of(functions))
+                : systemCachesOf(Stream.of(open.values(), closed.values(), List.of(functions))
                         .flatMap(Collection::stream));
-        definitions = new Definitions(open, closed, companions);
+        definitions = new Definitions(open, closed, systemCaches);
         if (!open.equals(previous.open) || !closed.equals(previous.closed)) {
             listeners.forEach(Runnable::run);
         }
@@ -131,15 +134,16 @@ public final class Caches {
 
     /** Returns whether the name is reserved for an internal cache. */
     public static boolean isInternal(String name) {
-        return name.equals(FUNCTIONS) || name.equals(LOCKS) || CompanionCache.is(name);
+        return name.equals(FUNCTIONS) || name.equals(LOCKS) || SystemCache.is(name);
     }
 
     /** Returns the settings of {@link #LOCKS}, which has as many replicas as the ring allows. */
     public static CacheSettings locks(Ring ring) {
-        return new CacheSettings(LOCKS, ring.replicas(), Level.SERIAL, Level.SERIAL, Durability.FSYNC, null);
+        return new CacheSettings(
+                LOCKS, ring.replicas(), Consistency.SERIAL, Consistency.SERIAL, Durability.FSYNC, null);
     }
 
-    /** Returns a cache's settings, or null if no such cache is open. A {@link CompanionCache} is open with its parent. */
+    /** Returns a cache's settings, or null if no such cache is open. A {@link SystemCache} is open with its parent. */
     public @Nullable CacheSettings get(String name) {
         Definitions current = definitions;
         CacheSettings open = current.open.get(name);
@@ -149,12 +153,12 @@ public final class Caches {
         if (name.equals(FUNCTIONS)) {
             return functions;
         }
-        return current.closed.containsKey(CompanionCache.parentOf(name)) ? null : current.companions.get(name);
+        return current.closed.containsKey(SystemCache.parentOf(name)) ? null : current.systemCaches.get(name);
     }
 
-    /** Like {@link #get}, but returns null for a {@link CompanionCache}. Use it for a name that a client has sent. */
+    /** Like {@link #get}, but returns null for a {@link SystemCache}. Use it for a name that a client has sent. */
     public @Nullable CacheSettings getForClient(String name) {
-        return CompanionCache.is(name) ? null : get(name);
+        return SystemCache.is(name) ? null : get(name);
     }
 
     /**
@@ -168,14 +172,14 @@ public final class Caches {
 
     /**
      * Returns the settings of an open cache, or of a Redis database that
-     * {@linkplain #unusedDatabase has not been created yet}, or of the companion of either. Returns null for any other
+     * {@linkplain #unusedDatabase has not been created yet}, or of the system cache of either. Returns null for any other
      * name. Ignores the cluster version, because a coordinator may have a newer ring than its replica.
      */
     public @Nullable CacheSettings getOrUnusedDatabase(String name) {
         CacheSettings cache = get(name);
-        if (cache == null && CompanionCache.is(name)) {
-            CacheSettings parent = getOrUnusedDatabase(CompanionCache.parentOf(name));
-            return parent == null ? null : CompanionCache.settings(parent);
+        if (cache == null && SystemCache.is(name)) {
+            CacheSettings parent = getOrUnusedDatabase(SystemCache.parentOf(name));
+            return parent == null ? null : SystemCache.settings(parent);
         }
         return cache == null ? definitions.inherited(name) : cache;
     }
@@ -199,7 +203,7 @@ public final class Caches {
     public @Nullable CacheSettings getIncludingClosed(String name) {
         Definitions current = definitions;
         CacheSettings open = current.open.get(name);
-        return open != null ? open : (CompanionCache.is(name) ? current.companions : current.closed).get(name);
+        return open != null ? open : (SystemCache.is(name) ? current.systemCaches : current.closed).get(name);
     }
 
     /** Returns all open caches except internal ones, with the configured ones first. */
@@ -222,7 +226,7 @@ public final class Caches {
         return Collections.unmodifiableSet(definitions.open.keySet());
     }
 
-    /** Returns each cache's replication factor by name, including caches that are being dropped. Omits companions. */
+    /** Returns each cache's replication factor by name, including caches that are being dropped. Omits system caches. */
     public Map<String, Integer> replicas() {
         Definitions current = definitions;
         Map<String, Integer> replicas = new HashMap<>();

@@ -1,7 +1,7 @@
 package io.murmur.model.ring;
 
 import io.murmur.model.CacheSettings;
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.RingChange.SetReplicas;
 import io.murmur.model.ring.RingSteps.Refused;
@@ -58,8 +58,8 @@ public final class ReplicationSteps {
         for (CacheSettings cache : joint.caches().values()) {
             Replication replication = joint.replication(cache);
             int remaining = joint.nextOwners(0, replication).size();
-            for (Level level : List.of(cache.readLevel(), cache.writeLevel())) {
-                if (replication.next() < replication.current() && Level.fixedReplicas(level) > remaining) {
+            for (Consistency level : List.of(cache.readLevel(), cache.writeLevel())) {
+                if (replication.next() < replication.current() && Consistency.fixedReplicas(level) > remaining) {
                     throw new Refused("cache '" + cache.name() + "' uses consistency level " + level
                             + ", but would have only " + remaining
                             + " replicas; lower the level first with 'murmur cache set'");

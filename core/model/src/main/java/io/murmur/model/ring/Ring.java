@@ -1,9 +1,9 @@
 package io.murmur.model.ring;
 
 import io.murmur.model.CacheSettings;
-import io.murmur.model.CompanionCache;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
+import io.murmur.model.SystemCache;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -368,7 +368,7 @@ public final class Ring {
     public Replication replication(String cache, int defaultReplicas) {
         Replication defined = replications.get(cache);
         if (defined == null) {
-            defined = replications.get(CompanionCache.parentOf(cache));
+            defined = replications.get(SystemCache.parentOf(cache));
         }
         return defined == null ? replication(defaultReplicas) : defined;
     }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit;
+import io.murmur.model.Consistency;
 import io.murmur.model.Durability;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +26,7 @@ class CacheStepsTest {
             CACHE.withSizeLimit(new CacheSizeLimit(100, Long.MAX_VALUE, CacheSizeLimit.Eviction.LRU));
 
     private static CacheSettings cache(int replicas) {
-        return new CacheSettings("sessions", replicas, Level.QUORUM, Level.QUORUM, Durability.FSYNC, null);
+        return new CacheSettings("sessions", replicas, Consistency.QUORUM, Consistency.QUORUM, Durability.FSYNC, null);
     }
 
     private static Ring with(CacheChange... changes) throws RingSteps.Refused {

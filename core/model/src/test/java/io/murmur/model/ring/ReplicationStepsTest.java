@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.model.CacheSettings;
+import io.murmur.model.Consistency;
 import io.murmur.model.Durability;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.RingChange.SetReplicas;
 import io.murmur.model.ring.RingSteps.Refused;
@@ -97,7 +97,8 @@ class ReplicationStepsTest {
     void rejectsInvalidChanges() throws Refused {
         Ring ring = ring(5, 1, 3);
         Ring joint = RingSteps.start(ring, new SetReplicas("c1", 2));
-        CacheSettings strict = new CacheSettings("strict", 3, Level.ONE, Level.THREE, Durability.FSYNC, null);
+        CacheSettings strict =
+                new CacheSettings("strict", 3, Consistency.ONE, Consistency.THREE, Durability.FSYNC, null);
 
         assertRejected(ring.withVersion(ClusterVersion.V1), new SetReplicas(null, 2), "upgrade finalize");
         assertRejected(ring, new SetReplicas(null, 0), "from 1 to 16");

@@ -213,15 +213,16 @@ class RingPlannerTest {
     void partitionsOfOneNodeAreSharedWithManyOthers() {
         Ring ring = RingPlanner.first(1024, 3, Fleet.equal(1, 12, 3).members());
 
-        Map<NodeId, Set<NodeId>> companions = new TreeMap<>();
+        Map<NodeId, Set<NodeId>> systemCaches = new TreeMap<>();
         for (int partition = 0; partition < 1024; partition++) {
             for (NodeId owner : ring.owners(partition)) {
-                companions.computeIfAbsent(owner, id -> new HashSet<>()).addAll(ring.owners(partition));
+                systemCaches.computeIfAbsent(owner, id -> new HashSet<>()).addAll(ring.owners(partition));
             }
         }
 
         // All four nodes of each of the two other zones, and itself.
-        assertThat(companions.values()).allSatisfy(others -> assertThat(others).hasSize(9));
+        assertThat(systemCaches.values())
+                .allSatisfy(others -> assertThat(others).hasSize(9));
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.murmur.protocol.feed;
 
-import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
 import io.murmur.model.TagRecord;
 import io.murmur.model.Version;
@@ -60,7 +60,7 @@ public final class LocalCopies {
 
     private long awaitedNanos;
 
-    /** The highest version and the latest sequence number of a slot's clear marks. */
+    /** The highest version and the latest sequence number of a slot's range tombstones. */
     private record Mark(Version version, long number) {}
 
     /** An interval whose changes have all been applied, and a cluster time that is not before its end. */
@@ -86,7 +86,7 @@ public final class LocalCopies {
      */
     public void apply(ClientReply.Invalidations reply, long sentNanos, long nowNanos) {
         reply.versions().forEach((key, version) -> {
-            if (ClearMark.isKey(key)) {
+            if (RangeTombstone.isKey(key)) {
                 addMark(key, version);
             } else if (TagRecord.isKey(key)) {
                 tagChanged(key);
@@ -118,7 +118,7 @@ public final class LocalCopies {
 
     private void addMark(Key key, Version version) {
         Mark mark = new Mark(version, lastMark + 1);
-        for (int slot = ClearMark.lastSlot(key); slot >= key.slot(); slot--) {
+        for (int slot = RangeTombstone.lastSlot(key); slot >= key.slot(); slot--) {
             Mark previous = marks.get(slot);
             boolean isOlder = previous != null && previous.version().isAfter(version);
             marks.set(slot, isOlder ? new Mark(previous.version(), mark.number()) : mark);

@@ -2,9 +2,9 @@ package io.murmur.protocol.wire;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit;
+import io.murmur.model.Consistency;
 import io.murmur.model.Durability;
 import io.murmur.model.KeyEvent;
-import io.murmur.model.Level;
 import io.murmur.model.ring.CacheSteps;
 import io.murmur.model.ring.Ring;
 import java.time.Duration;
@@ -82,8 +82,8 @@ final class CacheSettingsCodec {
         try {
             String name = CellCodec.readCache(in);
             int replicas = in.readCount(Ring.MAX_REPLICAS);
-            Level readLevel = level(in);
-            Level writeLevel = level(in);
+            Consistency readLevel = level(in);
+            Consistency writeLevel = level(in);
             Durability durability = byCode(DURABILITIES, in.readByte());
             long ttlMillis = in.readVarint();
             long maxBytes = in.readVarint();
@@ -99,8 +99,8 @@ final class CacheSettingsCodec {
         }
     }
 
-    private static Level level(WireReader in) {
-        Level level = FieldCodec.readLevel(in);
+    private static Consistency level(WireReader in) {
+        Consistency level = FieldCodec.readLevel(in);
         if (level == null) {
             throw new MalformedException("cache definition lacks a consistency level");
         }

@@ -20,7 +20,7 @@ public final class CellCodec {
     /** Tag that precedes an internally rewritten cell. The version of the key's last change follows the tag. */
     private static final int REWRITE = 4;
 
-    /** Includes the suffixes of a companion cache and a clear mark. */
+    /** Includes the suffixes of a system cache and a range tombstone. */
     private static final int MAX_CACHE_BYTES = CacheSettings.MAX_NAME_LENGTH + 2;
 
     private static final @Nullable String[] RECENT_NAMES = new String[256];

@@ -1,11 +1,11 @@
 package io.murmur.protocol.wire;
 
 import io.murmur.model.Cell;
-import io.murmur.model.CompanionCache;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.Limits;
 import io.murmur.model.Slots;
+import io.murmur.model.SystemCache;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -108,7 +108,7 @@ final class ClientCodec {
         } else if (request instanceof ClientRequest.PutAll m) {
             header.writeRequest(out, PUT_ALL, m);
             out.writeCount(m.entries().size(), ClientRequest.MAX_BATCH);
-            for (ClientRequest.Entry entry : m.entries()) {
+            for (ClientRequest.PutEntry entry : m.entries()) {
                 CellCodec.writeKey(out, entry.key());
                 FieldCodec.writeValue(out, entry.value());
             }
@@ -127,7 +127,7 @@ final class ClientCodec {
         } else if (request instanceof ClientRequest.GetRing m) {
             header.writeRequest(out, GET_RING, m);
         } else if (request instanceof ClientRequest.AcquireTag m) {
-            boolean hasLevel = !Level.QUORUM.equals(m.level());
+            boolean hasLevel = !Consistency.QUORUM.equals(m.level());
             header.writeRequest(out, hasLevel ? ACQUIRE_TAG_AT_LEVEL : ACQUIRE_TAG, m);
             CellCodec.writeCache(out, m.cache());
             TagCodec.writeTag(out, m.tag());
@@ -136,7 +136,7 @@ final class ClientCodec {
                 FieldCodec.writeLevel(out, m.level());
             }
         } else if (request instanceof ClientRequest.Clear m) {
-            boolean hasLevel = !Level.QUORUM.equals(m.level());
+            boolean hasLevel = !Consistency.QUORUM.equals(m.level());
             header.writeRequest(out, hasLevel ? CLEAR_AT_LEVEL : CLEAR, m);
             CellCodec.writeCache(out, m.cache());
             header.writeOrigin(out, m.origin(), null);
@@ -182,8 +182,8 @@ final class ClientCodec {
             out.writeVarint(m.timeToLiveMillis());
             FieldCodec.writeLevel(out, m.level());
             header.writeOrigin(out, m.origin(), null);
-        } else if (request instanceof ClientRequest.Change m) {
-            header.writeRequest(out, m.level().equals(Level.SERIAL) ? CHANGE : LOCAL_CHANGE, m);
+        } else if (request instanceof ClientRequest.AtomicUpdate m) {
+            header.writeRequest(out, m.level().equals(Consistency.SERIAL) ? CHANGE : LOCAL_CHANGE, m);
             CellCodec.writeKey(out, m.key());
             OperationCodec.write(out, m.operation());
             FieldCodec.writeBoolean(out, m.traced());
@@ -258,9 +258,9 @@ final class ClientCodec {
             }
             case PUT_ALL -> {
                 int count = in.readCount(ClientRequest.MAX_BATCH);
-                List<ClientRequest.Entry> entries = new ArrayList<>();
+                List<ClientRequest.PutEntry> entries = new ArrayList<>();
                 for (int i = 0; i < count; i++) {
-                    entries.add(new ClientRequest.Entry(readRequestKey(in), FieldCodec.readValue(in)));
+                    entries.add(new ClientRequest.PutEntry(readRequestKey(in), FieldCodec.readValue(in)));
                 }
                 yield new ClientRequest.PutAll(
                         id,
@@ -291,7 +291,7 @@ final class ClientCodec {
                         readRequestCache(in),
                         TagCodec.readTag(in),
                         in.readVarint(),
-                        type == ACQUIRE_TAG ? Level.QUORUM : FieldCodec.readLevel(in));
+                        type == ACQUIRE_TAG ? Consistency.QUORUM : FieldCodec.readLevel(in));
             case CLEAR, CLEAR_AT_LEVEL ->
                 new ClientRequest.Clear(
                         id,
@@ -299,7 +299,7 @@ final class ClientCodec {
                         deadline,
                         readRequestCache(in),
                         header.readOrigin(in, null),
-                        type == CLEAR ? Level.QUORUM : FieldCodec.readLevel(in));
+                        type == CLEAR ? Consistency.QUORUM : FieldCodec.readLevel(in));
             case MANAGE_CACHE ->
                 new ClientRequest.ManageCache(
                         id,
@@ -352,7 +352,7 @@ final class ClientCodec {
                         FieldCodec.readLevel(in),
                         header.readOrigin(in, null));
             case CHANGE, LOCAL_CHANGE ->
-                new ClientRequest.Change(
+                new ClientRequest.AtomicUpdate(
                         id,
                         epoch,
                         deadline,
@@ -361,7 +361,7 @@ final class ClientCodec {
                         in.readBoolean(),
                         header.readOrigin(in, null),
                         TagCodec.read(in),
-                        type == CHANGE ? Level.SERIAL : Level.LOCAL_SERIAL);
+                        type == CHANGE ? Consistency.SERIAL : Consistency.LOCAL_SERIAL);
             default -> throw new MalformedException("unknown request type: " + type);
         };
     }
@@ -370,10 +370,10 @@ final class ClientCodec {
         return new Key(readRequestCache(in), in.readBytes(Limits.KEY_CEILING_BYTES));
     }
 
-    /** Reads a cache name, and rejects that of a {@link CompanionCache}, which only nodes may use. */
+    /** Reads a cache name, and rejects that of a {@link SystemCache}, which only nodes may use. */
     private static String readRequestCache(WireReader in) {
         String cache = CellCodec.readCache(in);
-        if (CompanionCache.is(cache)) {
+        if (SystemCache.is(cache)) {
             throw new MalformedException("invalid cache name");
         }
         return cache;

@@ -1,6 +1,6 @@
 package io.murmur.protocol.wire;
 
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.model.Limits;
 import io.murmur.model.Version;
 import io.murmur.model.ring.VersionRange;
@@ -26,18 +26,18 @@ public final class FieldCodec {
     private static final int LEVEL_COUNT = 64;
 
     /** The wire code is the list index plus {@link #LEVEL_NAMED}, so only append entries. */
-    private static final List<Level.Named> NAMED_LEVELS = List.of(
-            Level.Named.ANY,
-            Level.Named.ONE,
-            Level.Named.TWO,
-            Level.Named.THREE,
-            Level.Named.QUORUM,
-            Level.Named.ALL,
-            Level.Named.LOCAL_ONE,
-            Level.Named.LOCAL_QUORUM,
-            Level.Named.EACH_QUORUM,
-            Level.Named.SERIAL,
-            Level.Named.LOCAL_SERIAL);
+    private static final List<Consistency.Named> NAMED_LEVELS = List.of(
+            Consistency.Named.ANY,
+            Consistency.Named.ONE,
+            Consistency.Named.TWO,
+            Consistency.Named.THREE,
+            Consistency.Named.QUORUM,
+            Consistency.Named.ALL,
+            Consistency.Named.LOCAL_ONE,
+            Consistency.Named.LOCAL_QUORUM,
+            Consistency.Named.EACH_QUORUM,
+            Consistency.Named.SERIAL,
+            Consistency.Named.LOCAL_SERIAL);
 
     private FieldCodec() {}
 
@@ -64,12 +64,12 @@ public final class FieldCodec {
         return in.readBoolean() ? CellCodec.readVersion(in) : null;
     }
 
-    static void writeLevel(WireWriter out, @Nullable Level level) {
+    static void writeLevel(WireWriter out, @Nullable Consistency level) {
         if (level == null) {
             out.writeByte(LEVEL_DEFAULT);
-        } else if (level instanceof Level.Named named) {
+        } else if (level instanceof Consistency.Named named) {
             out.writeByte(LEVEL_NAMED + NAMED_LEVELS.indexOf(named));
-        } else if (level instanceof Level.Count count) {
+        } else if (level instanceof Consistency.Count count) {
             out.writeByte(LEVEL_COUNT);
             out.writeByte(count.replicas());
         } else {
@@ -77,7 +77,7 @@ public final class FieldCodec {
         }
     }
 
-    static @Nullable Level readLevel(WireReader in) {
+    static @Nullable Consistency readLevel(WireReader in) {
         int code = in.readByte();
         if (code == LEVEL_DEFAULT) {
             return null;
@@ -87,7 +87,7 @@ public final class FieldCodec {
             if (replicas == 0) {
                 throw new MalformedException("numeric consistency level is 0");
             }
-            return new Level.Count(replicas);
+            return new Consistency.Count(replicas);
         }
         if (code < LEVEL_NAMED || code >= LEVEL_NAMED + NAMED_LEVELS.size()) {
             throw new MalformedException("unknown level: " + code);

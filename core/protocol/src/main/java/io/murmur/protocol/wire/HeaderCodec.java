@@ -2,8 +2,8 @@ package io.murmur.protocol.wire;
 
 import io.murmur.model.Clock;
 import io.murmur.model.Version;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
-import io.murmur.protocol.Origin;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,12 +37,12 @@ public final class HeaderCodec {
     }
 
     /**
-     * Writes the {@link Origin} that identifies a write across retries. Omits its version if that equals the cell's
+     * Writes the {@link IdempotencyKey} that identifies a write across retries. Omits its version if that equals the cell's
      * version.
      *
      * @param cell the version of the accompanying cell, or null
      */
-    public void writeOrigin(WireWriter out, @Nullable Origin origin, @Nullable Version cell) {
+    public void writeOrigin(WireWriter out, @Nullable IdempotencyKey origin, @Nullable Version cell) {
         if (origin == null) {
             out.writeByte(0);
             return;
@@ -56,7 +56,7 @@ public final class HeaderCodec {
         out.writeCount(clamped(ageMicros), MAX_DURATION_MICROS);
     }
 
-    public @Nullable Origin readOrigin(WireReader in, @Nullable Version cell) {
+    public @Nullable IdempotencyKey readOrigin(WireReader in, @Nullable Version cell) {
         int flags = in.readByte();
         if (flags == 0) {
             return null;
@@ -69,7 +69,7 @@ public final class HeaderCodec {
         }
         Version version = isFirst && cell != null ? cell : CellCodec.readVersion(in);
         long sinceNanos = nanos.getAsLong() - in.readCount(MAX_DURATION_MICROS) * 1000L;
-        return new Origin(version, sinceNanos, (flags & ORIGIN_RETRY) != 0);
+        return new IdempotencyKey(version, sinceNanos, (flags & ORIGIN_RETRY) != 0);
     }
 
     public void writeRequest(WireWriter out, int type, Message.Request request) {
@@ -90,8 +90,8 @@ public final class HeaderCodec {
         return nanos.getAsLong() + in.readCount(MAX_DURATION_MICROS) * 1000L;
     }
 
-    public Origin readOperation(WireReader in) {
-        Origin operation = readOrigin(in, null);
+    public IdempotencyKey readOperation(WireReader in) {
+        IdempotencyKey operation = readOrigin(in, null);
         if (operation == null) {
             throw new MalformedException("atomic operation lacks an origin");
         }

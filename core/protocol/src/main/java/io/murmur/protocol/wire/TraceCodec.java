@@ -1,13 +1,13 @@
 package io.murmur.protocol.wire;
 
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.protocol.Trace;
-import io.murmur.protocol.Trace.Outcome;
-import io.murmur.protocol.Trace.Step;
+import io.murmur.protocol.Trace.RequestOutcome;
 import io.murmur.protocol.Trace.StepResponse;
+import io.murmur.protocol.Trace.TracedCall;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -51,15 +51,15 @@ final class TraceCodec {
         Key key = CellCodec.readKey(in);
         int partition = in.readCount(Slots.COUNT - 1);
         NodeId coordinator = CellCodec.readNode(in);
-        Level level = FieldCodec.readLevel(in);
+        Consistency level = FieldCodec.readLevel(in);
         if (level == null) {
             throw new MalformedException("trace lacks a consistency level");
         }
         long startedAtMillis = in.readLong();
         int micros = in.readCount(Integer.MAX_VALUE);
-        Outcome outcome = readOutcome(in);
+        RequestOutcome outcome = readOutcome(in);
         int count = in.readCount(Trace.MAX_STEPS);
-        List<Step> steps = new ArrayList<>();
+        List<TracedCall> steps = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             steps.add(readStep(in));
         }
@@ -76,13 +76,13 @@ final class TraceCodec {
                 in.readCount(Integer.MAX_VALUE));
     }
 
-    private static void writeOutcome(WireWriter out, Outcome outcome) {
-        if (outcome instanceof Outcome.InFlight) {
+    private static void writeOutcome(WireWriter out, RequestOutcome outcome) {
+        if (outcome instanceof RequestOutcome.InFlight) {
             out.writeByte(IN_FLIGHT);
-        } else if (outcome instanceof Outcome.Done done) {
+        } else if (outcome instanceof RequestOutcome.Done done) {
             out.writeByte(DONE);
             out.writeCount(done.owners(), FieldCodec.MAX_OWNERS);
-        } else if (outcome instanceof Outcome.Failed failed) {
+        } else if (outcome instanceof RequestOutcome.Failed failed) {
             out.writeByte(FAILED);
             FailureCodec.write(out, failed.failure());
         } else {
@@ -90,17 +90,17 @@ final class TraceCodec {
         }
     }
 
-    private static Outcome readOutcome(WireReader in) {
+    private static RequestOutcome readOutcome(WireReader in) {
         int kind = in.readByte();
         return switch (kind) {
-            case IN_FLIGHT -> new Outcome.InFlight();
-            case DONE -> new Outcome.Done(in.readCount(FieldCodec.MAX_OWNERS));
-            case FAILED -> new Outcome.Failed(FailureCodec.read(in));
+            case IN_FLIGHT -> new RequestOutcome.InFlight();
+            case DONE -> new RequestOutcome.Done(in.readCount(FieldCodec.MAX_OWNERS));
+            case FAILED -> new RequestOutcome.Failed(FailureCodec.read(in));
             default -> throw new MalformedException("unknown kind of outcome: " + kind);
         };
     }
 
-    private static void writeStep(WireWriter out, Step step) {
+    private static void writeStep(WireWriter out, TracedCall step) {
         CellCodec.writeNode(out, step.node());
         out.writeByte(step.action().code());
         out.writeByte(step.target() == null ? 0 : 1);
@@ -118,8 +118,8 @@ final class TraceCodec {
         }
     }
 
-    private static Step readStep(WireReader in) {
-        return new Step(
+    private static TracedCall readStep(WireReader in) {
+        return new TracedCall(
                 CellCodec.readNode(in),
                 constant(ACTIONS, in.readByte()),
                 in.readBoolean() ? CellCodec.readNode(in) : null,

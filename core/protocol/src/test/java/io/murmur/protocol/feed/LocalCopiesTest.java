@@ -4,8 +4,8 @@ import static io.murmur.protocol.feed.LocalCopies.Copy.INVALID;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.Cell;
-import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.TagRecord;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply.Invalidations;
@@ -90,7 +90,7 @@ class LocalCopiesTest {
 
     @Test
     void changeInvalidatesOnlyOlderVersionsIncludingReadsInFlight() {
-        for (Key changed : new Key[] {KEY, ClearMark.key("cache", 0, KEY.slot())}) {
+        for (Key changed : new Key[] {KEY, RangeTombstone.key("cache", 0, KEY.slot())}) {
             Copy stale = complete(begin(), OLD);
             Copy current = complete(begin(), NEW);
             Copy staleInFlight = begin();
@@ -108,9 +108,9 @@ class LocalCopiesTest {
 
     @Test
     void markAffectsNeitherOtherSlotsNorLaterReads() {
-        reply(true, 1, 1, Map.of(ClearMark.key("cache", 0, KEY.slot()), NEW));
+        reply(true, 1, 1, Map.of(RangeTombstone.key("cache", 0, KEY.slot()), NEW));
         Copy copy = complete(begin(), OLD);
-        reply(true, 1, 1, Map.of(ClearMark.key("cache", 0, KEY.slot() - 1), NEW));
+        reply(true, 1, 1, Map.of(RangeTombstone.key("cache", 0, KEY.slot() - 1), NEW));
 
         assertThat(copy.ageNanos(now)).isLessThan(INVALID);
     }

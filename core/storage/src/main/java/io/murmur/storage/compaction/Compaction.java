@@ -1,6 +1,6 @@
 package io.murmur.storage.compaction;
 
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.KeyHash;
 import io.murmur.storage.runtime.StoreCounters;
 import io.murmur.storage.sstable.MergingIterator;
@@ -116,7 +116,7 @@ final class Compaction {
                 finish();
                 return false;
             }
-            Entry entry = entries.next();
+            KeyedCell entry = entries.next();
             bytes += entry.cell().weightBytes();
             if (purge.isCleared(entry) || canPurge(entry)) {
                 purged++;
@@ -131,7 +131,7 @@ final class Compaction {
      * Returns whether a cell can be purged. Reads the purge boundary before the SSTable list, so that the list includes
      * everything flushed before the boundary took effect.
      */
-    private boolean canPurge(Entry entry) {
+    private boolean canPurge(KeyedCell entry) {
         if (!purge.isPurgeable(entry)) {
             return false;
         }

@@ -1,6 +1,6 @@
 package io.murmur.storage.compaction;
 
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.storage.memtable.Memtable;
 import io.murmur.storage.memtable.Memtables;
 import io.murmur.storage.runtime.BackgroundJobs;
@@ -30,7 +30,7 @@ public final class Flush {
     private final int shard;
     private final Memtables memtables;
     private final SsTableSet tables;
-    private final ClearMarkIndex clears;
+    private final RangeTombstoneIndex clears;
     private final StoreThreads threads;
     private final BackgroundJobs jobs;
     private final StoreCounters counters;
@@ -42,7 +42,7 @@ public final class Flush {
             int shard,
             Memtables memtables,
             SsTableSet tables,
-            ClearMarkIndex clears,
+            RangeTombstoneIndex clears,
             StoreThreads threads,
             BackgroundJobs jobs,
             StoreCounters counters) {
@@ -142,8 +142,8 @@ public final class Flush {
                 new SsTableWriter.SizeEstimate(memtable.size(), memtable.largestCellBytes()));
         boolean written = false;
         try {
-            for (Iterator<Entry> entries = memtable.entries(); entries.hasNext(); ) {
-                Entry entry = entries.next();
+            for (Iterator<KeyedCell> entries = memtable.entries(); entries.hasNext(); ) {
+                KeyedCell entry = entries.next();
                 if (!clears.hides(entry)) {
                     writer.add(entry);
                 }

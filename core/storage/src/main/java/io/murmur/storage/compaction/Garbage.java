@@ -1,6 +1,6 @@
 package io.murmur.storage.compaction;
 
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
 import io.murmur.model.ExpiredStub;
 import io.murmur.model.Key;
@@ -42,7 +42,7 @@ public final class Garbage {
     private static final double MAX_UNFLUSHED_SHARE = 0.05;
 
     private final SsTableSet tables;
-    private final ClearMarkIndex clears;
+    private final RangeTombstoneIndex clears;
     private volatile LongSupplier expiryCutoff = () -> 0;
 
     /**
@@ -53,7 +53,7 @@ public final class Garbage {
      */
     private record Estimate(SsTable table, double share, Set<SsTable> inputs) {}
 
-    public Garbage(SsTableSet tables, ClearMarkIndex clears) {
+    public Garbage(SsTableSet tables, RangeTombstoneIndex clears) {
         this.tables = tables;
         this.clears = clears;
     }
@@ -68,9 +68,9 @@ public final class Garbage {
     }
 
     /** Replaces the entry's value with a stub if it expired before the cutoff and the stub is smaller. */
-    static Entry withoutExpiredValue(Entry entry, long cutoffMillis) {
+    static KeyedCell withoutExpiredValue(KeyedCell entry, long cutoffMillis) {
         return entry.cell() instanceof Cell.Live live && expiredBytes(Point.of(entry.key(), live), cutoffMillis) > 0
-                ? new Entry(entry.key(), ExpiredStub.of(live))
+                ? new KeyedCell(entry.key(), ExpiredStub.of(live))
                 : entry;
     }
 

@@ -1,6 +1,6 @@
 package io.murmur.storage.compaction;
 
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.CacheRange;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
@@ -154,7 +154,7 @@ public final class RangeRemoval {
             if (!covers(entry.key())) {
                 Cell cell = entry.cell().get();
                 bytes += cell.weightBytes();
-                current.writer().add(new Entry(entry.key(), cell));
+                current.writer().add(new KeyedCell(entry.key(), cell));
             }
         }
     }

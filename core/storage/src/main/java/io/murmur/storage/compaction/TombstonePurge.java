@@ -1,7 +1,7 @@
 package io.murmur.storage.compaction;
 
 import io.murmur.cluster.PurgeBoundaries;
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Slots;
 import io.murmur.storage.sstable.SsTable;
 import java.util.ArrayList;
@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
  * Decides which tombstones and expired cells compaction may drop, and which SSTables have enough of them to be
- * rewritten (invariant 5). Cleared cells can be dropped at any time ({@link ClearMarkIndex}).
+ * rewritten (invariant 5). Cleared cells can be dropped at any time ({@link RangeTombstoneIndex}).
  *
  * <p>A tombstone before the purge boundary is hidden, but still shadows older cells of its key. It can be dropped only
  * if no older cell remains in an SSTable outside the compaction, in a memtable, or in a log segment that recovery would
@@ -30,7 +30,7 @@ public final class TombstonePurge {
 
     private static final int MAX_INPUTS = 16;
 
-    private final ClearMarkIndex clears;
+    private final RangeTombstoneIndex clears;
     private final AtomicLongArray purgeBoundaries = new AtomicLongArray(Slots.COUNT);
     /** SSTables not yet rewritten in the current round. Each is rewritten at most once per round. */
     private final Set<Long> candidates = new HashSet<>();
@@ -43,7 +43,7 @@ public final class TombstonePurge {
     /** SSTables to compact together, because tombstones in one may shadow cells in the others. */
     private Set<Long> overlapping = Set.of();
 
-    public TombstonePurge(ClearMarkIndex clears) {
+    public TombstonePurge(RangeTombstoneIndex clears) {
         this.clears = clears;
     }
 
@@ -59,13 +59,13 @@ public final class TombstonePurge {
     }
 
     /** Returns whether the cell can be dropped, provided that no SSTable outside the compaction contains its key. */
-    boolean isPurgeable(Entry entry) {
+    boolean isPurgeable(KeyedCell entry) {
         return PurgeBoundaries.isPurgeable(
                 entry.cell(), purgeBoundaries.get(entry.key().slot()));
     }
 
     /** Returns whether the cell is cleared, and so can be dropped unconditionally. */
-    boolean isCleared(Entry entry) {
+    boolean isCleared(KeyedCell entry) {
         return clears.hides(entry);
     }
 

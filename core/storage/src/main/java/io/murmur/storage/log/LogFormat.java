@@ -1,6 +1,6 @@
 package io.murmur.storage.log;
 
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.protocol.wire.CellCodec;
@@ -98,7 +98,7 @@ final class LogFormat {
      * @param end offset of the next record
      * @param promised highest timestamp promised in the record, or 0
      */
-    record DecodedRecord(int end, long syncedLength, long promised, List<Entry> writes) {}
+    record DecodedRecord(int end, long syncedLength, long promised, List<KeyedCell> writes) {}
 
     /** Decodes the record at an offset, or returns null if it is incomplete or corrupt. */
     static @Nullable DecodedRecord recordAt(byte[] bytes, int at, long segment) {
@@ -124,12 +124,12 @@ final class LogFormat {
                 end, buffer.getLong(at + 16), buffer.getLong(at + 24), writes(bytes, at + RECORD_HEADER_BYTES, end));
     }
 
-    private static List<Entry> writes(byte[] bytes, int from, int to) {
+    private static List<KeyedCell> writes(byte[] bytes, int from, int to) {
         WireReader in = new WireReader(bytes, from, to);
-        List<Entry> writes = new ArrayList<>();
+        List<KeyedCell> writes = new ArrayList<>();
         while (in.remaining() > 0) {
             Key key = CellCodec.readKey(in);
-            writes.add(new Entry(key, CellCodec.readCell(in)));
+            writes.add(new KeyedCell(key, CellCodec.readCell(in)));
         }
         return writes;
     }

@@ -1,7 +1,7 @@
 package io.murmur.storage.log;
 
 import io.murmur.cluster.Disk;
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.protocol.wire.MalformedException;
 import io.murmur.storage.cell.Timestamps;
 import io.murmur.storage.file.DiskFiles;
@@ -24,7 +24,7 @@ public final class LogReplay {
     /** Receives each replayed write. */
     @FunctionalInterface
     public interface Sink {
-        void replay(long segment, Entry write) throws IOException;
+        void replay(long segment, KeyedCell write) throws IOException;
     }
 
     /**
@@ -186,7 +186,7 @@ public final class LogReplay {
 
     private void replayRecord(long segment, LogFormat.DecodedRecord record) throws IOException {
         promised = Timestamps.max(promised, record.promised());
-        for (Entry write : record.writes()) {
+        for (KeyedCell write : record.writes()) {
             sink.replay(segment, write);
         }
     }

@@ -3,9 +3,9 @@ package io.murmur.storage.log;
 import io.murmur.cluster.Storage.PromiseOutcome;
 import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Cell;
-import io.murmur.model.ClearMark;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
+import io.murmur.model.RangeTombstone;
 import io.murmur.storage.runtime.StoreThreads;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -24,7 +24,7 @@ public final class ShardLog {
     private final long maxPendingBytes;
     private final Runnable onSubmitted;
     private final Runnable submitBatch = this::submitBatch;
-    /** The batch with the latest unapplied clear mark, or null. Reads of all keys wait for it. */
+    /** The batch with the latest unapplied range tombstone, or null. Reads of all keys wait for it. */
     private @Nullable LogBatch clearing;
 
     private @Nullable CommitLog log;
@@ -81,7 +81,7 @@ public final class ShardLog {
 
     public void add(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
         filling.add(key, cell, durability, callback);
-        if (ClearMark.isKey(key)) {
+        if (RangeTombstone.isKey(key)) {
             clearing = filling;
         }
         scheduleSubmit();

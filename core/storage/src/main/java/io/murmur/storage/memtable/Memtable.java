@@ -1,7 +1,7 @@
 package io.murmur.storage.memtable;
 
 import com.google.common.collect.Iterators;
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
@@ -98,12 +98,12 @@ public final class Memtable {
     }
 
     /** Returns all entries in key order. */
-    public Iterator<Entry> entries() {
+    public Iterator<KeyedCell> entries() {
         Iterator<Iterator<Object>> slots = IntStream.range(0, Slots.COUNT)
                 .mapToObj(slot -> index.inOrder(slot, null))
                 .iterator();
         return Iterators.transform(
-                Iterators.concat(slots), record -> new Entry(records.key(record), records.cell(record)));
+                Iterators.concat(slots), record -> new KeyedCell(records.key(record), records.cell(record)));
     }
 
     /**
@@ -112,9 +112,9 @@ public final class Memtable {
      * @param page entries of the same range, in key order
      * @param after the exclusive start key, or null to start at the first key
      */
-    List<Entry> mergeWith(List<Entry> page, int firstSlot, int lastSlot, @Nullable Key after, int limit) {
+    List<KeyedCell> mergeWith(List<KeyedCell> page, int firstSlot, int lastSlot, @Nullable Key after, int limit) {
         int first = after == null ? firstSlot : Math.max(firstSlot, after.slot());
-        List<Entry> merged = new ArrayList<>();
+        List<KeyedCell> merged = new ArrayList<>();
         int next = 0;
         for (int slot = first; slot <= lastSlot && merged.size() < limit; slot++) {
             Iterator<Object> rest = index.inOrder(slot, after == null || after.slot() < slot ? null : after);
@@ -128,7 +128,7 @@ public final class Memtable {
                 if (next < page.size() && page.get(next).key().equals(key)) {
                     cell = Cell.mergePresent(page.get(next++).cell(), cell);
                 }
-                merged.add(new Entry(key, cell));
+                merged.add(new KeyedCell(key, cell));
             }
         }
         merged.addAll(page.subList(next, page.size()));

@@ -1,6 +1,6 @@
 package io.murmur.storage.memtable;
 
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.storage.cell.PackedCells;
@@ -53,8 +53,9 @@ public final class Memtables {
     }
 
     /** Merges a sorted page with the memtables' entries of its range, and returns the first {@code limit} entries. */
-    public List<Entry> mergeWith(List<Entry> page, int firstSlot, int lastSlot, @Nullable Key after, int limit) {
-        List<Entry> merged = active.mergeWith(page, firstSlot, lastSlot, after, limit);
+    public List<KeyedCell> mergeWith(
+            List<KeyedCell> page, int firstSlot, int lastSlot, @Nullable Key after, int limit) {
+        List<KeyedCell> merged = active.mergeWith(page, firstSlot, lastSlot, after, limit);
         for (Memtable memtable : frozen) {
             merged = memtable.mergeWith(merged, firstSlot, lastSlot, after, limit);
         }

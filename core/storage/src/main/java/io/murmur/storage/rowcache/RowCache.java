@@ -201,7 +201,7 @@ public final class RowCache {
             if (rows.uses(row) > 0 && records.isValue(rows.record(row), cache, upToTimestamp)) {
                 Key key = records.key(rows.record(row));
                 Cell cell = records.cell(rows.record(row));
-                if (Cell.isGhost(cell) || isCleared.test(key, cell)) {
+                if (Cell.isEvictionTombstone(cell) || isCleared.test(key, cell)) {
                     // Reset the count so that the next search skips this row.
                     rows.setUses(row, 0, true);
                 } else {

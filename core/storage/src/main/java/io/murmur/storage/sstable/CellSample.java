@@ -1,6 +1,6 @@
 package io.murmur.storage.sstable;
 
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
@@ -82,7 +82,7 @@ public record CellSample(long strideBytes, List<Point> points) {
         private long totalBytes;
         private long keyBytes;
 
-        void add(Entry entry) {
+        void add(KeyedCell entry) {
             Point point = Point.of(entry.key(), entry.cell());
             totalBytes += point.bytes();
             while (strideBytes * (points.size() + 1) <= totalBytes) {

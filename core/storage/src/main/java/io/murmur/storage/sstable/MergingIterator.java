@@ -1,6 +1,6 @@
 package io.murmur.storage.sstable;
 
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import java.util.Comparator;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Iterates over several SSTables in key order, and returns each key once with its newest cell. Cells are loaded lazily.
  * Throws {@link java.io.UncheckedIOException} if an SSTable cannot be read.
  */
-public final class MergingIterator implements Iterator<Entry> {
+public final class MergingIterator implements Iterator<KeyedCell> {
 
     private final PriorityQueue<Head> heads = new PriorityQueue<>(Comparator.comparing(head -> head.entry.key()));
 
@@ -62,7 +62,7 @@ public final class MergingIterator implements Iterator<Entry> {
     }
 
     @Override
-    public Entry next() {
+    public KeyedCell next() {
         Key key = nextKey();
         if (key == null) {
             throw new NoSuchElementException();
@@ -73,6 +73,6 @@ public final class MergingIterator implements Iterator<Entry> {
             merged = Cell.merge(merged, head.entry.cell().get());
             push(head.source);
         }
-        return new Entry(key, Objects.requireNonNull(merged));
+        return new KeyedCell(key, Objects.requireNonNull(merged));
     }
 }

@@ -1,9 +1,9 @@
 package io.murmur.storage.sstable;
 
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
-import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
+import io.murmur.model.RangeTombstone;
 import io.murmur.protocol.wire.CellCodec;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
@@ -14,10 +14,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Per-cache statistics and the {@link ClearMark}s of an SSTable. They let startup load clear marks without reading data
+ * Per-cache statistics and the {@link RangeTombstone}s of an SSTable. They let startup load range tombstones without reading data
  * files, and let compaction find SSTables with many cleared cells.
  */
-public record SsTableCaches(List<CacheSummary> summaries, List<Entry> marks) {
+public record SsTableCaches(List<CacheSummary> summaries, List<KeyedCell> marks) {
 
     /**
      * Statistics on the cells of one cache.
@@ -42,7 +42,7 @@ public record SsTableCaches(List<CacheSummary> summaries, List<Entry> marks) {
             out.writeLong(summary.greatestTimestamp);
         }
         out.writeInt(marks.size());
-        for (Entry mark : marks) {
+        for (KeyedCell mark : marks) {
             CellCodec.writeKey(out, mark.key());
             CellCodec.writeCell(out, mark.cell());
         }
@@ -53,10 +53,10 @@ public record SsTableCaches(List<CacheSummary> summaries, List<Entry> marks) {
         for (int left = in.readInt(); left > 0; left--) {
             summaries.add(new CacheSummary(CellCodec.readKey(in).cache(), in.readLong(), in.readLong()));
         }
-        List<Entry> marks = new ArrayList<>();
+        List<KeyedCell> marks = new ArrayList<>();
         for (int left = in.readInt(); left > 0; left--) {
             Key key = CellCodec.readKey(in);
-            marks.add(new Entry(key, CellCodec.readCell(in)));
+            marks.add(new KeyedCell(key, CellCodec.readCell(in)));
         }
         return new SsTableCaches(List.copyOf(summaries), List.copyOf(marks));
     }
@@ -64,10 +64,10 @@ public record SsTableCaches(List<CacheSummary> summaries, List<Entry> marks) {
     /** Collects the statistics while an SSTable is written. */
     static final class Builder {
         private final Map<String, CacheSummary> summaries = new TreeMap<>();
-        private final List<Entry> marks = new ArrayList<>();
+        private final List<KeyedCell> marks = new ArrayList<>();
         private CacheSummary last = new CacheSummary("", 0, 0);
 
-        void add(Entry entry) {
+        void add(KeyedCell entry) {
             String cache = entry.key().cache();
             // Keys are sorted, so consecutive entries usually belong to the same cache.
             if (!cache.equals(last.cache)) {
@@ -75,7 +75,7 @@ public record SsTableCaches(List<CacheSummary> summaries, List<Entry> marks) {
                 last = summaries.getOrDefault(cache, new CacheSummary(cache, 0, 0));
             }
             last = last.with(entry.cell());
-            if (ClearMark.isKey(entry.key())) {
+            if (RangeTombstone.isKey(entry.key())) {
                 marks.add(entry);
             }
         }

@@ -1,7 +1,7 @@
 package io.murmur.storage.sstable;
 
 import io.murmur.cluster.Disk;
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.CacheRange;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
@@ -180,7 +180,7 @@ public final class SsTableSet {
      *
      * @param isTruncated whether the size limit ended the page before the requested number of entries
      */
-    public record Page(List<Entry> entries, boolean isTruncated) {}
+    public record TableScanPage(List<KeyedCell> entries, boolean isTruncated) {}
 
     /**
      * Returns the first entries of a slot range, each with its newest cell, starting after the given key if it is not
@@ -188,7 +188,7 @@ public final class SsTableSet {
      *
      * @param slotFilter selects the slots to include
      */
-    public Page scan(int firstSlot, int lastSlot, IntPredicate slotFilter, @Nullable Key after, int limit)
+    public TableScanPage scan(int firstSlot, int lastSlot, IntPredicate slotFilter, @Nullable Key after, int limit)
             throws IOException {
         byte[] from = after == null || after.slot() < firstSlot ? SsTableKey.startOf(firstSlot) : SsTableKey.of(after);
         List<SsTable> acquired = new ArrayList<>();
@@ -197,7 +197,7 @@ public final class SsTableSet {
                 release(acquired);
             }
             MergingIterator merged = new MergingIterator(acquired, from, false);
-            List<Entry> found = new ArrayList<>();
+            List<KeyedCell> found = new ArrayList<>();
             long bytes = 0;
             for (Key key = merged.nextKey();
                     key != null && key.slot() <= lastSlot && found.size() < limit;
@@ -205,14 +205,14 @@ public final class SsTableSet {
                 if (!slotFilter.test(key.slot())) {
                     merged.skip();
                 } else if (bytes >= PAGE_BYTES) {
-                    return new Page(found, true);
+                    return new TableScanPage(found, true);
                 } else {
-                    Entry entry = merged.next();
+                    KeyedCell entry = merged.next();
                     bytes += entry.cell().weightBytes();
                     found.add(entry);
                 }
             }
-            return new Page(found, false);
+            return new TableScanPage(found, false);
         } finally {
             release(acquired);
         }

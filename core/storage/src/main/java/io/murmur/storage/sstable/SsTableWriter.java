@@ -1,7 +1,7 @@
 package io.murmur.storage.sstable;
 
 import io.murmur.cluster.Disk;
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.protocol.wire.WireWriter;
 import io.murmur.storage.cell.Timestamps;
 import io.murmur.storage.cell.TombstoneTimes;
@@ -63,7 +63,7 @@ public final class SsTableWriter {
     }
 
     /** Appends an entry. Keys must be strictly increasing. */
-    public void add(Entry entry) throws IOException {
+    public void add(KeyedCell entry) throws IOException {
         row.clear();
         try {
             LargeCells.write(row, entry.cell(), image.db().getStore());

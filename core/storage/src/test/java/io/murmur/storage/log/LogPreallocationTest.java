@@ -3,7 +3,7 @@ package io.murmur.storage.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.Disk;
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -30,7 +30,7 @@ class LogPreallocationTest {
                 Disk.Appender first = segment(disk, 1, -1);
                 Disk.Appender second = segment(disk, 2, first.size())) {
             assertThat(Files.size(folder.resolve(CommitLog.nameOf(2)))).isGreaterThan(second.size());
-            List<Entry> found = new ArrayList<>();
+            List<KeyedCell> found = new ArrayList<>();
 
             LogReplay.Replayed replayed = LogReplay.replay(disk, (segment, write) -> found.add(write));
 

@@ -5,7 +5,7 @@ import static io.murmur.storage.StorageContract.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.Disk;
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.protocol.wire.WireWriter;
 import io.murmur.simulation.SimulatedDisk;
 import java.io.IOException;
@@ -21,8 +21,8 @@ class LogReplayTest {
     private final SimulatedDisk disk = new SimulatedDisk(new Random(1));
     private List<String> damage = List.of();
 
-    private List<Entry> replay() throws IOException {
-        List<Entry> writes = new ArrayList<>();
+    private List<KeyedCell> replay() throws IOException {
+        List<KeyedCell> writes = new ArrayList<>();
         damage = LogReplay.replay(disk, (segment, write) -> writes.add(write)).damage();
         return writes;
     }
@@ -47,9 +47,9 @@ class LogReplayTest {
         }
     }
 
-    private static void assertIsPrefix(List<Entry> writes) {
+    private static void assertIsPrefix(List<KeyedCell> writes) {
         for (int i = 0; i < writes.size(); i++) {
-            assertThat(writes.get(i)).isEqualTo(new Entry(key(i), live(1 + i, 30)));
+            assertThat(writes.get(i)).isEqualTo(new KeyedCell(key(i), live(1 + i, 30)));
         }
     }
 
@@ -59,7 +59,7 @@ class LogReplayTest {
         int maxReplayed = 0;
         for (int length = 0; length <= segment.limit(); length++) {
             write(segment, length);
-            List<Entry> writes = replay();
+            List<KeyedCell> writes = replay();
             assertIsPrefix(writes);
             assertThat(writes.size()).isBetween(maxReplayed, maxReplayed + 1);
             maxReplayed = writes.size();

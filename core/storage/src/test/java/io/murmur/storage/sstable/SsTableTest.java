@@ -3,7 +3,7 @@ package io.murmur.storage.sstable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.cluster.Storage.Entry;
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
@@ -29,7 +29,7 @@ class SsTableTest {
         Cell cell = new Cell.Live(new Version(7, new NodeId(1, 2)), Cell.NEVER, new byte[10]);
         try (FileDisk disk = FileDisk.open(folder)) {
             SsTableWriter writer = new SsTableWriter(disk, 1, new SsTableWriter.SizeEstimate(1, 100));
-            writer.add(new Entry(key, cell));
+            writer.add(new KeyedCell(key, cell));
             SsTable table = writer.finish();
             if (isDeleted) {
                 SsTable.delete(disk, 1);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.client.FencedLock;
 import io.murmur.client.MurmurClient;
-import io.murmur.node.cli.TrainingRun;
+import io.murmur.node.net.FreePorts;
 import io.murmur.testsupport.EmbeddedMurmur;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import jakarta.annotation.PreDestroy;
@@ -54,7 +54,7 @@ class ShopTest {
 
     @BeforeAll
     static void start() throws IOException {
-        List<String> ports = Stream.generate(TrainingRun::freePort)
+        List<String> ports = Stream.generate(FreePorts::reserve)
                 .limit(3)
                 .map(String::valueOf)
                 .toList();

@@ -3,7 +3,7 @@ package io.murmur.node.http.endpoints;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Utf8;
-import io.murmur.model.Marker;
+import io.murmur.model.Placeholder;
 import io.murmur.model.TypedValue;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -20,7 +20,7 @@ public final class ChangeEventJson {
 
     /** Renders a write event. {@code stored} is the value in its storage encoding. */
     public static String put(byte[] key, byte[] stored, Instant writtenAt, Optional<Instant> expiresAt) {
-        if (Marker.isMarker(stored)) {
+        if (Placeholder.isPlaceholder(stored)) {
             return removed(key);
         }
         if (TypedValue.isCollection(stored)) {

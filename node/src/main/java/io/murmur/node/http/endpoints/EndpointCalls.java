@@ -1,7 +1,7 @@
 package io.murmur.node.http.endpoints;
 
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import java.time.Duration;
@@ -36,6 +36,6 @@ final class EndpointCalls {
 
     /** Reads keys at QUORUM. */
     static CompletableFuture<List<ClientReply.Result>> read(NodeView node, List<Key> keys) {
-        return call(node, deadline -> new ClientRequest.GetAll(0, 0, deadline, keys, Level.QUORUM, false));
+        return call(node, deadline -> new ClientRequest.GetAll(0, 0, deadline, keys, Consistency.QUORUM, false));
     }
 }

@@ -87,7 +87,7 @@ final class FeedEvents {
                 stream::close);
     }
 
-    private void handleStep(ChangePosition.Step step) {
+    private void handleStep(ChangePosition.PollResult step) {
         boolean isDue =
                 step.next().journal() != position.journal() || node.clock().monotonicNanos() - sentNanos > IDLE_NANOS;
         position = step.next();

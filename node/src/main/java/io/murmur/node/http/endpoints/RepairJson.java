@@ -445,7 +445,8 @@ public final class RepairJson {
                 return;
             }
             case Cell.Tombstone ignored -> line.put("kind", "tombstone");
-            case Cell.Live ghost when Cell.isGhost(ghost) -> line.put("kind", "evicted");
+            case Cell.Live evictionTombstone
+            when Cell.isEvictionTombstone(evictionTombstone) -> line.put("kind", "evicted");
             case Cell.Live live -> {
                 line.put("kind", "value");
                 line.put("bytes", ExpiredStub.isStub(live) ? 0 : live.value().length);

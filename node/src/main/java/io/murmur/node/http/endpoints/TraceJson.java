@@ -5,9 +5,9 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.Trace;
-import io.murmur.protocol.Trace.Outcome;
-import io.murmur.protocol.Trace.Step;
+import io.murmur.protocol.Trace.RequestOutcome;
 import io.murmur.protocol.Trace.StepResponse;
+import io.murmur.protocol.Trace.TracedCall;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
@@ -32,9 +32,9 @@ final class TraceJson {
         json.put("started", Instant.ofEpochMilli(trace.startedAtMillis()).toString());
         json.put("micros", trace.micros());
         switch (trace.outcome()) {
-            case Outcome.InFlight ignored -> json.put("outcome", "underway");
-            case Outcome.Done done -> json.put("outcome", "done").put("owners", done.owners());
-            case Outcome.Failed failed ->
+            case RequestOutcome.InFlight ignored -> json.put("outcome", "underway");
+            case RequestOutcome.Done done -> json.put("outcome", "done").put("owners", done.owners());
+            case RequestOutcome.Failed failed ->
                 json.put("outcome", failed.failure().name())
                         .put("why", failed.failure().message());
         }
@@ -47,7 +47,7 @@ final class TraceJson {
         }
     }
 
-    private static void write(ObjectNode line, Step step, Trace trace, @Nullable Ring ring) {
+    private static void write(ObjectNode line, TracedCall step, Trace trace, @Nullable Ring ring) {
         line.put("node", Ring.nameOf(ring, step.node()));
         line.put("id", step.node().toString());
         line.put("asked", RepairJson.label(step.action()));
@@ -58,7 +58,7 @@ final class TraceJson {
         line.put("reason", RepairJson.label(step.reason()));
         line.put("attempt", step.attempt());
         line.put("askedMicros", step.sentMicros());
-        if (step.respondedMicros() == Step.NEVER) {
+        if (step.respondedMicros() == TracedCall.NEVER) {
             line.putNull("answeredMicros");
         } else {
             line.put("answeredMicros", step.respondedMicros());

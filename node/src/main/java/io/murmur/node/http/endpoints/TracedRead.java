@@ -2,8 +2,8 @@ package io.murmur.node.http.endpoints;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.engine.EngineShard;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.http.EndpointRequest;
 import io.murmur.node.http.HttpStatusException;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * A diagnostic read, requested with {@code ?trace=1} on {@code /keys}. The local node coordinates it like a client's
  * read, including read repair. The value is not returned.
  */
-record TracedRead(Key key, Level level) {
+record TracedRead(Key key, Consistency level) {
 
     /**
      * Parses the {@code trace} and {@code level} parameters; the default level is QUORUM. Returns null if no trace is
@@ -33,13 +33,13 @@ record TracedRead(Key key, Level level) {
         if (!trace.equals("1")) {
             throw HttpStatusException.badRequest("trace is '" + trace + "': 1 is for a trace, 0 for none");
         }
-        Level level;
+        Consistency level;
         try {
-            level = Level.parse(request.parameters().getOrDefault("level", "QUORUM"));
+            level = Consistency.parse(request.parameters().getOrDefault("level", "QUORUM"));
         } catch (IllegalArgumentException e) {
             throw HttpStatusException.badRequest(String.valueOf(e.getMessage()));
         }
-        if (level.equals(Level.ANY)) {
+        if (level.equals(Consistency.ANY)) {
             throw HttpStatusException.badRequest("level ANY is for writes; trace a read at ONE or above");
         }
         if (plan.rejection(level) instanceof Failure.BadRequest invalid) {

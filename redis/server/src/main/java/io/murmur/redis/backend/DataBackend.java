@@ -1,8 +1,8 @@
 package io.murmur.redis.backend;
 
-import io.murmur.datatypes.store.PageOperation;
+import io.murmur.datatypes.page.AtomicExecutor;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Level;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
@@ -35,7 +35,7 @@ public interface DataBackend {
     void prefetch(List<Key> keys);
 
     /** Returns a new operation, through which one command changes keys atomically and reads large collections. */
-    PageOperation newOperation(Executor callerLoop);
+    AtomicExecutor newOperation(Executor callerLoop);
 
     /** Lists one page of the keys that hold a value, in key order. Exactly one of the callbacks runs. */
     void listKeys(KeyQuery query, Executor callerLoop, Consumer<KeyPage> onPage, Consumer<Failure> onFailure);
@@ -69,7 +69,7 @@ public interface DataBackend {
             int lastSlot,
             @Nullable Key after,
             int limit,
-            @Nullable Level level,
+            @Nullable Consistency level,
             long deadlineNanos,
             byte @Nullable [] pattern) {}
 
@@ -78,7 +78,7 @@ public interface DataBackend {
             String cache,
             int firstSlot,
             int lastSlot,
-            @Nullable Level level,
+            @Nullable Consistency level,
             long deadlineNanos) {}
 
     /**

@@ -8,7 +8,7 @@
  *   <li>{@link io.murmur.redis.backend.ClusterBackend} describes the cluster as a
  *       {@link io.murmur.redis.backend.RedisTopology}, and reaches the other nodes.
  *   <li>{@link io.murmur.redis.backend.PubSubBackend} exchanges published messages with the other nodes.
- *   <li>{@link io.murmur.redis.backend.NodeFacts} provides configuration and statistics.
+ *   <li>{@link io.murmur.redis.backend.NodeInfo} provides configuration and statistics.
  * </ul>
  */
 @NullMarked

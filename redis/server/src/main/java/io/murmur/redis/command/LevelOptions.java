@@ -1,6 +1,6 @@
 package io.murmur.redis.command;
 
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.session.Levels;
@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  * @param end the index of the first argument after the levels
  */
 public record LevelOptions(
-        @Nullable Level read,
-        @Nullable Level write,
-        @Nullable Level serial,
+        @Nullable Consistency read,
+        @Nullable Consistency write,
+        @Nullable Consistency serial,
         int end) {
 
     /** The name of MURMUR WITH, whose arguments are consistency levels followed by another command. */
@@ -30,9 +30,9 @@ public record LevelOptions(
      * @throws CommandException if a level is invalid or none is specified
      */
     public static LevelOptions of(CommandRequest request, int from) {
-        Level read = null;
-        Level write = null;
-        Level serial = null;
+        Consistency read = null;
+        Consistency write = null;
+        Consistency serial = null;
         int index = from;
         while (index + 1 < request.size()) {
             if (request.is(index, "level")) {
@@ -65,17 +65,17 @@ public record LevelOptions(
         return end < request.size() ? request.from(end) : request;
     }
 
-    public static Level level(String text) {
+    public static Consistency level(String text) {
         try {
-            return Level.parse(text);
+            return Consistency.parse(text);
         } catch (IllegalArgumentException e) {
             throw new CommandException("ERR " + e.getMessage());
         }
     }
 
     /** Parses SERIAL or LOCAL_SERIAL, and throws a {@link CommandException} for any other text. */
-    public static Level serialLevel(String text) {
-        Level level = level(text);
+    public static Consistency serialLevel(String text) {
+        Consistency level = level(text);
         if (!level.isSerial()) {
             throw new CommandException("ERR the serial level must be SERIAL or LOCAL_SERIAL, not " + level);
         }

@@ -1,7 +1,7 @@
 package io.murmur.redis.keyspace;
 
-import io.murmur.cluster.atomic.ChangeFunction;
-import io.murmur.cluster.atomic.ChangeFunction.Step;
+import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.model.Cell;
 import io.murmur.redis.pubsub.KeyChange;
@@ -23,28 +23,28 @@ record AppliedChange<R>(
      * Wraps a function so that its exceptions are returned to the command instead of being thrown on the coordinating
      * shard. {@link MissingPages} propagates, so that the function is retried.
      */
-    static <R> ChangeFunction.OfCell<AppliedChange<R>> of(ChangeFunction<R> change) {
-        return new ChangeFunction.OfCell<>() {
+    static <R> UpdateFunction.OfCell<AppliedChange<R>> of(UpdateFunction<R> change) {
+        return new UpdateFunction.OfCell<>() {
             @Override
             public boolean isDeletion() {
                 return change.isDeletion();
             }
 
             @Override
-            public Step<AppliedChange<R>> applyToCell(Cell current, long now) {
+            public Update<AppliedChange<R>> applyToCell(Cell current, long now) {
                 try {
-                    Step<R> step = change.applyToCell(current, now);
+                    Update<R> step = change.applyToCell(current, now);
                     AppliedChange<R> applied =
                             new AppliedChange<>(step.result(), KeyChange.of(Cell.visible(current, now), step), null);
                     return switch (step) {
-                        case Step.Keep<R> ignored -> new Step.Keep<>(applied);
-                        case Step.Put<R> put -> new Step.Put<>(put.value(), put.expiresAtMillis(), applied);
-                        case Step.Remove<R> remove -> new Step.Remove<>(applied, remove.isAlwaysChange());
+                        case Update.Keep<R> ignored -> new Update.Keep<>(applied);
+                        case Update.Put<R> put -> new Update.Put<>(put.value(), put.expiresAtMillis(), applied);
+                        case Update.Remove<R> remove -> new Update.Remove<>(applied, remove.isAlwaysChange());
                     };
                 } catch (MissingPages e) {
                     throw e;
                 } catch (RuntimeException e) {
-                    return new Step.Keep<>(new AppliedChange<>(null, null, e));
+                    return new Update.Keep<>(new AppliedChange<>(null, null, e));
                 }
             }
         };

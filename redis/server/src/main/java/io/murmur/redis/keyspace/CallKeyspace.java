@@ -1,6 +1,6 @@
 package io.murmur.redis.keyspace;
 
-import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
@@ -107,14 +107,14 @@ public final class CallKeyspace implements Keyspace {
     }
 
     @Override
-    public <R> void change(CommandCall call, byte[] key, ChangeFunction<R> change, Consumer<R> callback) {
-        run(call, keyspace -> keyspace.change(call, key, change, callback));
+    public <R> void update(CommandCall call, byte[] key, UpdateFunction<R> change, Consumer<R> callback) {
+        run(call, keyspace -> keyspace.update(call, key, change, callback));
     }
 
     @Override
-    public <R> void changeAll(
-            CommandCall call, List<byte[]> keys, ChangeFunction<R> change, Consumer<List<R>> callback) {
-        run(call, keyspace -> keyspace.changeAll(call, keys, change, callback));
+    public <R> void updateEach(
+            CommandCall call, List<byte[]> keys, UpdateFunction<R> change, Consumer<List<R>> callback) {
+        run(call, keyspace -> keyspace.updateEach(call, keys, change, callback));
     }
 
     @Override
@@ -135,7 +135,7 @@ public final class CallKeyspace implements Keyspace {
             @Nullable Key after,
             int limit,
             byte @Nullable [] pattern,
-            Consumer<Page> callback) {
+            Consumer<KeyspacePage> callback) {
         run(call, keyspace -> keyspace.list(call, firstSlot, lastSlot, after, limit, pattern, callback));
     }
 

@@ -1,17 +1,17 @@
 package io.murmur.redis.keyspace;
 
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.TransactionFunction;
-import io.murmur.datatypes.store.PageOperation;
+import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
-import io.murmur.model.ClearMark;
 import io.murmur.model.Clock;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
-import io.murmur.model.Level;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
@@ -20,7 +20,7 @@ import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.redis.backend.DataBackend;
-import io.murmur.redis.backend.NodeFacts;
+import io.murmur.redis.backend.NodeInfo;
 import io.murmur.redis.pubsub.KeyChange;
 import io.murmur.redis.pubsub.KeyspaceNotifier;
 import io.murmur.redis.resp.ClusterErrors;
@@ -67,7 +67,7 @@ public final class ClusterKeyspace implements Keyspace {
     private final KeyspaceNotifier notifier;
     private final BlockedCommands waiters = new BlockedCommands();
 
-    public ClusterKeyspace(DataBackend data, NodeFacts node, KeyspaceNotifier notifier) {
+    public ClusterKeyspace(DataBackend data, NodeInfo node, KeyspaceNotifier notifier) {
         this.data = data;
         this.clock = node.clock();
         this.readTimeoutNanos = node.profile().readTimeout().toNanos();
@@ -207,7 +207,7 @@ public final class ClusterKeyspace implements Keyspace {
         CompletableFuture<ClientReply> reply = new CompletableFuture<>();
         long now = System.nanoTime();
         ClientRequest get =
-                new ClientRequest.GetAll(0, 0, now + readTimeoutNanos, List.of(key), Level.LOCAL_QUORUM, false);
+                new ClientRequest.GetAll(0, 0, now + readTimeoutNanos, List.of(key), Consistency.LOCAL_QUORUM, false);
         Executor loop = call.session().loop();
         loop.execute(() -> data.call(get, now, loop, reply::complete));
         Result result = ((ClientReply.Many) await(reply)).results().getFirst();
@@ -257,8 +257,8 @@ public final class ClusterKeyspace implements Keyspace {
         return call.pages(key);
     }
 
-    PageOperation newOperation(CommandCall call) {
-        PageOperation operation = data.newOperation(call.session().loop());
+    AtomicExecutor newOperation(CommandCall call) {
+        AtomicExecutor operation = data.newOperation(call.session().loop());
         operation.extendFor(call);
         return operation;
     }
@@ -270,7 +270,7 @@ public final class ClusterKeyspace implements Keyspace {
 
     /** Fetches pages, and returns the failure or null. Blocks: never call it on an event loop. */
     @Nullable
-    Failure awaitPages(CommandCall call, PageOperation operation, MissingPages missing) {
+    Failure awaitPages(CommandCall call, AtomicExecutor operation, MissingPages missing) {
         CompletableFuture<Optional<Failure>> fetched = new CompletableFuture<>();
         call.session()
                 .loop()
@@ -292,9 +292,11 @@ public final class ClusterKeyspace implements Keyspace {
     private void readEach(
             CommandCall call, List<byte[]> keys, ObjIntConsumer<Cell.@Nullable Live> each, Runnable callback) {
         List<Key> all = keys(call, keys);
-        Level level =
+        Consistency level =
                 Objects.requireNonNullElse(call.levels().read(), call.cache().readLevel());
-        if (all.size() > 1 && (Level.SERIAL.equals(level) || Level.LOCAL_SERIAL.equals(level)) && canSpanSlots()) {
+        if (all.size() > 1
+                && (Consistency.SERIAL.equals(level) || Consistency.LOCAL_SERIAL.equals(level))
+                && canSpanSlots()) {
             transact(
                     atSerialLevel(call, level),
                     keys,
@@ -327,11 +329,11 @@ public final class ClusterKeyspace implements Keyspace {
             // The enabled notifications depend on the previous value, which only an atomic operation can provide.
             long expiresAtMillis = StagedKeyspace.expiresAtMillis(call, timeToLiveMillis, wallMillis());
             call.session().tracking().wrote(key(call, key), timeToLiveMillis, clock);
-            change(
+            update(
                     call,
                     key,
                     unconditionalLevel(call),
-                    (current, now) -> new ChangeFunction.Step.Put<>(value, expiresAtMillis, value),
+                    (current, now) -> new UpdateFunction.Update.Put<>(value, expiresAtMillis, value),
                     done -> callback.run());
             return;
         }
@@ -372,8 +374,8 @@ public final class ClusterKeyspace implements Keyspace {
                 return;
             }
             int partitionEnd = data.ring().slotsPerPartition() - 1;
-            // WAIT checks the clear mark of the first partition as a proxy for all partitions.
-            written(call, ClearMark.key(cache, 0, partitionEnd), reply, callback);
+            // WAIT checks the range tombstone of the first partition as a proxy for all partitions.
+            written(call, RangeTombstone.key(cache, 0, partitionEnd), reply, callback);
         });
     }
 
@@ -394,28 +396,28 @@ public final class ClusterKeyspace implements Keyspace {
         call.session().recordWrite(key, written.version(), written.acknowledged() - written.hintedAcks());
     }
 
-    private static CommandCall atSerialLevel(CommandCall call, Level serial) {
+    private static CommandCall atSerialLevel(CommandCall call, Consistency serial) {
         return call.child(call.cache(), new Levels(null, null, serial), call::reply);
     }
 
     /** Returns the serial level that needs the same replicas as the command's writes, or null if there is none. */
-    private @Nullable Level serialLevelOfWrites(CommandCall call) {
-        Level write = unconditionalLevel(call);
-        if (write.equals(Level.QUORUM) || write.equals(Level.SERIAL)) {
-            return Level.SERIAL;
+    private @Nullable Consistency serialLevelOfWrites(CommandCall call) {
+        Consistency write = unconditionalLevel(call);
+        if (write.equals(Consistency.QUORUM) || write.equals(Consistency.SERIAL)) {
+            return Consistency.SERIAL;
         }
-        if (!write.equals(Level.LOCAL_QUORUM) && !write.equals(Level.LOCAL_SERIAL)) {
+        if (!write.equals(Consistency.LOCAL_QUORUM) && !write.equals(Consistency.LOCAL_SERIAL)) {
             return null;
         }
         // In a single region the levels are equivalent, and transactions of the same level are batched.
         boolean hasOneRegion =
                 data.ring().members().stream().map(Member::region).distinct().count() == 1;
-        return hasOneRegion ? call.levels().atomic() : Level.LOCAL_SERIAL;
+        return hasOneRegion ? call.levels().atomic() : Consistency.LOCAL_SERIAL;
     }
 
     @Override
     public void putAll(CommandCall call, List<byte[]> pairs, long timeToLiveMillis, Runnable callback) {
-        Level serial = pairs.size() > 2 && canSpanSlots() ? serialLevelOfWrites(call) : null;
+        Consistency serial = pairs.size() > 2 && canSpanSlots() ? serialLevelOfWrites(call) : null;
         if (serial == null) {
             putEach(call, pairs, timeToLiveMillis, callback);
             return;
@@ -436,9 +438,9 @@ public final class ClusterKeyspace implements Keyspace {
             put(call, pairs.get(0), pairs.get(1), timeToLiveMillis, others);
             return;
         }
-        List<ClientRequest.Entry> entries = new ArrayList<>();
+        List<ClientRequest.PutEntry> entries = new ArrayList<>();
         for (int i = 0; i < pairs.size(); i += 2) {
-            entries.add(new ClientRequest.Entry(key(call, pairs.get(i)), pairs.get(i + 1)));
+            entries.add(new ClientRequest.PutEntry(key(call, pairs.get(i)), pairs.get(i + 1)));
         }
         sendInBatches(
                 call,
@@ -527,18 +529,19 @@ public final class ClusterKeyspace implements Keyspace {
     }
 
     @Override
-    public <R> void change(CommandCall call, byte[] key, ChangeFunction<R> change, Consumer<R> callback) {
-        change(call, key, call.levels().atomic(), change, callback);
+    public <R> void update(CommandCall call, byte[] key, UpdateFunction<R> change, Consumer<R> callback) {
+        update(call, key, call.levels().atomic(), change, callback);
     }
 
-    private static Level unconditionalLevel(CommandCall call) {
+    private static Consistency unconditionalLevel(CommandCall call) {
         return call.levels().unconditional(call.cache().writeLevel());
     }
 
-    private <R> void change(CommandCall call, byte[] key, Level level, ChangeFunction<R> change, Consumer<R> callback) {
-        PageOperation operation = newOperation(call);
+    private <R> void update(
+            CommandCall call, byte[] key, Consistency level, UpdateFunction<R> change, Consumer<R> callback) {
+        AtomicExecutor operation = newOperation(call);
         call.usePages(operation);
-        change(
+        update(
                 call,
                 operation,
                 key(call, key),
@@ -550,14 +553,14 @@ public final class ClusterKeyspace implements Keyspace {
                 }));
     }
 
-    private <R> void change(
+    private <R> void update(
             CommandCall call,
-            PageOperation operation,
+            AtomicExecutor operation,
             Key key,
-            Level level,
-            ChangeFunction<R> change,
+            Consistency level,
+            UpdateFunction<R> change,
             Consumer<CasOutcome<AppliedChange<R>>> callback) {
-        operation.<AppliedChange<R>>change(
+        operation.<AppliedChange<R>>update(
                 key,
                 level,
                 call.nanos(),
@@ -598,12 +601,12 @@ public final class ClusterKeyspace implements Keyspace {
      */
     <R> void commit(
             CommandCall call,
-            PageOperation operation,
+            AtomicExecutor operation,
             List<Key> all,
-            TransactionFunction<StagedCall.Outcome<R>> change,
-            Consumer<StagedCall.Outcome<R>> callback) {
+            TransactionFunction<StagedCall.AttemptResult<R>> change,
+            Consumer<StagedCall.AttemptResult<R>> callback) {
         if (all.size() == 1) {
-            change(
+            update(
                     call,
                     operation,
                     all.get(0),
@@ -612,14 +615,14 @@ public final class ClusterKeyspace implements Keyspace {
                     outcome -> handleOutcome(call, outcome, done -> callback.accept(done.result())));
             return;
         }
-        operation.changeAll(
+        operation.transact(
                 all,
                 call.levels().atomic(),
                 call.nanos(),
                 writeDeadline(call),
                 change,
                 outcome -> call.runStep(() -> {
-                    if (outcome instanceof CasOutcome.Done<StagedCall.Outcome<R>> done
+                    if (outcome instanceof CasOutcome.Done<StagedCall.AttemptResult<R>> done
                             && !done.result().written().isEmpty()) {
                         call.markChanged();
                         done.result().written().forEach(key -> recordWrite(call, key, done));
@@ -664,7 +667,7 @@ public final class ClusterKeyspace implements Keyspace {
             @Nullable Key after,
             int limit,
             byte @Nullable [] pattern,
-            Consumer<Page> callback) {
+            Consumer<KeyspacePage> callback) {
         DataBackend.KeyQuery query = new DataBackend.KeyQuery(
                 call.cache().name(),
                 firstSlot,
@@ -677,7 +680,7 @@ public final class ClusterKeyspace implements Keyspace {
         data.listKeys(
                 query,
                 call.session().loop(),
-                page -> call.runStep(() -> callback.accept(new Page(page.keys(), page.last()))),
+                page -> call.runStep(() -> callback.accept(new KeyspacePage(page.keys(), page.last()))),
                 failure -> call.runStep(() -> fail(call, failure)));
     }
 
@@ -689,17 +692,17 @@ public final class ClusterKeyspace implements Keyspace {
     }
 
     @Override
-    public <R> void changeAll(
-            CommandCall call, List<byte[]> keys, ChangeFunction<R> change, Consumer<List<R>> callback) {
+    public <R> void updateEach(
+            CommandCall call, List<byte[]> keys, UpdateFunction<R> change, Consumer<List<R>> callback) {
         List<Key> all = keys(call, keys);
-        changeFrom(call, all, 0, change, new ArrayList<>(Collections.nCopies(all.size(), null)), callback);
+        updateFrom(call, all, 0, change, new ArrayList<>(Collections.nCopies(all.size(), null)), callback);
     }
 
-    private <R> void changeFrom(
+    private <R> void updateFrom(
             CommandCall call,
             List<Key> keys,
             int from,
-            ChangeFunction<R> change,
+            UpdateFunction<R> change,
             List<R> results,
             Consumer<List<R>> callback) {
         if (from >= keys.size()) {
@@ -709,12 +712,12 @@ public final class ClusterKeyspace implements Keyspace {
         int to = Math.min(keys.size(), from + ClientRequest.MAX_BATCH);
         List<Key> part = keys.subList(from, to);
         List<CasOutcome<AppliedChange<R>>> outcomes = new ArrayList<>(Collections.nCopies(part.size(), null));
-        Level level =
+        Consistency level =
                 change.isDeletion() ? unconditionalLevel(call) : call.levels().atomic();
         int[] missing = {part.size()};
         for (int index = 0; index < part.size(); index++) {
             int at = index;
-            change(call, newOperation(call), part.get(index), level, change, outcome -> {
+            update(call, newOperation(call), part.get(index), level, change, outcome -> {
                 outcomes.set(at, outcome);
                 if (--missing[0] > 0) {
                     return;
@@ -734,7 +737,7 @@ public final class ClusterKeyspace implements Keyspace {
                         }
                     }
                 }
-                Runnable next = () -> changeFrom(call, keys, to, change, results, callback);
+                Runnable next = () -> updateFrom(call, keys, to, change, results, callback);
                 if (failure == null) {
                     next.run();
                 } else if (!change.isDeletion()) {
@@ -757,7 +760,7 @@ public final class ClusterKeyspace implements Keyspace {
             CommandCall call,
             List<Key> keys,
             List<Integer> indexes,
-            ChangeFunction<R> deletion,
+            UpdateFunction<R> deletion,
             List<R> results,
             Runnable callback) {
         List<Key> selected = indexes.stream().map(keys::get).toList();
@@ -776,7 +779,7 @@ public final class ClusterKeyspace implements Keyspace {
         sendInBatches(
                 call,
                 selected,
-                batch -> new ClientRequest.GetAll(0, 0, readDeadline(call), batch, Level.ONE, false),
+                batch -> new ClientRequest.GetAll(0, 0, readDeadline(call), batch, Consistency.ONE, false),
                 (result, index) -> {
                     Key key = selected.get(index);
                     // A repeated key counts only once.

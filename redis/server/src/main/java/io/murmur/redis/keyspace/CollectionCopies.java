@@ -1,7 +1,7 @@
 package io.murmur.redis.keyspace;
 
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.datatypes.store.PageOperation;
+import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageContext;
@@ -83,7 +83,7 @@ final class CollectionCopies {
     /** Copies the stored pages of one root in batches, on the connection's event loop. */
     private final class Upload {
         private final CommandCall call;
-        private final PageOperation operation;
+        private final AtomicExecutor operation;
         private final Key source;
         private final Copy copy;
         private final CollectionId id;

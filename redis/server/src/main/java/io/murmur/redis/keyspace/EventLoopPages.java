@@ -1,7 +1,7 @@
 package io.murmur.redis.keyspace;
 
-import io.murmur.datatypes.store.PageOperation;
-import io.murmur.datatypes.store.PageSource;
+import io.murmur.datatypes.page.AtomicExecutor;
+import io.murmur.datatypes.page.PageSource;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageContext;
@@ -19,10 +19,10 @@ final class EventLoopPages implements PageSource {
     private static final int MAX_LOOKUPS = 1000;
     private static final int MAX_ELEMENTS_PER_COMMAND = 10_000;
 
-    private final PageOperation operation;
+    private final AtomicExecutor operation;
     private int lookups;
 
-    EventLoopPages(PageOperation operation) {
+    EventLoopPages(AtomicExecutor operation) {
         this.operation = operation;
     }
 

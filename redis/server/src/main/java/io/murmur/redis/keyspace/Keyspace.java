@@ -1,6 +1,6 @@
 package io.murmur.redis.keyspace;
 
-import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.StoredRoot;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>All methods are called on the connection's event loop and do not block. The callback runs on the same loop,
  * possibly synchronously. If an operation fails, the command receives an error reply and the callback is not invoked,
  * so handlers only implement the success path. Reads and plain writes use the command's
- * {@linkplain CommandCall#levels consistency levels}; {@link #change} and {@link #transact} use its serial level.
+ * {@linkplain CommandCall#levels consistency levels}; {@link #update} and {@link #transact} use its serial level.
  *
  * <p>Unless stated otherwise, multi-key operations are neither isolated nor atomic: if some keys fail, others may have
  * been changed.
@@ -59,7 +59,7 @@ public interface Keyspace {
 
     /**
      * Returns the pages of the collection at a key. Call it only within a function passed to {@link #read},
-     * {@link #readAll}, {@link #change} or {@link #transact}. If the function throws {@link MissingPages}, nothing is
+     * {@link #readAll}, {@link #update} or {@link #transact}. If the function throws {@link MissingPages}, nothing is
      * changed, and it runs again when the pages are in memory.
      */
     PageContext pages(CommandCall call, byte[] key);
@@ -89,10 +89,10 @@ public interface Keyspace {
     void clear(CommandCall call, Runnable callback);
 
     /** Applies a function to a key as a linearizable read-modify-write operation. */
-    <R> void change(CommandCall call, byte[] key, ChangeFunction<R> change, Consumer<R> callback);
+    <R> void update(CommandCall call, byte[] key, UpdateFunction<R> change, Consumer<R> callback);
 
     /** Applies a function to each key in a separate atomic operation. The results match the order of the keys. */
-    <R> void changeAll(CommandCall call, List<byte[]> keys, ChangeFunction<R> change, Consumer<List<R>> callback);
+    <R> void updateEach(CommandCall call, List<byte[]> keys, UpdateFunction<R> change, Consumer<List<R>> callback);
 
     /**
      * The body of a transaction.
@@ -175,7 +175,7 @@ public interface Keyspace {
             @Nullable Key after,
             int limit,
             byte @Nullable [] pattern,
-            Consumer<Page> callback);
+            Consumer<KeyspacePage> callback);
 
     /**
      * Counts the keys that {@link #list} would return for a slot range within one partition.
@@ -190,7 +190,7 @@ public interface Keyspace {
      * @param keys the existing keys; may be empty even though more pages follow
      * @param last the key to resume after, or null if this is the last page
      */
-    record Page(List<Key> keys, @Nullable Key last) {}
+    record KeyspacePage(List<Key> keys, @Nullable Key last) {}
 
     /**
      * Returns the last slot of the partition that contains {@code slot}. One listing request cannot span partitions.

@@ -1,8 +1,8 @@
 package io.murmur.redis.keyspace;
 
-import io.murmur.datatypes.store.PageOperation;
+import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.tree.MissingPages;
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.protocol.Failure;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.CommandWorkerPool;
@@ -31,7 +31,7 @@ final class PagedRead<T extends @Nullable Object, R> {
 
     private final ClusterKeyspace keyspace;
     private final CommandCall call;
-    private final PageOperation operation;
+    private final AtomicExecutor operation;
     private final Source<T> source;
     private final Function<T, R> reader;
     private final Consumer<R> callback;
@@ -116,7 +116,8 @@ final class PagedRead<T extends @Nullable Object, R> {
         if (failure instanceof Failure.StorageFailed && !hasReread) {
             // A lagging replica may have returned a root whose pages have been deleted since.
             hasReread = true;
-            source.read(call.child(call.cache(), new Levels(Level.QUORUM, null, null), call::reply), this::runOnLoop);
+            source.read(
+                    call.child(call.cache(), new Levels(Consistency.QUORUM, null, null), call::reply), this::runOnLoop);
         } else {
             ClusterKeyspace.fail(call, failure);
         }

@@ -1,10 +1,10 @@
 package io.murmur.redis.keyspace;
 
-import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.KeySnapshot;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.TransactionFunction.Changed;
-import io.murmur.datatypes.store.PageOperation;
+import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
@@ -61,7 +61,7 @@ final class StagedCall<R> {
      * @param afterCommit the tasks to run after the commit
      * @param thrown the exception that aborted the attempt, or null on success
      */
-    record Outcome<R>(
+    record AttemptResult<R>(
             @Nullable R result,
             List<Key> written,
             List<Runnable> afterCommit,
@@ -115,7 +115,7 @@ final class StagedCall<R> {
 
     private final ClusterKeyspace keyspace;
     private final CommandCall call;
-    private final PageOperation operation;
+    private final AtomicExecutor operation;
     private final CollectionCopies copies;
     private final List<Key> declaredKeys;
     private final Keyspace.TransactionBody<R> work;
@@ -153,16 +153,16 @@ final class StagedCall<R> {
     }
 
     /** Adapts a multi-key function to a single-key operation. */
-    static <R> ChangeFunction.OfCell<R> forSingleKey(TransactionFunction<R> change) {
+    static <R> UpdateFunction.OfCell<R> forSingleKey(TransactionFunction<R> change) {
         return (current, now) -> {
             TransactionFunction.Changed<R> changed = change.apply(List.of(current), now);
             Cell next = changed.next().get(0);
             if (isUnchanged(current, next)) {
-                return new ChangeFunction.Step.Keep<>(changed.result());
+                return new UpdateFunction.Update.Keep<>(changed.result());
             }
             return next instanceof Cell.Live live
-                    ? new ChangeFunction.Step.Put<>(live.value(), live.expiresAtMillis(), changed.result())
-                    : new ChangeFunction.Step.Remove<>(changed.result(), true);
+                    ? new UpdateFunction.Update.Put<>(live.value(), live.expiresAtMillis(), changed.result())
+                    : new UpdateFunction.Update.Remove<>(changed.result(), true);
         };
     }
 
@@ -194,7 +194,7 @@ final class StagedCall<R> {
     }
 
     /** Runs the body, and requests any missing keys from the coordinator. */
-    private final class ExtendingFunction implements TransactionFunction<Outcome<R>> {
+    private final class ExtendingFunction implements TransactionFunction<AttemptResult<R>> {
         private final List<Key> initialKeys;
         private final Mode mode;
         private int extensionsLeft = MAX_EXTENSIONS << discoveries;
@@ -209,16 +209,16 @@ final class StagedCall<R> {
         }
 
         @Override
-        public Changed<Outcome<R>> apply(List<Cell> cells, long wallMillis) {
+        public Changed<AttemptResult<R>> apply(List<Cell> cells, long wallMillis) {
             List<Key> keys = expectedKeys;
             return keys.equals(initialKeys)
                     ? applyTo(keys, cells, wallMillis)
                     : Changed.needing(keys, (all, now) -> applyTo(keys, all, now));
         }
 
-        private Changed<Outcome<R>> applyTo(List<Key> keys, List<Cell> cells, long wallMillis) {
+        private Changed<AttemptResult<R>> applyTo(List<Key> keys, List<Cell> cells, long wallMillis) {
             StagedKeyspace staged = stage(keys, cells, wallMillis, mode);
-            Changed<Outcome<R>> changed = attempt(keys, cells, staged);
+            Changed<AttemptResult<R>> changed = attempt(keys, cells, staged);
             if (!(changed.result().thrown() instanceof KeysNeeded needed)) {
                 return changed;
             }
@@ -237,7 +237,7 @@ final class StagedCall<R> {
         }
     }
 
-    private void commit(List<Key> keys, Mode mode, TransactionFunction<Outcome<R>> change) {
+    private void commit(List<Key> keys, Mode mode, TransactionFunction<AttemptResult<R>> change) {
         if (keys.isEmpty()) {
             onOutcome(change.apply(List.of(), keyspace.wallMillis()).result(), mode);
         } else {
@@ -245,11 +245,11 @@ final class StagedCall<R> {
         }
     }
 
-    private Changed<Outcome<R>> attempt(List<Key> keys, List<Cell> cells, long wallMillis, Mode mode) {
+    private Changed<AttemptResult<R>> attempt(List<Key> keys, List<Cell> cells, long wallMillis, Mode mode) {
         return attempt(keys, cells, stage(keys, cells, wallMillis, mode));
     }
 
-    private Changed<Outcome<R>> attempt(List<Key> keys, List<Cell> cells, StagedKeyspace staged) {
+    private Changed<AttemptResult<R>> attempt(List<Key> keys, List<Cell> cells, StagedKeyspace staged) {
         long wallMillis = staged.wallMillis();
         R result = null;
         RuntimeException thrown = null;
@@ -262,7 +262,7 @@ final class StagedCall<R> {
         }
         if (!staged.missingKeys().isEmpty()) {
             // An error of a dry run means nothing. Its result is valid if the missing keys turn out to be absent.
-            return new Changed<>(cells, new Outcome<>(result, List.of(), List.of(), afterDryRun(keys, staged)));
+            return new Changed<>(cells, new AttemptResult<>(result, List.of(), List.of(), afterDryRun(keys, staged)));
         }
         if (thrown instanceof MissingPages) {
             if (++pageRounds <= MAX_PAGE_ROUNDS) {
@@ -277,7 +277,8 @@ final class StagedCall<R> {
         return succeed(keys, cells, staged, result);
     }
 
-    private Changed<Outcome<R>> succeed(List<Key> keys, List<Cell> cells, StagedKeyspace staged, @Nullable R result) {
+    private Changed<AttemptResult<R>> succeed(
+            List<Key> keys, List<Cell> cells, StagedKeyspace staged, @Nullable R result) {
         long wallMillis = staged.wallMillis();
         List<Cell> states = staged.states(keys, cells);
         List<Key> written = new ArrayList<>();
@@ -291,7 +292,7 @@ final class StagedCall<R> {
                 call.session().tracking().expires(keys.get(index), Cell.visible(states.get(index), wallMillis));
             }
         });
-        return new Changed<>(states, new Outcome<>(result, written, staged.afterCommit(), null));
+        return new Changed<>(states, new AttemptResult<>(result, written, staged.afterCommit(), null));
     }
 
     private StagedKeyspace stage(List<Key> keys, List<Cell> cells, long wallMillis, Mode mode) {
@@ -351,11 +352,11 @@ final class StagedCall<R> {
         return before == after;
     }
 
-    private Changed<Outcome<R>> abort(List<Cell> cells, RuntimeException cause) {
-        return new Changed<>(cells, new Outcome<>(null, List.of(), List.of(), cause));
+    private Changed<AttemptResult<R>> abort(List<Cell> cells, RuntimeException cause) {
+        return new Changed<>(cells, new AttemptResult<>(null, List.of(), List.of(), cause));
     }
 
-    private void onOutcome(Outcome<R> outcome, Mode mode) {
+    private void onOutcome(AttemptResult<R> outcome, Mode mode) {
         switch (outcome.thrown()) {
             case null -> {
                 outcome.afterCommit().forEach(Runnable::run);
@@ -402,16 +403,16 @@ final class StagedCall<R> {
         });
     }
 
-    private Changed<Outcome<R>> attemptOnWorker(Offloaded offloaded) {
+    private Changed<AttemptResult<R>> attemptOnWorker(Offloaded offloaded) {
         long startNanos = System.nanoTime();
         StagedKeyspace staged = stage(offloaded.keys, offloaded.cells, offloaded.wallMillis, Mode.WORKER);
-        Changed<Outcome<R>> done = attemptAndUnpin(offloaded.keys, offloaded.cells, staged);
+        Changed<AttemptResult<R>> done = attemptAndUnpin(offloaded.keys, offloaded.cells, staged);
         workerNanos = System.nanoTime() - startNanos;
         return done;
     }
 
     /** Runs an attempt outside a commit, which would otherwise release its pages. */
-    private Changed<Outcome<R>> attemptAndUnpin(List<Key> keys, List<Cell> cells, StagedKeyspace staged) {
+    private Changed<AttemptResult<R>> attemptAndUnpin(List<Key> keys, List<Cell> cells, StagedKeyspace staged) {
         try {
             return attempt(keys, cells, staged);
         } finally {
@@ -419,8 +420,8 @@ final class StagedCall<R> {
         }
     }
 
-    private Changed<Outcome<R>> commitIfUnchanged(
-            Offloaded offloaded, Changed<Outcome<R>> done, List<Cell> cells, long now) {
+    private Changed<AttemptResult<R>> commitIfUnchanged(
+            Offloaded offloaded, Changed<AttemptResult<R>> done, List<Cell> cells, long now) {
         List<Cell> before = offloaded.cells;
         List<Cell> next = new ArrayList<>();
         for (int index = 0; index < cells.size(); index++) {

@@ -1,7 +1,7 @@
 package io.murmur.redis.keyspace;
 
-import io.murmur.cluster.atomic.ChangeFunction;
 import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.StoredRoot;
@@ -377,17 +377,17 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
         }
     }
 
-    private <R> R applyChange(CommandCall call, byte[] bytes, ChangeFunction<R> change) {
+    private <R> R applyChange(CommandCall call, byte[] bytes, UpdateFunction<R> change) {
         int index = use(call, bytes);
         Cell.Live before = liveCell(index);
-        ChangeFunction.Step<R> step = withPages(() -> change.apply(before, wallMillis));
+        UpdateFunction.Update<R> step = withPages(() -> change.apply(before, wallMillis));
         KeyChange keyChange = KeyChange.of(before, step);
         if (keyChange != null) {
             notifyAfterCommit(call, bytes, keyChange);
         }
         switch (step) {
-            case ChangeFunction.Step.Keep<R> ignored -> {}
-            case ChangeFunction.Step.Put<R> put
+            case UpdateFunction.Update.Keep<R> ignored -> {}
+            case UpdateFunction.Update.Put<R> put
             when TypedValue.isPaged(put.value()) -> {
                 if (++pagedChanges > MAX_PAGED_CHANGES_ON_SHARD) {
                     requireWorkerThread();
@@ -395,8 +395,8 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
                 stageWrite(
                         index, detached.detach(put.value(), pages(call, bytes).shape()), put.expiresAtMillis());
             }
-            case ChangeFunction.Step.Put<R> put -> stageWrite(index, put.value(), put.expiresAtMillis());
-            case ChangeFunction.Step.Remove<R> ignored -> remove(index);
+            case UpdateFunction.Update.Put<R> put -> stageWrite(index, put.value(), put.expiresAtMillis());
+            case UpdateFunction.Update.Remove<R> ignored -> remove(index);
         }
         return step.result();
     }
@@ -474,13 +474,13 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     }
 
     @Override
-    public <R> void change(CommandCall call, byte[] key, ChangeFunction<R> change, Consumer<R> callback) {
+    public <R> void update(CommandCall call, byte[] key, UpdateFunction<R> change, Consumer<R> callback) {
         callback.accept(applyChange(call, key, change));
     }
 
     @Override
-    public <R> void changeAll(
-            CommandCall call, List<byte[]> keys, ChangeFunction<R> change, Consumer<List<R>> callback) {
+    public <R> void updateEach(
+            CommandCall call, List<byte[]> keys, UpdateFunction<R> change, Consumer<List<R>> callback) {
         List<R> results = new ArrayList<>();
         keys.forEach(key -> results.add(applyChange(call, key, change)));
         callback.accept(results);
@@ -509,7 +509,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
             @Nullable Key after,
             int limit,
             byte @Nullable [] pattern,
-            Consumer<Page> callback) {
+            Consumer<KeyspacePage> callback) {
         throw new CommandException(WHOLE_KEYSPACE_ERROR);
     }
 

@@ -29,7 +29,7 @@ public final class AclLog {
      * @param object the command name
      * @param client the {@code CLIENT LIST} line of the most recent client
      */
-    public record Entry(
+    public record Denial(
             long id,
             long count,
             String reason,
@@ -40,7 +40,7 @@ public final class AclLog {
             long updatedMillis,
             String client) {
 
-        private boolean canMergeWith(Entry other) {
+        private boolean canMergeWith(Denial other) {
             return reason.equals(other.reason)
                     && context.equals(other.context)
                     && object.equals(other.object)
@@ -48,14 +48,14 @@ public final class AclLog {
                     && other.updatedMillis - updatedMillis < MERGE_WINDOW_MILLIS;
         }
 
-        private Entry merge(Entry next) {
-            return new Entry(
+        private Denial merge(Denial next) {
+            return new Denial(
                     id, count + 1, reason, context, object, user, createdMillis, next.updatedMillis, next.client);
         }
     }
 
     private final LongSupplier wallMillis;
-    private final Deque<Entry> entries = new ArrayDeque<>();
+    private final Deque<Denial> entries = new ArrayDeque<>();
     private long nextId;
     private long maxLength = 128;
 
@@ -87,9 +87,9 @@ public final class AclLog {
     synchronized void add(String reason, String context, String object, String user, String client) {
         String name = user.substring(0, Math.min(user.length(), MAX_USER_NAME_LENGTH));
         long now = wallMillis.getAsLong();
-        Entry next = new Entry(nextId, 1, reason, context, object, name, now, now, client);
-        for (Iterator<Entry> iterator = entries.iterator(); iterator.hasNext(); ) {
-            Entry previous = iterator.next();
+        Denial next = new Denial(nextId, 1, reason, context, object, name, now, now, client);
+        for (Iterator<Denial> iterator = entries.iterator(); iterator.hasNext(); ) {
+            Denial previous = iterator.next();
             if (previous.canMergeWith(next)) {
                 iterator.remove();
                 entries.addFirst(previous.merge(next));
@@ -108,7 +108,7 @@ public final class AclLog {
     }
 
     /** Returns the latest entries, the newest first. */
-    public synchronized List<Entry> latest(long limit) {
+    public synchronized List<Denial> latest(long limit) {
         return entries.stream().limit(limit).toList();
     }
 

@@ -31,7 +31,8 @@ public final class SlowLog {
      * @param micros the duration of the command
      * @param client the name set with {@code CLIENT SETNAME}
      */
-    public record Entry(long id, long unixSeconds, long micros, List<byte[]> arguments, String address, String client) {
+    public record SlowCommand(
+            long id, long unixSeconds, long micros, List<byte[]> arguments, String address, String client) {
 
         private long bytes() {
             return OVERHEAD
@@ -43,7 +44,7 @@ public final class SlowLog {
         }
     }
 
-    private final Deque<Entry> entries = new ArrayDeque<>();
+    private final Deque<SlowCommand> entries = new ArrayDeque<>();
     private long nextId;
     private long bytes;
     private long maxLength = 128;
@@ -54,7 +55,7 @@ public final class SlowLog {
      * @param arguments the command's arguments, with secrets redacted
      */
     synchronized void add(long unixSeconds, long micros, List<byte[]> arguments, ClientSession session) {
-        Entry entry = new Entry(
+        SlowCommand entry = new SlowCommand(
                 nextId++,
                 unixSeconds,
                 micros,
@@ -95,7 +96,7 @@ public final class SlowLog {
     }
 
     /** Returns the latest entries, the newest first. */
-    public synchronized List<Entry> latest(long limit) {
+    public synchronized List<SlowCommand> latest(long limit) {
         return entries.stream().limit(limit).toList();
     }
 

@@ -1,6 +1,6 @@
 package io.murmur.redis.pubsub;
 
-import io.murmur.cluster.atomic.ChangeFunction.Step;
+import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.datatypes.collection.FieldChange;
 import io.murmur.datatypes.stream.StreamEvent;
 import io.murmur.model.Cell;
@@ -42,16 +42,16 @@ public record KeyChange(
     static final KeyChange DELETED = new KeyChange(true, false, false, false, List.of(), true);
 
     /** Describes the effect of an atomic operation, or returns null if it leaves the key unchanged. */
-    public static @Nullable KeyChange of(Cell.@Nullable Live before, Step<?> step) {
+    public static @Nullable KeyChange of(Cell.@Nullable Live before, Update<?> step) {
         List<FieldChange> fieldChanges =
                 step.result() instanceof ReplyWithFieldChanges reply ? reply.fieldChanges() : List.of();
         return switch (step) {
-            case Step.Keep<?> ignored -> null;
-            case Step.Remove<?> ignored -> new KeyChange(before != null, false, false, false, fieldChanges, true);
-            case Step.Put<?> put
+            case Update.Keep<?> ignored -> null;
+            case Update.Remove<?> ignored -> new KeyChange(before != null, false, false, false, fieldChanges, true);
+            case Update.Put<?> put
             when put.result() instanceof ReplyWithStreamEvents reply ->
                 new KeyChange(before != null, true, false, false, List.of(), true, reply.events());
-            case Step.Put<?> put -> {
+            case Update.Put<?> put -> {
                 boolean isSame = before != null && before.expiresAtMillis() == put.expiresAtMillis();
                 yield written(before, put.value(), put.expiresAtMillis() != Cell.NEVER && !isSame, fieldChanges);
             }

@@ -63,14 +63,15 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
      * The expiry times of values that tracking clients have accessed. Its monitor guards both this queue and
      * {@code expiring}.
      */
-    private final PriorityQueue<Expiry> expiries = new PriorityQueue<>(Comparator.comparingLong(Expiry::atMillis));
+    private final PriorityQueue<ExpiringKey> expiries =
+            new PriorityQueue<>(Comparator.comparingLong(ExpiringKey::atMillis));
 
     /** The most recent expiry time of each key. Queue entries with a different time are stale. */
     private final Map<Key, Long> expiring = new HashMap<>();
 
     private final AtomicLong maxKeys = new AtomicLong(DEFAULT_MAX_KEYS);
 
-    private record Expiry(long atMillis, Key key) {}
+    private record ExpiringKey(long atMillis, Key key) {}
 
     /**
      * An invalidation of one key.
@@ -239,7 +240,7 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
         synchronized (expiries) {
             Long previous = expiring.put(key, atMillis);
             if (previous == null || previous != atMillis) {
-                expiries.add(new Expiry(atMillis, key));
+                expiries.add(new ExpiringKey(atMillis, key));
             }
         }
     }
@@ -279,7 +280,7 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
         synchronized (expiries) {
             while (!expiries.isEmpty()
                     && (expiries.element().atMillis() <= nowMillis || expiries.size() > maxKeys.get())) {
-                Expiry first = expiries.remove();
+                ExpiringKey first = expiries.remove();
                 if (expiring.remove(first.key(), first.atMillis())) {
                     invalidations.add(new Invalidation(first.key(), null));
                 }

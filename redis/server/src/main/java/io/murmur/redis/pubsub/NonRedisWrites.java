@@ -28,7 +28,7 @@ public final class NonRedisWrites {
                 listener.written(put.key(), "set", KeyChange.overwritten(put.timeToLiveMillis()));
             case ClientRequest.Delete delete
             when singleResult(reply) instanceof Written -> listener.written(delete.key(), "del", KeyChange.DELETED);
-            case ClientRequest.Change change
+            case ClientRequest.AtomicUpdate change
             when singleResult(reply) instanceof Changed changed && changed.applied() ->
                 changed(change.key(), change.operation(), changed.value() != null, listener);
             case ClientRequest.View view

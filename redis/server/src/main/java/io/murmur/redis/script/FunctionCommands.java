@@ -122,7 +122,7 @@ final class FunctionCommands {
         boolean isReplacing = codeAt > 2;
         read(call, List.of(request.argument(codeAt)), read -> {
             LuaLibrary library = read.get(0);
-            libraries.change(
+            libraries.update(
                     call,
                     previous -> {
                         if (!isReplacing && previous.has(library.name())) {
@@ -161,7 +161,7 @@ final class FunctionCommands {
 
     private void delete(CommandCall call) {
         String name = call.request().text(2);
-        libraries.change(
+        libraries.update(
                 call,
                 previous -> {
                     if (!previous.has(name)) {
@@ -178,7 +178,7 @@ final class FunctionCommands {
         if (request.size() == 3 && !request.is(2, "sync") && !request.is(2, "async")) {
             throw new CommandException("ERR FUNCTION FLUSH only supports SYNC|ASYNC option");
         }
-        libraries.change(call, Libraries::withoutAll, () -> call.reply(Reply.OK));
+        libraries.update(call, Libraries::withoutAll, () -> call.reply(Reply.OK));
     }
 
     private void restore(CommandCall call) {
@@ -193,7 +193,7 @@ final class FunctionCommands {
         read(
                 call,
                 sources(request.argument(2)),
-                read -> libraries.change(
+                read -> libraries.update(
                         call,
                         previous -> {
                             Libraries next = isFlushing ? previous.withoutAll() : previous;

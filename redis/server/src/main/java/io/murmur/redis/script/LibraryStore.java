@@ -1,9 +1,9 @@
 package io.murmur.redis.script;
 
-import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.model.ReservedKey;
 import io.murmur.model.ring.Caches;
 import io.murmur.redis.keyspace.Keyspace;
@@ -26,8 +26,8 @@ final class LibraryStore {
     private static final byte[] KEY =
             ReservedKey.of(CACHE.name(), 0, "libraries").bytes();
 
-    private static final Levels ALL_REGIONS = new Levels(null, null, Level.SERIAL);
-    private static final Levels LOCAL_REGION = new Levels(Level.LOCAL_QUORUM, null, null);
+    private static final Levels ALL_REGIONS = new Levels(null, null, Consistency.SERIAL);
+    private static final Levels LOCAL_REGION = new Levels(Consistency.LOCAL_QUORUM, null, null);
 
     /**
      * The result of a change.
@@ -82,22 +82,23 @@ final class LibraryStore {
      *
      * @param change returns its argument if nothing changes; may throw a {@code CommandException} to fail the command
      */
-    void change(CommandCall call, UnaryOperator<Libraries> change, Runnable callback) {
+    void update(CommandCall call, UnaryOperator<Libraries> change, Runnable callback) {
         long startNanos = call.nanos();
-        ChangeFunction<Changed> function = (current, wallMillis) -> {
+        UpdateFunction<Changed> function = (current, wallMillis) -> {
             Libraries previous = of(current);
             try {
                 Libraries next = change.apply(previous);
                 if (next != previous) {
                     Libraries versioned = next.withVersionAfter(previous, wallMillis);
-                    return new ChangeFunction.Step.Put<>(versioned.toBytes(), Cell.NEVER, new Changed(versioned, null));
+                    return new UpdateFunction.Update.Put<>(
+                            versioned.toBytes(), Cell.NEVER, new Changed(versioned, null));
                 }
-                return new ChangeFunction.Step.Keep<>(new Changed(previous, null));
+                return new UpdateFunction.Update.Keep<>(new Changed(previous, null));
             } catch (CommandException e) {
-                return new ChangeFunction.Step.Keep<>(new Changed(previous, e));
+                return new UpdateFunction.Update.Keep<>(new Changed(previous, e));
             }
         };
-        keyspace.change(
+        keyspace.update(
                 onFunctionsCache(call),
                 KEY,
                 function,

@@ -1,8 +1,8 @@
 package io.murmur.redis.session;
 
 import io.murmur.model.CacheSettings;
-import io.murmur.model.ClearMark;
 import io.murmur.model.Key;
+import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
 import io.murmur.redis.backend.ChangeBackend;
 import io.murmur.redis.resp.CommandException;
@@ -349,7 +349,7 @@ public final class ClientSession {
     /** Records a completed write, for {@code WAIT} and {@code CLIENT TRACKING}. */
     public void recordWrite(Key key, Version version, int acknowledged) {
         writes.add(key, version, acknowledged);
-        if (isTracked.test(ClearMark.cacheOf(key.cache()))) {
+        if (isTracked.test(RangeTombstone.cacheOf(key.cache()))) {
             newWrites.add(new ChangeBackend.Write(key, version, acknowledged));
         }
     }

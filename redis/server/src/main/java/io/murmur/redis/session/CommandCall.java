@@ -1,7 +1,7 @@
 package io.murmur.redis.session;
 
-import io.murmur.datatypes.store.PageOperation;
-import io.murmur.datatypes.store.PageSource;
+import io.murmur.datatypes.page.AtomicExecutor;
+import io.murmur.datatypes.page.PageSource;
 import io.murmur.datatypes.tree.DamagedCollectionException;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.CacheSettings;
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * One execution of a command on a connection. It must be completed with exactly one reply, synchronously or later.
  * Confined to the connection's event loop.
  */
-public final class CommandCall implements PageOperation.Caller {
+public final class CommandCall implements AtomicExecutor.Caller {
 
     /** The error text for a command that the client has abandoned; see {@link #isAbandoned}. */
     public static final String ABANDONED_ERROR =

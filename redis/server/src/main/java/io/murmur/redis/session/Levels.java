@@ -1,6 +1,6 @@
 package io.murmur.redis.session;
 
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,38 +11,39 @@ import org.jspecify.annotations.Nullable;
  * @param serial SERIAL or LOCAL_SERIAL, or null if neither was selected
  */
 public record Levels(
-        @Nullable Level read,
-        @Nullable Level write,
-        @Nullable Level serial) {
+        @Nullable Consistency read,
+        @Nullable Consistency write,
+        @Nullable Consistency serial) {
 
     /** Uses the cache's default levels. */
     public static final Levels CACHE_DEFAULTS = new Levels(null, null, null);
 
     /** Returns whether the client has asked for SERIAL, which takes precedence over LOCAL_SERIAL. */
     public boolean requiresSerial() {
-        return Level.SERIAL.equals(serial) || Level.SERIAL.equals(write);
+        return Consistency.SERIAL.equals(serial) || Consistency.SERIAL.equals(write);
     }
 
     /** Returns whether atomic operations run within the node's region. */
     public boolean isLocalSerial() {
-        return !requiresSerial() && (Level.LOCAL_SERIAL.equals(serial) || Level.LOCAL_SERIAL.equals(write));
+        return !requiresSerial() && (Consistency.LOCAL_SERIAL.equals(serial) || Consistency.LOCAL_SERIAL.equals(write));
     }
 
     /** Returns the level of atomic operations, transactions and scripts. */
-    public Level atomic() {
-        return isLocalSerial() ? Level.LOCAL_SERIAL : Level.SERIAL;
+    public Consistency atomic() {
+        return isLocalSerial() ? Consistency.LOCAL_SERIAL : Consistency.SERIAL;
     }
 
     /** Returns the level of a write such as {@code DEL}, which is atomic only to report the previous value. */
-    public Level unconditional(Level cacheWriteLevel) {
+    public Consistency unconditional(Consistency cacheWriteLevel) {
         if (requiresSerial()) {
-            return Level.SERIAL;
+            return Consistency.SERIAL;
         }
         if (write != null) {
             return write;
         }
         // These levels include a local majority, so LOCAL_SERIAL has no reason to replace them.
-        boolean needsEachRegion = cacheWriteLevel.equals(Level.EACH_QUORUM) || cacheWriteLevel.equals(Level.ALL);
+        boolean needsEachRegion =
+                cacheWriteLevel.equals(Consistency.EACH_QUORUM) || cacheWriteLevel.equals(Consistency.ALL);
         return serial == null || needsEachRegion ? cacheWriteLevel : serial;
     }
 
@@ -50,9 +51,9 @@ public record Levels(
     public boolean mayDeleteWithoutMajority() {
         return write != null
                 && !requiresSerial()
-                && (write.equals(Level.ANY)
-                        || write.equals(Level.ONE)
-                        || write.equals(Level.LOCAL_ONE)
-                        || Level.fixedReplicas(write) > 0);
+                && (write.equals(Consistency.ANY)
+                        || write.equals(Consistency.ONE)
+                        || write.equals(Consistency.LOCAL_ONE)
+                        || Consistency.fixedReplicas(write) > 0);
     }
 }

@@ -1,6 +1,6 @@
 package io.murmur.redis.keyspace;
 
-import io.murmur.cluster.atomic.ChangeFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.model.Cell;
@@ -191,13 +191,13 @@ public final class InMemoryKeyspace implements Keyspace {
     }
 
     @Override
-    public <R> void change(CommandCall call, byte[] key, ChangeFunction<R> change, Consumer<R> callback) {
+    public <R> void update(CommandCall call, byte[] key, UpdateFunction<R> change, Consumer<R> callback) {
         callback.accept(changed(key, change));
     }
 
     @Override
-    public <R> void changeAll(
-            CommandCall call, List<byte[]> keys, ChangeFunction<R> change, Consumer<List<R>> callback) {
+    public <R> void updateEach(
+            CommandCall call, List<byte[]> keys, UpdateFunction<R> change, Consumer<List<R>> callback) {
         List<R> results = new ArrayList<>();
         keys.forEach(key -> results.add(changed(key, change)));
         callback.accept(results);
@@ -288,7 +288,7 @@ public final class InMemoryKeyspace implements Keyspace {
             @Nullable Key after,
             int limit,
             byte @Nullable [] pattern,
-            Consumer<Page> callback) {
+            Consumer<KeyspacePage> callback) {
         if (listError != null) {
             call.fail(listError);
             return;
@@ -304,7 +304,7 @@ public final class InMemoryKeyspace implements Keyspace {
         pages.add(page.size());
         List<Key> live =
                 page.stream().filter(key -> liveCell(key.bytes()) != null).toList();
-        callback.accept(new Page(live, page.size() == limit ? page.get(limit - 1) : null));
+        callback.accept(new KeyspacePage(live, page.size() == limit ? page.get(limit - 1) : null));
     }
 
     @Override
@@ -312,7 +312,7 @@ public final class InMemoryKeyspace implements Keyspace {
         return slot | 0xFF;
     }
 
-    private <R> R changed(byte[] key, ChangeFunction<R> change) {
+    private <R> R changed(byte[] key, UpdateFunction<R> change) {
         interruptions.computeIfPresent(
                 name(key), (ignored, next) -> new Interruption(next.changesLeft() - 1, next.action()));
         Interruption due = interruptions.get(name(key));
@@ -320,11 +320,11 @@ public final class InMemoryKeyspace implements Keyspace {
             interruptions.remove(name(key));
             due.action().run();
         }
-        ChangeFunction.Step<R> step = pageStore.run(() -> change.apply(liveCell(key), wallMillis));
+        UpdateFunction.Update<R> step = pageStore.run(() -> change.apply(liveCell(key), wallMillis));
         switch (step) {
-            case ChangeFunction.Step.Keep<R> ignored -> {}
-            case ChangeFunction.Step.Put<R> put -> store(key, put.value(), put.expiresAtMillis());
-            case ChangeFunction.Step.Remove<R> ignored -> cells.remove(name(key));
+            case UpdateFunction.Update.Keep<R> ignored -> {}
+            case UpdateFunction.Update.Put<R> put -> store(key, put.value(), put.expiresAtMillis());
+            case UpdateFunction.Update.Remove<R> ignored -> cells.remove(name(key));
         }
         return step.result();
     }

@@ -23,11 +23,11 @@ class AclLogTest {
 
         assertThat(log.latest(10))
                 .containsExactly(
-                        new AclLog.Entry(
+                        new AclLog.Denial(
                                 2, 1, "command", "toplevel", "set", "walter", 1_059_999, 1_059_999, "id=1059999"),
-                        new AclLog.Entry(
+                        new AclLog.Denial(
                                 0, 2, "command", "toplevel", "set", "rita", 1_000_000, 1_059_999, "id=1059999"),
-                        new AclLog.Entry(
+                        new AclLog.Denial(
                                 1, 1, "command", "toplevel", "get", "rita", 1_000_000, 1_000_000, "id=1000000"));
 
         wallMillis += 60_000;
@@ -41,10 +41,10 @@ class AclLogTest {
         deny("a", "rita");
         deny("b", "rita");
         deny("c", "rita");
-        assertThat(log.latest(10)).extracting(AclLog.Entry::object).containsExactly("c", "b");
+        assertThat(log.latest(10)).extracting(AclLog.Denial::object).containsExactly("c", "b");
 
         log.maxLength(1);
-        assertThat(log.latest(10)).extracting(AclLog.Entry::object).containsExactly("c");
+        assertThat(log.latest(10)).extracting(AclLog.Denial::object).containsExactly("c");
 
         log.maxLength(0);
         deny("d", "rita");

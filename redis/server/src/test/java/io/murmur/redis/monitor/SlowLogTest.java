@@ -39,7 +39,7 @@ class SlowLogTest {
         add("get", "a");
         add("get", "b");
 
-        SlowLog.Entry entry = log.latest(10).get(0);
+        SlowLog.SlowCommand entry = log.latest(10).get(0);
         assertThat(entry.id()).isEqualTo(1);
         assertThat(entry.unixSeconds()).isEqualTo(5);
         assertThat(entry.micros()).isEqualTo(7);
@@ -64,7 +64,7 @@ class SlowLogTest {
         for (int i = 0; i < 5; i++) {
             add("get", "key-" + i);
         }
-        assertThat(log.latest(10)).extracting(SlowLog.Entry::id).containsExactly(4L, 3L, 2L);
+        assertThat(log.latest(10)).extracting(SlowLog.SlowCommand::id).containsExactly(4L, 3L, 2L);
         log.maxLength(1);
         assertThat(log.length()).isEqualTo(1);
 

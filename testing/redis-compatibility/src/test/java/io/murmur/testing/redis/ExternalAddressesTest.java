@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
+import io.murmur.cli.Main;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.fixtures.RespClient;
 import io.murmur.node.Node;
-import io.murmur.node.cli.Main;
-import io.murmur.node.cli.TrainingRun;
 import io.murmur.node.config.ConfigurationReader;
+import io.murmur.node.net.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -44,7 +44,7 @@ class ExternalAddressesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(40);
     private static final String INTERNAL_HOST = "127.0.0.1";
 
-    private final List<Integer> ports = List.of(TrainingRun.freePort(), TrainingRun.freePort(), TrainingRun.freePort());
+    private final List<Integer> ports = List.of(FreePorts.reserve(), FreePorts.reserve(), FreePorts.reserve());
     private final List<RelayedNode> nodes = new ArrayList<>();
     private Path folder = Path.of("");
 
@@ -68,8 +68,8 @@ class ExternalAddressesTest {
 
     /** Starts a node with new external ports. */
     private RelayedNode start(int index) throws IOException {
-        int respPort = TrainingRun.freePort();
-        int httpPort = TrainingRun.freePort();
+        int respPort = FreePorts.reserve();
+        int httpPort = FreePorts.reserve();
         PortRelay java = new PortRelay(ports.get(index));
         PortRelay resp = new PortRelay(respPort);
         PortRelay http = new PortRelay(httpPort);

@@ -1,6 +1,6 @@
 package io.murmur.testing.system;
 
-import io.murmur.node.demo.LocalCluster;
+import io.murmur.cli.demo.LocalCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

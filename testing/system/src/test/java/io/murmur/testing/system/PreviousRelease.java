@@ -2,7 +2,7 @@ package io.murmur.testing.system;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.murmur.node.cli.Main;
+import io.murmur.cli.Main;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,8 +3,8 @@ package io.murmur.testing.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.murmur.cli.demo.LocalCluster;
 import io.murmur.client.MurmurClient;
-import io.murmur.node.demo.LocalCluster;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -292,7 +292,7 @@ public final class AclCommands implements CommandGroup {
                 .toList()));
     }
 
-    private static Reply row(AclLog.Entry entry, long nowMillis) {
+    private static Reply row(AclLog.Denial entry, long nowMillis) {
         return new Reply.Pairs(List.of(
                 CommandSupport.pair("count", Reply.number(entry.count())),
                 CommandSupport.pair("reason", Reply.bulk(entry.reason())),

@@ -4,7 +4,7 @@ import io.murmur.model.CacheSettings;
 import io.murmur.model.Database;
 import io.murmur.model.Durability;
 import io.murmur.model.KeyEvent;
-import io.murmur.redis.backend.NodeFacts;
+import io.murmur.redis.backend.NodeInfo;
 import io.murmur.redis.pubsub.Clients;
 import java.util.Map;
 import java.util.SortedMap;
@@ -45,28 +45,29 @@ final class ConfigTable {
         return "ERR CONFIG SET failed (possibly related to argument '" + name + "') - " + reason;
     }
 
-    static SortedMap<String, String> of(NodeFacts facts, Clients clients, CacheSettings cache) {
+    static SortedMap<String, String> of(NodeInfo nodeInfo, Clients clients, CacheSettings cache) {
         SortedMap<String, String> table = new TreeMap<>(ENCODING_DEFAULTS);
         table.put("appendfsync", cache.durability() == Durability.FSYNC ? "always" : "everysec");
         table.put("appendonly", "yes");
-        table.put("bind", facts.profile().host());
+        table.put("bind", nodeInfo.profile().host());
         table.put("cluster-enabled", "yes");
         table.put("cluster-require-full-coverage", "no");
         table.put("daemonize", "no");
         table.put("databases", Integer.toString(Database.COUNT));
-        table.put("dir", facts.profile().data().toAbsolutePath().normalize().toString());
-        table.put("io-threads", Integer.toString(facts.profile().shards()));
+        table.put("dir", nodeInfo.profile().data().toAbsolutePath().normalize().toString());
+        table.put("io-threads", Integer.toString(nodeInfo.profile().shards()));
         table.put("latency-tracking", "yes");
         table.put("latency-tracking-info-percentiles", "50 99 99.9");
         table.put("maxclients", Integer.toString(clients.maxCount()));
-        MaxMemoryConfig memory = new MaxMemoryConfig(facts.caches(), cache);
+        MaxMemoryConfig memory = new MaxMemoryConfig(nodeInfo.caches(), cache);
         table.put(MaxMemoryConfig.MAX_MEMORY, Long.toString(memory.maxMemory()));
         table.put(MaxMemoryConfig.POLICY, memory.policy());
         table.put("min-replicas-to-write", "0");
         table.put(EVENTS, KeyEvent.letters(cache.events()));
-        table.put("port", Integer.toString(facts.respPort()));
+        table.put("port", Integer.toString(nodeInfo.respPort()));
         table.put(
-                "proto-max-bulk-len", Integer.toString(facts.profile().limits().maxValueBytes()));
+                "proto-max-bulk-len",
+                Integer.toString(nodeInfo.profile().limits().maxValueBytes()));
         table.put("replica-read-only", "no");
         table.put("requirepass", "");
         table.put("save", "");

@@ -1,7 +1,7 @@
 package io.murmur.redis.command.admin;
 
 import io.murmur.redis.backend.CacheCounts;
-import io.murmur.redis.backend.NodeFacts.Usage;
+import io.murmur.redis.backend.NodeInfo.Usage;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package io.murmur.redis.command.admin;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.murmur.redis.backend.NodeFacts;
+import io.murmur.redis.backend.NodeInfo;
 import io.murmur.redis.backend.RedisTopology;
 import io.murmur.redis.monitor.CommandHistogram;
 import io.murmur.redis.monitor.Statistics;
@@ -43,7 +43,7 @@ public final class InfoReport {
 
     private static final List<String> EXTRA_SECTIONS = List.of("commandstats", "latencystats");
 
-    private final NodeFacts facts;
+    private final NodeInfo nodeInfo;
     private final Clients clients;
     private final Statistics statistics;
     private final Collection<ClientInfo> connected;
@@ -51,13 +51,13 @@ public final class InfoReport {
     private final CacheInfo caches;
 
     InfoReport(
-            NodeFacts facts,
+            NodeInfo nodeInfo,
             Clients clients,
             Collection<ClientInfo> connected,
             Statistics statistics,
             long pendingRequests,
             CacheInfo caches) {
-        this.facts = facts;
+        this.nodeInfo = nodeInfo;
         this.clients = clients;
         this.connected = connected;
         this.statistics = statistics;
@@ -134,23 +134,23 @@ public final class InfoReport {
                 ManagementFactory.getRuntimeMXBean().getUptime());
         lines.put("redis_version", REDIS_VERSION);
         lines.put("redis_mode", "cluster");
-        lines.put("murmur_version", facts.profile().release());
-        lines.put("murmur_cluster", facts.profile().cluster());
-        lines.put("murmur_node", facts.profile().name());
+        lines.put("murmur_version", nodeInfo.profile().release());
+        lines.put("murmur_cluster", nodeInfo.profile().cluster());
+        lines.put("murmur_node", nodeInfo.profile().name());
         lines.put(
                 "os",
                 System.getProperty("os.name") + " " + System.getProperty("os.version") + " "
                         + System.getProperty("os.arch"));
         lines.put("arch_bits", 64);
         lines.put("process_id", ProcessHandle.current().pid());
-        lines.put("run_id", RedisTopology.id(facts.profile().id()));
-        lines.put("tcp_port", facts.respPort());
-        lines.put("server_time_usec", facts.clock().unixMillis() * 1000);
+        lines.put("run_id", RedisTopology.id(nodeInfo.profile().id()));
+        lines.put("tcp_port", nodeInfo.respPort());
+        lines.put("server_time_usec", nodeInfo.clock().unixMillis() * 1000);
         lines.put("uptime_in_seconds", uptime);
         lines.put("uptime_in_days", TimeUnit.SECONDS.toDays(uptime));
         lines.put("executable", ProcessHandle.current().info().command().orElse(""));
         lines.put("config_file", "");
-        lines.put("io_threads_active", facts.profile().shards() > 1 ? 1 : 0);
+        lines.put("io_threads_active", nodeInfo.profile().shards() > 1 ? 1 : 0);
     }
 
     private void clients(Map<String, Object> lines) {
@@ -176,7 +176,7 @@ public final class InfoReport {
         long peak = MemoryCommands.peakBytes();
         lines.put("used_memory_peak", peak);
         lines.put("used_memory_peak_human", human(peak));
-        lines.put("used_memory_dataset", facts.storedBytes());
+        lines.put("used_memory_dataset", nodeInfo.storedBytes());
         if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system) {
             lines.put("total_system_memory", system.getTotalMemorySize());
             lines.put("total_system_memory_human", human(system.getTotalMemorySize()));
@@ -200,7 +200,7 @@ public final class InfoReport {
     }
 
     private void persistence(Map<String, Object> lines) {
-        lines.put("loading", facts.isReady() ? 0 : 1);
+        lines.put("loading", nodeInfo.isReady() ? 0 : 1);
         lines.put("async_loading", 0);
         lines.put("rdb_changes_since_last_save", 0);
         lines.put("rdb_bgsave_in_progress", 0);
@@ -222,8 +222,8 @@ public final class InfoReport {
         lines.put("instantaneous_output_kbps", kilobytes(perSecond.bytesOut()));
         lines.put("rejected_connections", statistics.rejectedConnections());
         caches.addStats(lines);
-        lines.put("murmur_memory_hits", facts.memoryHits());
-        lines.put("murmur_memory_misses", facts.memoryMisses());
+        lines.put("murmur_memory_hits", nodeInfo.memoryHits());
+        lines.put("murmur_memory_misses", nodeInfo.memoryMisses());
         lines.put("pubsub_channels", clients.channels().names(Kind.CHANNEL).size());
         lines.put("pubsub_patterns", clients.channels().names(Kind.PATTERN).size());
         lines.put("pubsubshard_channels", clients.channels().names(Kind.SHARDED).size());
@@ -243,7 +243,7 @@ public final class InfoReport {
         lines.put("role", "master");
         lines.put("connected_slaves", 0);
         lines.put("master_failover_state", "no-failover");
-        lines.put("master_replid", RedisTopology.id(facts.profile().id()));
+        lines.put("master_replid", RedisTopology.id(nodeInfo.profile().id()));
         lines.put("master_repl_offset", 0);
     }
 

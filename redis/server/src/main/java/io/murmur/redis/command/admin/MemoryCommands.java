@@ -1,7 +1,7 @@
 package io.murmur.redis.command.admin;
 
-import io.murmur.redis.backend.NodeFacts;
-import io.murmur.redis.backend.NodeFacts.StoredKeys;
+import io.murmur.redis.backend.NodeInfo;
+import io.murmur.redis.backend.NodeInfo.StoredKeys;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandSupport;
@@ -30,13 +30,13 @@ public final class MemoryCommands implements CommandGroup {
     private static final double MAX_HEAP_FRACTION = 0.9;
 
     private final Keyspace keyspace;
-    private final NodeFacts facts;
+    private final NodeInfo nodeInfo;
     private final Supplier<Clients> clients;
 
     /** Creates the commands. The supplier is not called until a command runs. */
-    public MemoryCommands(Keyspace keyspace, NodeFacts facts, Supplier<Clients> clients) {
+    public MemoryCommands(Keyspace keyspace, NodeInfo nodeInfo, Supplier<Clients> clients) {
         this.keyspace = keyspace;
-        this.facts = facts;
+        this.nodeInfo = nodeInfo;
         this.clients = clients;
     }
 
@@ -147,7 +147,7 @@ public final class MemoryCommands implements CommandGroup {
     private void stats(CommandCall call) {
         String cache = call.session().cache().name();
         CommandSupport.onResult(
-                facts.keys()
+                nodeInfo.keys()
                         .thenApply(counts -> counts.getOrDefault(cache, StoredKeys.NONE))
                         .thenCombine(clients.get().list(), (keys, lines) -> {
                             long clientBytes = lines.stream()
@@ -162,7 +162,7 @@ public final class MemoryCommands implements CommandGroup {
     private Reply stats(long keys, long clientBytes) {
         MemoryUsage memory = heapAndBuffers();
         long peak = peakBytes();
-        long stored = facts.storedBytes();
+        long stored = nodeInfo.storedBytes();
         return new Reply.Pairs(List.of(
                 CommandSupport.pair("peak.allocated", Reply.number(peak)),
                 CommandSupport.pair("total.allocated", Reply.number(memory.getUsed())),

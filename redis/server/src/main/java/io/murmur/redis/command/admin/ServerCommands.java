@@ -5,8 +5,8 @@ import io.murmur.model.Glob;
 import io.murmur.model.KeyEvent;
 import io.murmur.redis.backend.CacheCounts;
 import io.murmur.redis.backend.ClusterBackend;
-import io.murmur.redis.backend.NodeFacts;
-import io.murmur.redis.backend.NodeFacts.Usage;
+import io.murmur.redis.backend.NodeInfo;
+import io.murmur.redis.backend.NodeInfo.Usage;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandSupport;
@@ -36,7 +36,7 @@ import java.util.function.Supplier;
 /** Implements INFO, CONFIG, TIME and other commands that report the node's state and configuration. */
 public final class ServerCommands implements CommandGroup {
 
-    private final NodeFacts facts;
+    private final NodeInfo nodeInfo;
     private final Supplier<Clients> clients;
     private final Supplier<Statistics> statistics;
     private final ClusterBackend cluster;
@@ -48,12 +48,12 @@ public final class ServerCommands implements CommandGroup {
      * @param cluster applies CONFIG SET changes to the connection's cache
      */
     public ServerCommands(
-            NodeFacts facts, Supplier<Clients> clients, Supplier<Statistics> statistics, ClusterBackend cluster) {
-        this.facts = facts;
+            NodeInfo nodeInfo, Supplier<Clients> clients, Supplier<Statistics> statistics, ClusterBackend cluster) {
+        this.nodeInfo = nodeInfo;
         this.clients = clients;
         this.statistics = statistics;
         this.cluster = cluster;
-        this.baseline = new CountsBaseline(facts::cacheUsage);
+        this.baseline = new CountsBaseline(nodeInfo::cacheUsage);
     }
 
     @Override
@@ -127,7 +127,7 @@ public final class ServerCommands implements CommandGroup {
     }
 
     private String lolwut() {
-        return "Murmur " + facts.profile().release() + ", a cache without a leader\n";
+        return "Murmur " + nodeInfo.profile().release() + ", a cache without a leader\n";
     }
 
     private void info(CommandCall call) {
@@ -137,26 +137,26 @@ public final class ServerCommands implements CommandGroup {
             sections.add(request.text(index).toLowerCase(Locale.ROOT));
         }
         ClientSession session = call.session();
-        CompletableFuture<Map<String, Usage>> usageFuture = facts.cacheUsage();
+        CompletableFuture<Map<String, Usage>> usageFuture = nodeInfo.cacheUsage();
         CompletableFuture<Map<String, CacheCounts>> sinceReset = baseline.sinceReset();
-        CompletableFuture<CacheInfo> cacheInfo = facts.keys()
+        CompletableFuture<CacheInfo> cacheInfo = nodeInfo.keys()
                 .thenCompose(keys -> usageFuture.thenCombine(
                         sinceReset,
                         (uses, counts) ->
-                                new CacheInfo(facts.caches(), session.cache(), session.user(), keys, uses, counts)));
+                                new CacheInfo(nodeInfo.caches(), session.cache(), session.user(), keys, uses, counts)));
         CommandSupport.onResult(
-                facts.pendingRequests()
+                nodeInfo.pendingRequests()
                         .thenCombine(
                                 clients.get().list(),
-                                (pending, lines) -> cacheInfo.thenApply(known ->
-                                        new InfoReport(facts, clients.get(), lines, statistics.get(), pending, known)))
+                                (pending, lines) -> cacheInfo.thenApply(known -> new InfoReport(
+                                        nodeInfo, clients.get(), lines, statistics.get(), pending, known)))
                         .thenCompose(page -> page),
                 call,
                 page -> call.reply(new Reply.Verbatim(page.text(sections))));
     }
 
     private void time(CommandCall call) {
-        long millis = facts.clock().unixMillis();
+        long millis = nodeInfo.clock().unixMillis();
         call.reply(new Reply.Array(List.of(
                 CommandSupport.bulk(Long.toString(millis / 1000)),
                 CommandSupport.bulk(Long.toString(millis % 1000 * 1000)))));
@@ -169,7 +169,7 @@ public final class ServerCommands implements CommandGroup {
     // ---- CONFIG
 
     private SortedMap<String, String> table(CacheSettings cache) {
-        SortedMap<String, String> table = ConfigTable.of(facts, clients.get(), cache);
+        SortedMap<String, String> table = ConfigTable.of(nodeInfo, clients.get(), cache);
         nodeSettings().addTo(table);
         return table;
     }
@@ -248,10 +248,10 @@ public final class ServerCommands implements CommandGroup {
     private CompletableFuture<Optional<String>> alterDatabases(
             CacheSettings selected, List<String> settings, Map<String, String> memoryParameters) {
         Map<String, List<String>> changes = new LinkedHashMap<>();
-        for (CacheSettings cache : facts.caches().databases(selected.name())) {
+        for (CacheSettings cache : nodeInfo.caches().databases(selected.name())) {
             List<String> all = new ArrayList<>(settings);
             if (!memoryParameters.isEmpty()) {
-                all.addAll(new MaxMemoryConfig(facts.caches(), cache).toCacheSettings(memoryParameters));
+                all.addAll(new MaxMemoryConfig(nodeInfo.caches(), cache).toCacheSettings(memoryParameters));
             }
             changes.put(cache.name(), all);
         }

@@ -87,7 +87,7 @@ public final class SlowLogCommands implements CommandGroup {
                 .toList()));
     }
 
-    private static Reply row(SlowLog.Entry entry) {
+    private static Reply row(SlowLog.SlowCommand entry) {
         return new Reply.Array(List.of(
                 Reply.number(entry.id()),
                 Reply.number(entry.unixSeconds()),

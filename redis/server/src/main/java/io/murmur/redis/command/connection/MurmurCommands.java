@@ -1,6 +1,6 @@
 package io.murmur.redis.command.connection;
 
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.model.ring.Caches;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
@@ -85,7 +85,7 @@ public final class MurmurCommands implements CommandGroup {
             if (requested.end() != request.size()) {
                 throw CommandException.syntax();
             }
-            if (Level.ANY.equals(requested.read())) {
+            if (Consistency.ANY.equals(requested.read())) {
                 throw new CommandException("ERR level ANY is for writes; read at ONE or above");
             }
             session.setLevels(requested.applyTo(session.levels()));
@@ -103,7 +103,7 @@ public final class MurmurCommands implements CommandGroup {
                         "serial", CommandSupport.bulk(session.levels().atomic().toString()))));
     }
 
-    private static Reply text(@Nullable Level requested, Level cacheDefault) {
+    private static Reply text(@Nullable Consistency requested, Consistency cacheDefault) {
         return CommandSupport.bulk((requested == null ? cacheDefault : requested).toString());
     }
 

@@ -1,8 +1,8 @@
 package io.murmur.redis.command.connection;
 
-import io.murmur.cluster.atomic.ChangeFunction;
-import io.murmur.cluster.atomic.ChangeFunction.Step;
 import io.murmur.cluster.atomic.KeySnapshot;
+import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
@@ -112,9 +112,9 @@ public final class TransactionCommands implements CommandGroup {
         }
         List<byte[]> keys = call.request().arguments(1);
         long startMillis = keyspace.wallMillis();
-        ChangeFunction.OfCell<KeySnapshot> snapshot =
-                (current, now) -> new Step.Keep<>(KeySnapshot.of(Keyspace.withoutInlinePages(current), startMillis));
-        keyspace.changeAll(call, keys, snapshot, snapshots -> {
+        UpdateFunction.OfCell<KeySnapshot> snapshot =
+                (current, now) -> new Update.Keep<>(KeySnapshot.of(Keyspace.withoutInlinePages(current), startMillis));
+        keyspace.updateEach(call, keys, snapshot, snapshots -> {
             for (int index = 0; index < keys.size(); index++) {
                 transaction.watch(call.cache(), new Key(call.cache().name(), keys.get(index)), snapshots.get(index));
             }

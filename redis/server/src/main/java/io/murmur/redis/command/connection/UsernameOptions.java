@@ -1,7 +1,7 @@
 package io.murmur.redis.command.connection;
 
 import io.murmur.model.CacheSettings;
-import io.murmur.model.Level;
+import io.murmur.model.Consistency;
 import io.murmur.model.ring.Caches;
 import io.murmur.redis.command.CommandSupport;
 import io.murmur.redis.command.LevelOptions;
@@ -37,9 +37,9 @@ record UsernameOptions(Levels levels, @Nullable CacheSettings cache) {
         if (mark < 0) {
             return new UsernameOptions(defaults, null);
         }
-        Level read = defaults.read();
-        Level write = defaults.write();
-        Level serial = defaults.serial();
+        Consistency read = defaults.read();
+        Consistency write = defaults.write();
+        Consistency serial = defaults.serial();
         CacheSettings cache = null;
         for (String option : userWithOptions.substring(mark + 1).split("&", -1)) {
             int equals = option.indexOf('=');

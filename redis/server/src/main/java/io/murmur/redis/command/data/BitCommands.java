@@ -1,8 +1,8 @@
 package io.murmur.redis.command.data;
 
-import static io.murmur.redis.command.data.StringChanges.bytes;
+import static io.murmur.redis.command.data.StringUpdates.bytes;
 
-import io.murmur.cluster.atomic.ChangeFunction.Step;
+import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.data.Bits.Operation;
@@ -89,8 +89,8 @@ public final class BitCommands implements CommandGroup {
         if (bit != 0 && bit != 1) {
             throw new CommandException(error);
         }
-        Lifetime defaultLifetime = Lifetime.of(call.cache());
-        keyspace.change(call, request.argument(1), Bits.set(offset, (int) bit, defaultLifetime), call::reply);
+        Expiry defaultExpiry = Expiry.of(call.cache());
+        keyspace.update(call, request.argument(1), Bits.set(offset, (int) bit, defaultExpiry), call::reply);
     }
 
     private void get(CommandCall call) {
@@ -182,19 +182,19 @@ public final class BitCommands implements CommandGroup {
         if (operation.needsTwoSources() && request.size() < 5) {
             throw new CommandException("ERR BITOP " + operation + " must be called with at least two source keys.");
         }
-        Lifetime defaultLifetime = Lifetime.of(call.cache());
+        Expiry defaultExpiry = Expiry.of(call.cache());
         if (request.size() - 3 > MAX_SOURCES) {
             throw new CommandException("ERR BITOP takes at most " + MAX_SOURCES + " source keys");
         }
         sources(call, request.arguments(3), new ArrayList<>(), strings -> {
             byte[] result = CommandException.checkStringValue(operation.apply(strings));
             Reply length = Reply.number(result.length);
-            keyspace.change(
+            keyspace.update(
                     call,
                     request.argument(2),
                     (current, now) -> result.length > 0
-                            ? new Step.Put<>(result, defaultLifetime.expiresAtMillis(null, now), length)
-                            : current == null ? new Step.Keep<>(length) : new Step.Remove<>(length),
+                            ? new Update.Put<>(result, defaultExpiry.expiresAtMillis(null, now), length)
+                            : current == null ? new Update.Keep<>(length) : new Update.Remove<>(length),
                     call::reply);
         });
     }
@@ -207,7 +207,7 @@ public final class BitCommands implements CommandGroup {
         }
         int batchSize = Math.toIntExact(Math.max(1, MAX_BITOP_BYTES / maxBytes));
         List<byte[]> part = keys.subList(found.size(), Math.min(keys.size(), found.size() + batchSize));
-        keyspace.changeAll(call, part, StringChanges.reading(StringChanges::bytes), strings -> {
+        keyspace.updateEach(call, part, StringUpdates.reading(StringUpdates::bytes), strings -> {
             found.addAll(strings);
             long longest =
                     found.stream().mapToInt(source -> source.length).max().orElse(0);
@@ -224,11 +224,11 @@ public final class BitCommands implements CommandGroup {
         if (BitField.isReadOnly(operations)) {
             read(call, operations);
         } else {
-            Lifetime defaultLifetime = Lifetime.of(call.cache());
-            keyspace.change(
+            Expiry defaultExpiry = Expiry.of(call.cache());
+            keyspace.update(
                     call,
                     call.request().argument(1),
-                    BitField.change(operations, defaultLifetime, maxBytes),
+                    BitField.updateFunction(operations, defaultExpiry, maxBytes),
                     call::reply);
         }
     }

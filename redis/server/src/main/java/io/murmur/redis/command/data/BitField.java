@@ -1,10 +1,10 @@
 package io.murmur.redis.command.data;
 
-import static io.murmur.redis.command.data.StringChanges.bytes;
-import static io.murmur.redis.command.data.StringChanges.putKeepingTtl;
+import static io.murmur.redis.command.data.StringUpdates.bytes;
+import static io.murmur.redis.command.data.StringUpdates.putKeepingTtl;
 
-import io.murmur.cluster.atomic.ChangeFunction;
-import io.murmur.cluster.atomic.ChangeFunction.Step;
+import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.model.Cell;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
@@ -134,10 +134,10 @@ record BitField(long offset, int bits, boolean signed) {
     /**
      * Returns a function that applies the operations in order, extending the string to cover all written fields.
      *
-     * @param defaultLifetime the lifetime of a newly created key
+     * @param defaultExpiry the lifetime of a newly created key
      * @param maxBytes the maximum size of a value
      */
-    static ChangeFunction<Reply> change(List<Operation> operations, Lifetime defaultLifetime, int maxBytes) {
+    static UpdateFunction<Reply> updateFunction(List<Operation> operations, Expiry defaultExpiry, int maxBytes) {
         int length = (int) operations.stream()
                 .filter(operation -> !(operation instanceof Operation.Get))
                 .mapToLong(operation -> (operation.field().offset + operation.field().bits - 1) / 8 + 1)
@@ -145,7 +145,7 @@ record BitField(long offset, int bits, boolean signed) {
                 .orElse(0);
         return (current, now) -> {
             if (length > maxBytes) {
-                return new Step.Keep<>(Reply.error(StringChanges.TOO_LONG));
+                return new Update.Keep<>(Reply.error(StringUpdates.TOO_LONG));
             }
             byte[] previous = bytes(current);
             byte[] next = Arrays.copyOf(previous, Math.max(previous.length, length));
@@ -154,8 +154,8 @@ record BitField(long offset, int bits, boolean signed) {
                     .toList();
             Reply reply = new Reply.Array(replies);
             return current != null && Arrays.equals(previous, next)
-                    ? new Step.Keep<>(reply)
-                    : putKeepingTtl(current, now, defaultLifetime, next, reply);
+                    ? new Update.Keep<>(reply)
+                    : putKeepingTtl(current, now, defaultExpiry, next, reply);
         };
     }
 

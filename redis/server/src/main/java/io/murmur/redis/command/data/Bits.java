@@ -1,10 +1,10 @@
 package io.murmur.redis.command.data;
 
-import static io.murmur.redis.command.data.StringChanges.bytes;
-import static io.murmur.redis.command.data.StringChanges.putKeepingTtl;
+import static io.murmur.redis.command.data.StringUpdates.bytes;
+import static io.murmur.redis.command.data.StringUpdates.putKeepingTtl;
 
-import io.murmur.cluster.atomic.ChangeFunction;
-import io.murmur.cluster.atomic.ChangeFunction.Step;
+import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.Reply;
 import java.util.ArrayList;
@@ -127,19 +127,19 @@ final class Bits {
     /**
      * Returns the SETBIT function, which pads the string with zeros as needed and replies with the previous bit.
      *
-     * @param defaultLifetime the lifetime of a newly created key
+     * @param defaultExpiry the lifetime of a newly created key
      */
-    static ChangeFunction<Reply> set(long bit, int value, Lifetime defaultLifetime) {
+    static UpdateFunction<Reply> set(long bit, int value, Expiry defaultExpiry) {
         return (current, now) -> {
             byte[] previous = bytes(current);
             int previousBit = get(previous, bit);
             int length = (int) (bit >> 3) + 1;
             if (current != null && length <= previous.length && previousBit == value) {
-                return new Step.Keep<>(Reply.number(previousBit));
+                return new Update.Keep<>(Reply.number(previousBit));
             }
             byte[] next = Arrays.copyOf(previous, Math.max(previous.length, length));
             set(next, bit, value);
-            return putKeepingTtl(current, now, defaultLifetime, next, Reply.number(previousBit));
+            return putKeepingTtl(current, now, defaultExpiry, next, Reply.number(previousBit));
         };
     }
 

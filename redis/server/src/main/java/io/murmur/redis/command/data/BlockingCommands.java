@@ -167,7 +167,7 @@ public final class BlockingCommands implements CommandGroup {
                 request.arguments(1).subList(0, last - 1),
                 timeoutMillis(request, last),
                 Reply.NIL_ARRAY,
-                (part, key) -> lists.change(
+                (part, key) -> lists.update(
                         part,
                         key,
                         list -> list.size() == 0
@@ -182,7 +182,7 @@ public final class BlockingCommands implements CommandGroup {
                 call,
                 request.arguments(1).subList(0, last - 1),
                 timeoutMillis(request, last),
-                (part, key) -> sortedSets.change(part, key, set -> {
+                (part, key) -> sortedSets.update(part, key, set -> {
                     if (set.size() == 0) {
                         return Reply.NIL;
                     }
@@ -257,7 +257,7 @@ public final class BlockingCommands implements CommandGroup {
                 arguments.keys.keys(),
                 timeoutMillis,
                 Reply.NIL_ARRAY,
-                (part, key) -> lists.change(
+                (part, key) -> lists.update(
                         part,
                         key,
                         list -> list.size() == 0
@@ -276,7 +276,7 @@ public final class BlockingCommands implements CommandGroup {
                 call,
                 arguments.keys.keys(),
                 timeoutMillis,
-                (part, key) -> sortedSets.change(
+                (part, key) -> sortedSets.update(
                         part,
                         key,
                         set -> set.size() == 0

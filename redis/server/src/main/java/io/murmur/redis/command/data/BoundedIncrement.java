@@ -2,8 +2,8 @@ package io.murmur.redis.command.data;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.murmur.cluster.atomic.ChangeFunction;
-import io.murmur.cluster.atomic.ChangeFunction.Step;
+import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.model.Cell;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
@@ -32,7 +32,7 @@ final class BoundedIncrement {
     private BigDecimal delta = BigDecimal.ONE;
     private BigDecimal lowerBound = MIN_LONG;
     private BigDecimal upperBound = MAX_LONG;
-    private @Nullable Lifetime lifetime;
+    private @Nullable Expiry lifetime;
 
     private BoundedIncrement() {}
 
@@ -118,34 +118,34 @@ final class BoundedIncrement {
     /**
      * Returns the function that applies the increment.
      *
-     * @param defaultLifetime the lifetime of a newly created key if the request specifies none
+     * @param defaultExpiry the lifetime of a newly created key if the request specifies none
      */
-    ChangeFunction<Reply> change(Lifetime defaultLifetime) {
+    UpdateFunction<Reply> updateFunction(Expiry defaultExpiry) {
         return (current, now) -> {
             BigDecimal previous =
-                    current == null ? BigDecimal.ZERO : finite(number(StringChanges.bytes(current), "value"), "value");
+                    current == null ? BigDecimal.ZERO : finite(number(StringUpdates.bytes(current), "value"), "value");
             BigDecimal sum = LongDouble.rounded(previous.add(delta));
             BigDecimal next = sum.max(lowerBound).min(upperBound);
             if (next.compareTo(sum) != 0 && !saturates) {
-                return new Step.Keep<>(resultReply(previous, BigDecimal.ZERO));
+                return new Update.Keep<>(resultReply(previous, BigDecimal.ZERO));
             }
             BigDecimal applied = LongDouble.rounded(finite(next, "value").subtract(previous));
             if (!isFloat && toInteger(applied).bitLength() >= Long.SIZE) {
                 throw new CommandException("ERR applied increment would overflow");
             }
-            return StringChanges.put(
-                    text(next), expiresAt(current, defaultLifetime, now), now, resultReply(next, applied));
+            return StringUpdates.put(
+                    text(next), expiresAt(current, defaultExpiry, now), now, resultReply(next, applied));
         };
     }
 
-    private long expiresAt(Cell.@Nullable Live current, Lifetime defaultLifetime, long now) {
+    private long expiresAt(Cell.@Nullable Live current, Expiry defaultExpiry, long now) {
         if (persists) {
             return Cell.NEVER;
         }
         if (current != null && (lifetime == null || (onlyWithoutExpiry && current.expiresAtMillis() != Cell.NEVER))) {
             return current.expiresAtMillis();
         }
-        return (lifetime == null ? defaultLifetime : lifetime).expiresAtMillis(current, now);
+        return (lifetime == null ? defaultExpiry : lifetime).expiresAtMillis(current, now);
     }
 
     private byte[] text(BigDecimal number) {

@@ -1,7 +1,7 @@
 package io.murmur.redis.command.data;
 
-import io.murmur.cluster.atomic.ChangeFunction;
-import io.murmur.cluster.atomic.ChangeFunction.Step;
+import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.FieldChange;
 import io.murmur.datatypes.collection.StoredCollection;
@@ -86,22 +86,22 @@ public final class CollectionAccessor<C extends StoredCollection> {
     }
 
     /** Atomically updates the collection at the command's first key, and replies with the function's result. */
-    public void change(CommandCall call, Function<C, Reply> change) {
-        change(call, call.request().argument(1), change);
+    public void update(CommandCall call, Function<C, Reply> change) {
+        update(call, call.request().argument(1), change);
     }
 
     /** Atomically updates the collection at {@code key}, and replies with the function's result. */
-    public void change(CommandCall call, byte[] key, Function<C, Reply> change) {
+    public void update(CommandCall call, byte[] key, Function<C, Reply> change) {
         if (call.cache().events().isEmpty()) {
-            keyspace.change(call, key, function(call, key, change), call::reply);
+            keyspace.update(call, key, function(call, key, change), call::reply);
         } else {
-            keyspace.change(call, key, function(call, key, recordingChanges(change)), done -> call.reply(done.reply()));
+            keyspace.update(call, key, function(call, key, recordingChanges(change)), done -> call.reply(done.reply()));
         }
     }
 
     /** Atomically updates the collection at {@code key}, and passes the function's result to the callback. */
-    public <R> void change(CommandCall call, byte[] key, Function<C, R> change, Consumer<R> callback) {
-        keyspace.change(call, key, function(call, key, change), callback);
+    public <R> void update(CommandCall call, byte[] key, Function<C, R> change, Consumer<R> callback) {
+        keyspace.update(call, key, function(call, key, change), callback);
     }
 
     /** Wraps an update so that it also records the changed fields or members for keyspace notifications. */
@@ -114,15 +114,15 @@ public final class CollectionAccessor<C extends StoredCollection> {
         };
     }
 
-    private <R> ChangeFunction<R> function(CommandCall call, byte[] key, Function<C, R> change) {
+    private <R> UpdateFunction<R> function(CommandCall call, byte[] key, Function<C, R> change) {
         return (current, now) -> {
             C collection = decode(current, now, keyspace.pages(call, key));
             R result = change.apply(collection);
             if (!collection.isChanged()) {
                 DECODED.store(decoder, current, collection);
-                return new Step.Keep<>(result);
+                return new Update.Keep<>(result);
             }
-            Step<R> next = store(call, collection, current, now, result);
+            Update<R> next = store(call, collection, current, now, result);
             DECODED.store(decoder, next, collection);
             return next;
         };
@@ -132,13 +132,13 @@ public final class CollectionAccessor<C extends StoredCollection> {
      * Returns the step that stores a collection, or deletes the key if the collection is empty. The key keeps the TTL
      * of {@code current}, or gets the cache's default TTL if that is null.
      */
-    private static <R> Step<R> store(
+    private static <R> Update<R> store(
             CommandCall call, StoredCollection collection, Cell.@Nullable Live current, long nowMillis, R result) {
         if (!collection.exists()) {
-            return new Step.Remove<>(result);
+            return new Update.Remove<>(result);
         }
-        long expiresAtMillis = new Lifetime.KeepTtl(Lifetime.of(call.cache())).expiresAtMillis(current, nowMillis);
-        return ExpiryChanges.put(collection.encode(), expiresAtMillis, nowMillis, result);
+        long expiresAtMillis = new Expiry.KeepTtl(Expiry.of(call.cache())).expiresAtMillis(current, nowMillis);
+        return ExpiryUpdates.put(collection.encode(), expiresAtMillis, nowMillis, result);
     }
 
     // ---- keys in a transaction
@@ -163,18 +163,18 @@ public final class CollectionAccessor<C extends StoredCollection> {
         staged.get(call, key, found -> {
             // Encode outside the change function: missing pages invalidate the collection, so the whole body must
             // rerun.
-            Step<Reply> step = store(call, collection, found, staged.wallMillis(), Reply.OK);
-            staged.change(call, key, (current, now) -> step, done -> {});
+            Update<Reply> step = store(call, collection, found, staged.wallMillis(), Reply.OK);
+            staged.update(call, key, (current, now) -> step, done -> {});
         });
     }
 
     /** Overwrites a key with a collection within a transaction, regardless of the key's current type. */
     void replace(StagedKeyspace staged, CommandCall call, byte[] key, C collection) {
-        staged.change(call, key, (current, now) -> replacement(call, collection, now, Reply.OK), done -> {});
+        staged.update(call, key, (current, now) -> replacement(call, collection, now, Reply.OK), done -> {});
     }
 
     /** Returns the step that overwrites a key with a collection and resets its TTL to the cache's default. */
-    static <R> Step<R> replacement(CommandCall call, StoredCollection collection, long nowMillis, R result) {
+    static <R> Update<R> replacement(CommandCall call, StoredCollection collection, long nowMillis, R result) {
         return store(call, collection, null, nowMillis, result);
     }
 }

@@ -22,13 +22,13 @@ interface Condition {
 
     /** Requires the current value to equal the given string. */
     static Condition equal(byte[] value) {
-        return current -> current != null && Arrays.equals(StringChanges.bytes(current), value);
+        return current -> current != null && Arrays.equals(StringUpdates.bytes(current), value);
     }
 
     /** Requires the current value to be a string with the given {@link StringDigests#of digest}. */
     static Condition digest(byte[] digest) {
         StringDigests.check(digest);
-        return current -> current != null && StringDigests.matches(digest, StringChanges.bytes(current));
+        return current -> current != null && StringDigests.matches(digest, StringUpdates.bytes(current));
     }
 
     /** Returns the negation of this condition. */

@@ -2,7 +2,7 @@ package io.murmur.redis.command.data;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import io.murmur.cluster.atomic.ChangeFunction.Step;
+import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.datatypes.collection.ElementCollection;
 import io.murmur.datatypes.collection.StoredCollection;
 import io.murmur.datatypes.tree.PageContext;
@@ -65,8 +65,8 @@ final class DecodedCollections {
     }
 
     /** Caches the collection that {@code step} writes, if any. */
-    <C extends StoredCollection> void store(StoredCollection.Decoder<C> decoder, Step<?> step, C collection) {
-        if (step instanceof Step.Put<?> put) {
+    <C extends StoredCollection> void store(StoredCollection.Decoder<C> decoder, Update<?> step, C collection) {
+        if (step instanceof Update.Put<?> put) {
             store(decoder, put.value(), collection);
         }
     }

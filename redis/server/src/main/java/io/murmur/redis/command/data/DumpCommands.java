@@ -1,8 +1,8 @@
 package io.murmur.redis.command.data;
 
-import io.murmur.cluster.atomic.ChangeFunction;
-import io.murmur.cluster.atomic.ChangeFunction.Step;
-import io.murmur.datatypes.store.PageOperation;
+import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.atomic.UpdateFunction.Update;
+import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
 import io.murmur.model.Limits;
@@ -81,8 +81,8 @@ public final class DumpCommands implements CommandGroup {
     private Loaded load(CommandCall call, Cell.Live cell) {
         long bytes = ValueType.storedBytes(cell);
         check(
-                bytes <= PageOperation.MAX_BYTES,
-                "ERR DUMP is limited to values of " + (PageOperation.MAX_BYTES >> 20)
+                bytes <= AtomicExecutor.MAX_BYTES,
+                "ERR DUMP is limited to values of " + (AtomicExecutor.MAX_BYTES >> 20)
                         + " MiB; read the elements in ranges, or use 'murmur backup'");
         // Use a time at which the cell was live, so that at least one field has not expired.
         long now = Math.min(keyspace.wallMillis(), cell.expiresAtMillis() - 1);
@@ -96,11 +96,11 @@ public final class DumpCommands implements CommandGroup {
         call.compute(
                 (long) request.argument(3).length * COMPRESSION_RATIO,
                 () -> replacement(call, options),
-                replacement -> keyspace.change(
+                replacement -> keyspace.update(
                         call,
                         request.argument(1),
                         (current, now) -> current != null && !options.replaces
-                                ? new Step.Keep<>(BUSY_KEY)
+                                ? new Update.Keep<>(BUSY_KEY)
                                 : replacement.apply(current, now),
                         call::reply));
     }
@@ -143,7 +143,7 @@ public final class DumpCommands implements CommandGroup {
     /**
      * Returns the function that stores the payload. Errors are deferred so that BUSYKEY takes precedence, as in Redis.
      */
-    private ChangeFunction<Reply> replacement(CommandCall call, Options options) {
+    private UpdateFunction<Reply> replacement(CommandCall call, Options options) {
         try {
             CommandRequest request = call.request();
             long millis = request.integer(2);
@@ -151,14 +151,14 @@ public final class DumpCommands implements CommandGroup {
             byte[] value = RdbValueConverter.fromRedis(
                     DumpPayload.read(request.argument(3), MAX_DECODED_BYTES),
                     keyspace.pages(call, request.argument(1)));
-            Lifetime lifetime = millis == 0
-                    ? Lifetime.of(call.cache())
-                    : options.isAbsolute ? Lifetime.atUnixTime(millis, keyspace.leadMillis()) : new Lifetime.In(millis);
-            return (current, now) -> ExpiryChanges.put(value, lifetime.expiresAtMillis(null, now), now, Reply.OK);
+            Expiry expiry = millis == 0
+                    ? Expiry.of(call.cache())
+                    : options.isAbsolute ? Expiry.atUnixTime(millis, keyspace.leadMillis()) : new Expiry.In(millis);
+            return (current, now) -> ExpiryUpdates.put(value, expiry.expiresAtMillis(null, now), now, Reply.OK);
         } catch (DumpException e) {
-            return (current, now) -> new Step.Keep<>(Reply.error("ERR " + e.getMessage()));
+            return (current, now) -> new Update.Keep<>(Reply.error("ERR " + e.getMessage()));
         } catch (CommandException e) {
-            return (current, now) -> new Step.Keep<>(e.reply());
+            return (current, now) -> new Update.Keep<>(e.reply());
         }
     }
 }

@@ -5,8 +5,8 @@ import static io.murmur.redis.command.data.HashCommands.words;
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.ExpiringElements;
 import io.murmur.model.Cell;
-import io.murmur.redis.command.data.ExpiryChanges.Condition;
-import io.murmur.redis.command.data.ExpiryChanges.TtlFormat;
+import io.murmur.redis.command.data.ExpiryUpdates.Condition;
+import io.murmur.redis.command.data.ExpiryUpdates.TtlFormat;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
@@ -105,7 +105,7 @@ final class ElementExpiryCommands<C extends ExpiringElements<?>> {
             }
             return -1;
         }));
-        collections.change(call, collection -> {
+        collections.update(call, collection -> {
             collection.prefetchForExpiry(elements, next);
             return each(elements, name -> expire(collection, name, next, condition[0], keyspace.wallMillis()));
         });
@@ -149,7 +149,7 @@ final class ElementExpiryCommands<C extends ExpiringElements<?>> {
 
     private void persist(CommandCall call) {
         List<BinaryString> elements = words(names.parseTrailing(call.request(), 2, 1));
-        collections.change(call, collection -> {
+        collections.update(call, collection -> {
             collection.prefetchForChange(elements);
             return each(elements, name -> {
                 Long previous = collection.expiresAtMillis(name);

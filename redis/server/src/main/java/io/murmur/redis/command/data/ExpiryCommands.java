@@ -3,8 +3,8 @@ package io.murmur.redis.command.data;
 import io.murmur.datatypes.collection.ExpiringValue;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
-import io.murmur.redis.command.data.ExpiryChanges.Condition;
-import io.murmur.redis.command.data.ExpiryChanges.TtlFormat;
+import io.murmur.redis.command.data.ExpiryUpdates.Condition;
+import io.murmur.redis.command.data.ExpiryUpdates.TtlFormat;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
@@ -65,8 +65,8 @@ public final class ExpiryCommands implements CommandGroup {
     private void expire(CommandCall call, ExpiryOption expiry) {
         CommandRequest request = call.request();
         Set<Condition> conditions = conditions(request);
-        Lifetime lifetime = expiry.parseForExpire(request, 2, keyspace);
-        keyspace.change(call, request.argument(1), ExpiryChanges.expire(lifetime, conditions), call::reply);
+        Expiry lifetime = expiry.parseForExpire(request, 2, keyspace);
+        keyspace.update(call, request.argument(1), ExpiryUpdates.expire(lifetime, conditions), call::reply);
     }
 
     private static Set<Condition> conditions(CommandRequest request) {
@@ -97,7 +97,7 @@ public final class ExpiryCommands implements CommandGroup {
     }
 
     private void persist(CommandCall call) {
-        keyspace.change(call, call.request().argument(1), ExpiryChanges.persist(), call::reply);
+        keyspace.update(call, call.request().argument(1), ExpiryUpdates.persist(), call::reply);
     }
 
     private void ttl(CommandCall call, TtlFormat format) {

@@ -26,7 +26,7 @@ record ExpiryOption(String name, boolean seconds, boolean absolute) {
      *
      * @throws CommandException if the argument is not a positive integer, or the time overflows
      */
-    Lifetime parseForWrite(CommandRequest request, int index, Keyspace keyspace) {
+    Expiry parseForWrite(CommandRequest request, int index, Keyspace keyspace) {
         long number = request.integer(index);
         if (number <= 0) {
             throw invalid(request);
@@ -39,7 +39,7 @@ record ExpiryOption(String name, boolean seconds, boolean absolute) {
      *
      * @throws CommandException if the argument is not an integer, or the time overflows
      */
-    Lifetime parseForExpire(CommandRequest request, int index, Keyspace keyspace) {
+    Expiry parseForExpire(CommandRequest request, int index, Keyspace keyspace) {
         return lifetime(request, request.integer(index), keyspace);
     }
 
@@ -59,18 +59,18 @@ record ExpiryOption(String name, boolean seconds, boolean absolute) {
         return millis;
     }
 
-    private Lifetime lifetime(CommandRequest request, long number, Keyspace keyspace) {
+    private Expiry lifetime(CommandRequest request, long number, Keyspace keyspace) {
         if (seconds && (number > Long.MAX_VALUE / 1000 || number < Long.MIN_VALUE / 1000)) {
             throw invalid(request);
         }
         long millis = seconds ? number * 1000 : number;
         if (absolute) {
-            return Lifetime.atUnixTime(millis, keyspace.leadMillis());
+            return Expiry.atUnixTime(millis, keyspace.leadMillis());
         }
         if (millis > Long.MAX_VALUE - keyspace.wallMillis()) {
             throw invalid(request);
         }
-        return new Lifetime.In(millis);
+        return new Expiry.In(millis);
     }
 
     private static CommandException invalid(CommandRequest request) {

@@ -50,7 +50,7 @@ public final class FieldExpiryCommands implements CommandGroup {
 
     private void getAndDelete(CommandCall call) {
         List<BinaryString> names = words(ElementClause.FIELDS.parseTrailing(call.request(), 2, 1));
-        hashes.change(call, hash -> {
+        hashes.update(call, hash -> {
             hash.prefetch(names);
             hash.prefetchForChange(names);
             return each(names, name -> {
@@ -65,7 +65,7 @@ public final class FieldExpiryCommands implements CommandGroup {
         ElementOptions options = new ElementOptions(call.request(), ElementClause.FIELDS, 1, keyspace);
         long now = keyspace.wallMillis();
         List<BinaryString> names = words(options.elements());
-        hashes.change(call, hash -> {
+        hashes.update(call, hash -> {
             hash.prefetchForExpiry(names, options.expiresAtMillis(null));
             return each(names, name -> {
                 Reply value = value(hash, name);
@@ -81,7 +81,7 @@ public final class FieldExpiryCommands implements CommandGroup {
         ElementOptions options = new ElementOptions(call.request(), ElementClause.FIELDS, 2, keyspace);
         List<byte[]> pairs = options.elements();
         List<BinaryString> names = HashCommands.namesOfPairs(pairs);
-        hashes.change(call, hash -> {
+        hashes.update(call, hash -> {
             hash.prefetchForExpiry(names, options.expiresAtMillis(null));
             if (!options.areMetBy(hash, names)) {
                 return Reply.ZERO;

@@ -27,7 +27,7 @@ final class FullKeyScan {
     private long count;
 
     /** Processes slots of one partition. */
-    private interface Step {
+    private interface SlotTask {
         void run(int first, int last, Runnable onDone);
     }
 
@@ -62,14 +62,14 @@ final class FullKeyScan {
         });
     }
 
-    private void start(Step step, Runnable onDone) {
+    private void start(SlotTask step, Runnable onDone) {
         int slots = Slots.COUNT / RANGE_COUNT;
         for (int first = 0; first < Slots.COUNT; first += slots) {
             scanRange(first, first + slots - 1, step, onDone);
         }
     }
 
-    private void scanRange(int first, int last, Step step, Runnable onDone) {
+    private void scanRange(int first, int last, SlotTask step, Runnable onDone) {
         if (firstReply.isSent()) {
             return;
         }

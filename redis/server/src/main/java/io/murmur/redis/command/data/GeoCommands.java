@@ -86,7 +86,7 @@ final class GeoCommands implements CommandGroup {
     }
 
     private void add(CommandCall call) {
-        sets.change(call, ZaddOperation.of(withScores(call.request()))::applyTo);
+        sets.update(call, ZaddOperation.of(withScores(call.request()))::applyTo);
     }
 
     /** Converts the arguments of GEOADD to those of ZADD. */

@@ -153,7 +153,7 @@ public final class HashCommands implements CommandGroup {
             throw new CommandException("ERR wrong number of arguments for '" + request.name() + "' command");
         }
         List<BinaryString> names = namesOfPairs(request.arguments(2));
-        hashes.change(call, hash -> {
+        hashes.update(call, hash -> {
             hash.prefetchForChange(names);
             int created = 0;
             for (int i = 0; i < names.size(); i++) {
@@ -165,7 +165,7 @@ public final class HashCommands implements CommandGroup {
 
     private void setIfAbsent(CommandCall call) {
         BinaryString name = word(call, 2);
-        hashes.change(call, hash -> {
+        hashes.update(call, hash -> {
             if (hash.contains(name)) {
                 return Reply.ZERO;
             }
@@ -176,18 +176,18 @@ public final class HashCommands implements CommandGroup {
 
     private void delete(CommandCall call) {
         List<BinaryString> names = words(call.request().arguments(2));
-        hashes.change(call, hash -> Reply.number(hash.removeAll(names)));
+        hashes.update(call, hash -> Reply.number(hash.removeAll(names)));
     }
 
     private void increment(CommandCall call) {
         BinaryString name = word(call, 2);
         long delta = call.request().integer(3);
-        hashes.change(call, hash -> {
+        hashes.update(call, hash -> {
             Field field = hash.get(name);
             long previous =
                     field == null ? 0 : CommandRequest.integer(field.value(), "ERR hash value is not an integer");
             if (delta > 0 ? previous > Long.MAX_VALUE - delta : previous < Long.MIN_VALUE - delta) {
-                throw new CommandException(StringChanges.WOULD_OVERFLOW);
+                throw new CommandException(StringUpdates.WOULD_OVERFLOW);
             }
             hash.put(name, Long.toString(previous + delta).getBytes(US_ASCII), expiry(field));
             return Reply.number(previous + delta);
@@ -203,7 +203,7 @@ public final class HashCommands implements CommandGroup {
         if (!delta.isFinite()) {
             throw new CommandException("ERR value is NaN or Infinity");
         }
-        hashes.change(call, hash -> {
+        hashes.update(call, hash -> {
             Field field = hash.get(name);
             LongDouble previous = field == null ? LongDouble.ZERO : LongDouble.parse(field.value());
             if (previous == null) {
@@ -211,7 +211,7 @@ public final class HashCommands implements CommandGroup {
             }
             LongDouble sum = previous.plus(delta);
             if (sum == null) {
-                throw new CommandException(StringChanges.NAN_OR_INFINITY);
+                throw new CommandException(StringUpdates.NAN_OR_INFINITY);
             }
             hash.put(name, sum.format(), expiry(field));
             return new Reply.Bulk(sum.format());

@@ -111,7 +111,7 @@ public final class HashImportCommands implements CommandGroup {
             throw new CommandException(
                     "ERR value count does not match the fieldset: it has " + fields.size() + " fields");
         }
-        keyspace.change(
+        keyspace.update(
                 call,
                 request.argument(2),
                 (current, now) -> {

@@ -1,7 +1,7 @@
 package io.murmur.redis.command.data;
 
-import io.murmur.cluster.atomic.ChangeFunction;
-import io.murmur.cluster.atomic.ChangeFunction.Step;
+import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.datatypes.hyperloglog.CorruptRegistersException;
 import io.murmur.datatypes.hyperloglog.HyperLogLog;
 import io.murmur.model.Cell;
@@ -64,13 +64,13 @@ final class HyperLogLogCommands implements CommandGroup {
 
     private void add(CommandCall call) {
         List<byte[]> elements = call.request().arguments(2);
-        change(call, 1, (current, now) -> {
+        update(call, 1, (current, now) -> {
             HyperLogLog sketch = decode(current);
             boolean isChanged = current == null;
             for (byte[] element : elements) {
                 isChanged |= sketch.add(element);
             }
-            return isChanged ? put(call, current, now, sketch, Reply.ONE) : new Step.Keep<>(Reply.ZERO);
+            return isChanged ? put(call, current, now, sketch, Reply.ONE) : new Update.Keep<>(Reply.ZERO);
         });
     }
 
@@ -92,12 +92,12 @@ final class HyperLogLogCommands implements CommandGroup {
                 return;
             }
             // The count is correct even if caching it fails, for example because the cache is full.
-            change(
+            update(
                     call.child(ignored -> call.reply(count)),
                     1,
                     (current, now) -> Keyspace.isSame(found, current)
                             ? put(call, current, now, sketch, count)
-                            : new Step.Keep<>(count));
+                            : new Update.Keep<>(count));
         });
     }
 
@@ -105,7 +105,7 @@ final class HyperLogLogCommands implements CommandGroup {
         keyspace.getAll(
                 call,
                 sourceKeys(call, 2),
-                (List<Cell.@Nullable Live> sources) -> change(call, 1, (current, now) -> {
+                (List<Cell.@Nullable Live> sources) -> update(call, 1, (current, now) -> {
                     HyperLogLog sketch = decode(current);
                     sketch.merge(decodeAll(sources));
                     return put(call, current, now, sketch, Reply.OK);
@@ -114,20 +114,20 @@ final class HyperLogLogCommands implements CommandGroup {
 
     private void debug(CommandCall call) {
         CommandRequest request = call.request();
-        change(call, 2, (current, now) -> {
+        update(call, 2, (current, now) -> {
             if (current == null) {
                 throw new CommandException("ERR The specified key does not exist");
             }
             HyperLogLog sketch = decode(current);
             if (request.is(1, "ENCODING")) {
-                return new Step.Keep<>(new Reply.Simple(sketch.isDense() ? "dense" : "sparse"));
+                return new Update.Keep<>(new Reply.Simple(sketch.isDense() ? "dense" : "sparse"));
             }
             if (!request.is(1, "TODENSE") && !request.is(1, "GETREG")) {
                 throw new CommandException("ERR Unknown PFDEBUG subcommand '" + request.truncated(1) + "'");
             }
             boolean isConverted = sketch.convertToDense();
             Reply reply = request.is(1, "GETREG") ? numbers(sketch.registers()) : Reply.number(isConverted ? 1 : 0);
-            return isConverted ? put(call, current, now, sketch, reply) : new Step.Keep<>(reply);
+            return isConverted ? put(call, current, now, sketch, reply) : new Update.Keep<>(reply);
         });
     }
 
@@ -144,21 +144,21 @@ final class HyperLogLogCommands implements CommandGroup {
         return call.request().arguments(firstIndex);
     }
 
-    private void change(CommandCall call, int keyIndex, ChangeFunction<Reply> change) {
-        keyspace.<Reply>change(
+    private void update(CommandCall call, int keyIndex, UpdateFunction<Reply> change) {
+        keyspace.<Reply>update(
                 call,
                 call.request().argument(keyIndex),
                 (current, now) -> checked(() -> change.apply(current, now)),
                 call::reply);
     }
 
-    private static Step<Reply> put(
+    private static Update<Reply> put(
             CommandCall call, Cell.@Nullable Live current, long nowMillis, HyperLogLog sketch, Reply reply) {
-        return StringChanges.putKeepingTtl(current, nowMillis, Lifetime.of(call.cache()), sketch.encode(), reply);
+        return StringUpdates.putKeepingTtl(current, nowMillis, Expiry.of(call.cache()), sketch.encode(), reply);
     }
 
     private static HyperLogLog decode(Cell.@Nullable Live cell) {
-        HyperLogLog sketch = cell == null ? HyperLogLog.empty() : HyperLogLog.decode(StringChanges.bytes(cell));
+        HyperLogLog sketch = cell == null ? HyperLogLog.empty() : HyperLogLog.decode(StringUpdates.bytes(cell));
         if (sketch == null) {
             throw new CommandException("WRONGTYPE Key is not a valid HyperLogLog string value.");
         }

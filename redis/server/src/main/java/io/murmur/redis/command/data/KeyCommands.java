@@ -1,7 +1,7 @@
 package io.murmur.redis.command.data;
 
-import io.murmur.cluster.atomic.ChangeFunction;
-import io.murmur.cluster.atomic.ChangeFunction.Step;
+import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
@@ -116,11 +116,11 @@ public final class KeyCommands implements CommandGroup {
     }
 
     /** Deletes a key, and returns whether it existed. */
-    private record Deletion() implements ChangeFunction<Boolean> {
+    private record Deletion() implements UpdateFunction<Boolean> {
 
         @Override
-        public Step<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
-            return current == null ? new Step.Keep<>(false) : new Step.Remove<>(true);
+        public Update<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
+            return current == null ? new Update.Keep<>(false) : new Update.Remove<>(true);
         }
 
         @Override
@@ -130,7 +130,7 @@ public final class KeyCommands implements CommandGroup {
     }
 
     private void delete(CommandCall call) {
-        keyspace.changeAll(
+        keyspace.updateEach(
                 call,
                 call.request().arguments(1),
                 new Deletion(),
@@ -162,7 +162,7 @@ public final class KeyCommands implements CommandGroup {
             if (source == null) {
                 call.reply(Reply.ZERO);
             } else {
-                keyspace.change(
+                keyspace.update(
                         target,
                         request.argument(2),
                         store(source, overwrite, () -> copyOf(source, call, target, request.argument(2))),
@@ -196,9 +196,9 @@ public final class KeyCommands implements CommandGroup {
                 call.reply(Reply.ZERO);
                 return;
             }
-            keyspace.change(target, key, store(source, false, () -> copyOf(source, call, target, key)), isWritten -> {
+            keyspace.update(target, key, store(source, false, () -> copyOf(source, call, target, key)), isWritten -> {
                 if (isWritten) {
-                    keyspace.change(call, key, removeIfUnchanged(source), removed -> call.reply(Reply.ONE));
+                    keyspace.update(call, key, removeIfUnchanged(source), removed -> call.reply(Reply.ONE));
                 } else {
                     call.reply(Reply.ZERO);
                 }
@@ -230,9 +230,9 @@ public final class KeyCommands implements CommandGroup {
             } else if (Arrays.equals(request.argument(1), request.argument(2))) {
                 callback.accept(false);
             } else {
-                keyspace.change(call, request.argument(2), store(source, overwrite, source::value), isWritten -> {
+                keyspace.update(call, request.argument(2), store(source, overwrite, source::value), isWritten -> {
                     if (isWritten) {
-                        keyspace.change(
+                        keyspace.update(
                                 call, request.argument(1), removeIfUnchanged(source), removed -> callback.accept(true));
                     } else {
                         callback.accept(false);
@@ -244,15 +244,15 @@ public final class KeyCommands implements CommandGroup {
 
     /** Reads the command's first key atomically. */
     private void readSource(CommandCall call, Consumer<Cell.@Nullable Live> callback) {
-        ChangeFunction<Optional<Cell.Live>> reading = StringChanges.reading(Optional::ofNullable);
-        keyspace.change(call, call.request().argument(1), reading, found -> callback.accept(found.orElse(null)));
+        UpdateFunction<Optional<Cell.Live>> reading = StringUpdates.reading(Optional::ofNullable);
+        keyspace.update(call, call.request().argument(1), reading, found -> callback.accept(found.orElse(null)));
     }
 
     /** Returns a function that writes a value and the source's expiry time to the destination key. */
-    private static ChangeFunction<Boolean> store(Cell.Live source, boolean overwrite, Supplier<byte[]> value) {
+    private static UpdateFunction<Boolean> store(Cell.Live source, boolean overwrite, Supplier<byte[]> value) {
         return (current, now) -> !overwrite && current != null
-                ? new Step.Keep<>(false)
-                : StringChanges.put(value.get(), source.expiresAtMillis(), now, true);
+                ? new Update.Keep<>(false)
+                : StringUpdates.put(value.get(), source.expiresAtMillis(), now, true);
     }
 
     /** Returns a copy of the value of the command's first key, which shares no pages with it. */
@@ -269,8 +269,9 @@ public final class KeyCommands implements CommandGroup {
                 new Key(target.cache().name(), targetKey));
     }
 
-    private static ChangeFunction<Boolean> removeIfUnchanged(Cell.Live source) {
-        return (current, now) -> Keyspace.isSame(current, source) ? new Step.Remove<>(true) : new Step.Keep<>(false);
+    private static UpdateFunction<Boolean> removeIfUnchanged(Cell.Live source) {
+        return (current, now) ->
+                Keyspace.isSame(current, source) ? new Update.Remove<>(true) : new Update.Keep<>(false);
     }
 
     // ---- OBJECT

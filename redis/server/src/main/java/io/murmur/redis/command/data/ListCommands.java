@@ -119,7 +119,7 @@ public final class ListCommands implements CommandGroup {
 
     private void push(CommandCall call, boolean isLeft, boolean onlyIfExists) {
         List<BinaryString> elements = words(call.request().arguments(2));
-        lists.change(call, list -> {
+        lists.update(call, list -> {
             if (!onlyIfExists || list.size() > 0) {
                 list.insertAll(isLeft ? 0 : list.size(), isLeft ? elements.reversed() : elements);
             }
@@ -133,11 +133,11 @@ public final class ListCommands implements CommandGroup {
             throw new CommandException("ERR wrong number of arguments for '" + request.name() + "' command");
         }
         if (request.size() == 2) {
-            lists.change(call, list -> list.size() == 0 ? Reply.NIL : bulk(list.pop(isLeft)));
+            lists.update(call, list -> list.size() == 0 ? Reply.NIL : bulk(list.pop(isLeft)));
             return;
         }
         long count = SetCommands.nonNegative(request, 2);
-        lists.change(call, list -> list.size() == 0 ? Reply.NIL_ARRAY : arrayReply(list.pop(isLeft, count)));
+        lists.update(call, list -> list.size() == 0 ? Reply.NIL_ARRAY : arrayReply(list.pop(isLeft, count)));
     }
 
     private void range(CommandCall call) {
@@ -164,7 +164,7 @@ public final class ListCommands implements CommandGroup {
 
     private void set(CommandCall call) {
         long index = call.request().integer(2);
-        lists.change(call, list -> {
+        lists.update(call, list -> {
             if (list.size() == 0) {
                 return Reply.error("ERR no such key");
             }
@@ -183,7 +183,7 @@ public final class ListCommands implements CommandGroup {
         if (!isAfter && !request.is(2, "BEFORE")) {
             throw CommandException.syntax();
         }
-        lists.change(call, list -> {
+        lists.update(call, list -> {
             List<Integer> pivot = list.indexesOf(word(call, 3), false, 1, Long.MAX_VALUE);
             if (pivot.isEmpty()) {
                 return Reply.number(list.size() == 0 ? 0 : -1);
@@ -197,13 +197,13 @@ public final class ListCommands implements CommandGroup {
         long count = call.request().negatableInteger(2);
         BinaryString element = word(call, 3);
         long max = count == 0 ? Long.MAX_VALUE : Math.abs(count);
-        lists.change(call, list -> Reply.number(list.remove(element, count < 0, max)));
+        lists.update(call, list -> Reply.number(list.remove(element, count < 0, max)));
     }
 
     private void trim(CommandCall call) {
         long first = call.request().integer(2);
         long last = call.request().integer(3);
-        lists.change(call, list -> {
+        lists.update(call, list -> {
             RankRange kept = RankRange.between(first, last, list.size());
             list.removeRange(kept.to(), list.size());
             list.removeRange(0, kept.from());

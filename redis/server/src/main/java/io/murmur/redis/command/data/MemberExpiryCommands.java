@@ -46,7 +46,7 @@ public final class MemberExpiryCommands implements CommandGroup {
         ElementOptions options = new ElementOptions(call.request(), ElementClause.MEMBERS, 1, keyspace);
         List<BinaryString> members =
                 options.elements().stream().map(BinaryString::new).toList();
-        sets.change(call, set -> {
+        sets.update(call, set -> {
             set.prefetchForExpiry(members, options.expiresAtMillis(null));
             if (!options.areMetBy(set, members)) {
                 return Reply.ZERO;

@@ -211,7 +211,7 @@ public final class ScanCommands implements CommandGroup {
         /** The result of listing one slot range. */
         private static final class RangeResult {
             final int lastSlot;
-            Keyspace.@Nullable Page listed;
+            Keyspace.@Nullable KeyspacePage listed;
 
             RangeResult(int lastSlot) {
                 this.lastSlot = lastSlot;
@@ -259,7 +259,7 @@ public final class ScanCommands implements CommandGroup {
         private void collect(List<RangeResult> batch) {
             for (RangeResult range : batch) {
                 ranges++;
-                Keyspace.Page listed = range.listed;
+                Keyspace.KeyspacePage listed = range.listed;
                 if (listed == null) {
                     throw new IllegalStateException("a slot range has no result yet");
                 }

@@ -142,7 +142,7 @@ public final class SetCommands implements CommandGroup {
 
     private void add(CommandCall call) {
         List<BinaryString> members = words(call.request().arguments(2));
-        sets.change(call, set -> {
+        sets.update(call, set -> {
             set.prefetchForChange(members);
             return Reply.number(members.stream().filter(set::add).count());
         });
@@ -150,7 +150,7 @@ public final class SetCommands implements CommandGroup {
 
     private void remove(CommandCall call) {
         List<BinaryString> members = words(call.request().arguments(2));
-        sets.change(call, set -> Reply.number(set.removeAll(members)));
+        sets.update(call, set -> Reply.number(set.removeAll(members)));
     }
 
     private void pop(CommandCall call) {
@@ -160,7 +160,7 @@ public final class SetCommands implements CommandGroup {
         }
         RandomChoice choice = new RandomChoice(call, random);
         if (request.size() == 2) {
-            sets.change(call, set -> {
+            sets.update(call, set -> {
                 List<BinaryString> picked = choice.of(set, 1);
                 picked.forEach(set::remove);
                 return picked.isEmpty()
@@ -170,7 +170,7 @@ public final class SetCommands implements CommandGroup {
             return;
         }
         long count = nonNegative(request, 2);
-        sets.change(call, set -> {
+        sets.update(call, set -> {
             List<BinaryString> chosen = choice.of(set, count);
             set.removeAll(chosen);
             return distinct(chosen);

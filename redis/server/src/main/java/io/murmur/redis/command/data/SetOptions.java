@@ -112,7 +112,7 @@ final class SetOptions {
 
     /** Returns the requested lifetime, or null if the request has no expiry option. */
     @Nullable
-    Lifetime lifetime(CommandRequest request, Keyspace keyspace) {
+    Expiry lifetime(CommandRequest request, Keyspace keyspace) {
         return expiry == null ? null : expiry.parseForWrite(request, expiryIndex, keyspace);
     }
 

@@ -1,6 +1,6 @@
 package io.murmur.redis.command.data;
 
-import io.murmur.cluster.atomic.ChangeFunction.Step;
+import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.ElementList;
 import io.murmur.datatypes.collection.MemberSet;
@@ -92,10 +92,10 @@ public final class SortCommands implements CommandGroup {
         } else if (!call.isStaged() && keyspace.canSpanSlots()) {
             keyspace.runAtomically(call, List.of(source, target), staged -> sort(staged, options, attempt));
         } else {
-            keyspace.change(
+            keyspace.update(
                     call,
                     source,
-                    (cell, now) -> new Step.Keep<>(source(call, cell)),
+                    (cell, now) -> new Update.Keep<>(source(call, cell)),
                     found -> result(
                             call, options, found, values -> store(call, options, found.cell, target, values, attempt)));
         }
@@ -268,12 +268,12 @@ public final class SortCommands implements CommandGroup {
             int attempt) {
         boolean isSource =
                 new BinaryString(target).equals(new BinaryString(call.request().argument(1)));
-        keyspace.change(
+        keyspace.update(
                 call,
                 target,
                 (current, now) -> {
                     if (isSource && !Keyspace.isSame(source, current)) {
-                        return new Step.Keep<>(Reply.NIL);
+                        return new Update.Keep<>(Reply.NIL);
                     }
                     ElementList list = ElementList.empty(keyspace.pages(call, target));
                     values.forEach(value -> list.push(new BinaryString(value == null ? new byte[0] : value), false));

@@ -162,27 +162,27 @@ public final class SortedSetCommands implements CommandGroup {
 
     private void add(CommandCall call) {
         ZaddOperation changes = ZaddOperation.of(call.request());
-        sets.change(call, changes::applyTo);
+        sets.update(call, changes::applyTo);
     }
 
     private void increment(CommandCall call) {
         double by = ScoreRange.score(call.request().argument(2));
-        sets.change(call, set -> new Reply.Real(ZaddOperation.increment(set, word(call, 3), by)));
+        sets.update(call, set -> new Reply.Real(ZaddOperation.increment(set, word(call, 3), by)));
     }
 
     private void remove(CommandCall call) {
         List<BinaryString> members = words(call.request().arguments(2));
-        sets.change(call, set -> Reply.number(set.removeAll(members)));
+        sets.update(call, set -> Reply.number(set.removeAll(members)));
     }
 
     private void removeRange(CommandCall call, ScoreRange range) {
-        sets.change(call, set -> removed(set, range.ranksIn(set)));
+        sets.update(call, set -> removed(set, range.ranksIn(set)));
     }
 
     private void removeBetween(CommandCall call) {
         long first = call.request().integer(2);
         long last = call.request().integer(3);
-        sets.change(call, set -> removed(set, RankRange.between(first, last, set.size())));
+        sets.update(call, set -> removed(set, RankRange.between(first, last, set.size())));
     }
 
     private static Reply removed(ScoredMembers set, RankRange ranks) {
@@ -197,7 +197,7 @@ public final class SortedSetCommands implements CommandGroup {
         }
         boolean isOne = request.size() == 2;
         long count = isOne ? 1 : SetCommands.nonNegative(request, 2);
-        sets.change(call, set -> {
+        sets.update(call, set -> {
             List<Scored> popped = set.pop(isMin, count);
             if (!isOne) {
                 return membersReply(popped, true);

@@ -1,9 +1,9 @@
 package io.murmur.redis.command.data;
 
-import static io.murmur.redis.command.data.StringChanges.bytes;
+import static io.murmur.redis.command.data.StringUpdates.bytes;
 
-import io.murmur.cluster.atomic.ChangeFunction;
-import io.murmur.cluster.atomic.ChangeFunction.Step;
+import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.model.Cell;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.redis.command.CommandFamily;
@@ -96,7 +96,7 @@ public final class StringCommands implements CommandGroup {
                                 one,
                                 "6.2.0",
                                 "Deletes a key and returns its value.",
-                                call -> change(call, StringChanges.getAndDelete()))
+                                call -> update(call, StringUpdates.getAndDelete()))
                         .with(Flag.FAST),
                 Command.readWrite(
                                 "getex",
@@ -211,8 +211,8 @@ public final class StringCommands implements CommandGroup {
                         .with(Flag.DENYOOM, Flag.FAST));
     }
 
-    private void change(CommandCall call, ChangeFunction<Reply> change) {
-        keyspace.change(call, call.request().argument(1), change, call::reply);
+    private void update(CommandCall call, UpdateFunction<Reply> change) {
+        keyspace.update(call, call.request().argument(1), change, call::reply);
     }
 
     private Command.Handler reading(Function<Cell.@Nullable Live, Reply> toReply) {
@@ -223,13 +223,13 @@ public final class StringCommands implements CommandGroup {
         keyspace.get(call, call.request().argument(1), found -> call.reply(toReply.apply(found)));
     }
 
-    private static Lifetime defaultLifetime(CommandCall call) {
-        return Lifetime.of(call.cache());
+    private static Expiry defaultExpiry(CommandCall call) {
+        return Expiry.of(call.cache());
     }
 
     private byte[] value(byte[] argument) {
         if (argument.length > maxBytes) {
-            throw new CommandException(StringChanges.TOO_LONG);
+            throw new CommandException(StringUpdates.TOO_LONG);
         }
         return argument;
     }
@@ -237,7 +237,7 @@ public final class StringCommands implements CommandGroup {
     // ---- GET and SET
 
     private void get(CommandCall call) {
-        read(call, StringChanges::bulk);
+        read(call, StringUpdates::bulk);
     }
 
     private void set(CommandCall call) {
@@ -247,21 +247,21 @@ public final class StringCommands implements CommandGroup {
         if (options.returnsPrevious()) {
             requireRead(call);
         }
-        Lifetime requested = options.lifetime(request, keyspace);
-        Lifetime lifetime = requested == null ? defaultLifetime(call) : requested;
+        Expiry requested = options.lifetime(request, keyspace);
+        Expiry lifetime = requested == null ? defaultExpiry(call) : requested;
         if (options.keepsExpiry()) {
-            change(call, set(value, new Lifetime.KeepTtl(lifetime), options));
+            update(call, set(value, new Expiry.KeepTtl(lifetime), options));
         } else if (!options.condition().equals(Condition.ALWAYS) || options.returnsPrevious()) {
-            change(call, set(value, lifetime, options));
+            update(call, set(value, lifetime, options));
         } else {
             write(call, value, requested);
         }
     }
 
-    private static ChangeFunction<Reply> set(byte[] value, Lifetime lifetime, SetOptions options) {
+    private static UpdateFunction<Reply> set(byte[] value, Expiry lifetime, SetOptions options) {
         return options.returnsPrevious()
-                ? StringChanges.getAndSet(value, lifetime, options.condition())
-                : StringChanges.set(value, lifetime, options.condition(), Reply.OK, Reply.NIL);
+                ? StringUpdates.getAndSet(value, lifetime, options.condition())
+                : StringUpdates.set(value, lifetime, options.condition(), Reply.OK, Reply.NIL);
     }
 
     private static void requireRead(CommandCall call) {
@@ -276,14 +276,14 @@ public final class StringCommands implements CommandGroup {
      * Sets the command's key unconditionally. Uses a plain write, or an atomic operation if the expiry is an absolute
      * time or a TTL of more than 100 years.
      */
-    private void write(CommandCall call, byte[] value, @Nullable Lifetime lifetime) {
+    private void write(CommandCall call, byte[] value, @Nullable Expiry lifetime) {
         long timeToLive = lifetime == null
                 ? ClientRequest.TTL_CACHE_DEFAULT
-                : lifetime instanceof Lifetime.In in && in.millis() <= MAX_MILLIS_TO_LIVE
+                : lifetime instanceof Expiry.In in && in.millis() <= MAX_MILLIS_TO_LIVE
                         ? in.millis()
                         : ClientRequest.TTL_NONE;
         if (lifetime != null && timeToLive == ClientRequest.TTL_NONE) {
-            change(call, StringChanges.set(value, lifetime, Condition.ALWAYS, Reply.OK, Reply.NIL));
+            update(call, StringUpdates.set(value, lifetime, Condition.ALWAYS, Reply.OK, Reply.NIL));
         } else {
             keyspace.put(call, call.request().argument(1), value, timeToLive, () -> call.reply(Reply.OK));
         }
@@ -291,28 +291,25 @@ public final class StringCommands implements CommandGroup {
 
     private void setIfAbsent(CommandCall call) {
         byte[] value = value(call.request().argument(2));
-        change(call, StringChanges.set(value, defaultLifetime(call), Condition.IF_ABSENT, Reply.ONE, Reply.ZERO));
+        update(call, StringUpdates.set(value, defaultExpiry(call), Condition.IF_ABSENT, Reply.ONE, Reply.ZERO));
     }
 
     private Command.Handler setWithExpiry(ExpiryOption expiry) {
         return call -> {
-            Lifetime lifetime = expiry.parseForWrite(call.request(), 2, keyspace);
+            Expiry lifetime = expiry.parseForWrite(call.request(), 2, keyspace);
             write(call, value(call.request().argument(3)), lifetime);
         };
     }
 
     private void getAndSet(CommandCall call) {
-        change(
-                call,
-                StringChanges.getAndSet(value(call.request().argument(2)), defaultLifetime(call), Condition.ALWAYS));
+        update(call, StringUpdates.getAndSet(value(call.request().argument(2)), defaultExpiry(call), Condition.ALWAYS));
     }
 
     private void getAndExpire(CommandCall call) {
         SetOptions options = SetOptions.parseGetex(call.request());
-        Lifetime requested =
-                options.persists() ? new Lifetime.At(Cell.NEVER) : options.lifetime(call.request(), keyspace);
+        Expiry requested = options.persists() ? new Expiry.At(Cell.NEVER) : options.lifetime(call.request(), keyspace);
         if (requested != null) {
-            change(call, StringChanges.getAndExpire(requested));
+            update(call, StringUpdates.getAndExpire(requested));
         } else {
             get(call);
         }
@@ -325,7 +322,7 @@ public final class StringCommands implements CommandGroup {
                 call,
                 call.request().arguments(1),
                 found -> call.reply(new Reply.Array(
-                        found.stream().map(StringChanges::bulkOrNil).toList())));
+                        found.stream().map(StringUpdates::bulkOrNil).toList())));
     }
 
     private record KeyValue(byte[] key, byte[] value) {}
@@ -355,7 +352,7 @@ public final class StringCommands implements CommandGroup {
     private void setAllIfAbsent(CommandCall call) {
         List<KeyValue> pairs = pairs(call.request());
         List<byte[]> keys = pairs.stream().map(KeyValue::key).toList();
-        keyspace.changeAll(call, keys, StringChanges.reading(found -> found != null), found -> {
+        keyspace.updateEach(call, keys, StringUpdates.reading(found -> found != null), found -> {
             if (found.contains(true)) {
                 call.reply(Reply.ZERO);
             } else if (call.isStaged()) {
@@ -376,9 +373,9 @@ public final class StringCommands implements CommandGroup {
             return;
         }
         KeyValue pair = pairs.get(next);
-        ChangeFunction<Reply> change =
-                StringChanges.set(pair.value(), defaultLifetime(call), Condition.IF_ABSENT, Reply.ONE, Reply.ZERO);
-        keyspace.change(call, pair.key(), change, done -> {
+        UpdateFunction<Reply> change =
+                StringUpdates.set(pair.value(), defaultExpiry(call), Condition.IF_ABSENT, Reply.ONE, Reply.ZERO);
+        keyspace.update(call, pair.key(), change, done -> {
             if (done.equals(Reply.ONE)) {
                 setIfAbsent(call, pairs, next + 1);
             } else {
@@ -393,25 +390,25 @@ public final class StringCommands implements CommandGroup {
             return;
         }
         KeyValue pair = pairs.get(last);
-        keyspace.change(call, pair.key(), removeIfUnchanged(pair.value()), done -> rollBack(call, pairs, last - 1));
+        keyspace.update(call, pair.key(), removeIfUnchanged(pair.value()), done -> rollBack(call, pairs, last - 1));
     }
 
-    private static ChangeFunction<Boolean> removeIfUnchanged(byte[] value) {
+    private static UpdateFunction<Boolean> removeIfUnchanged(byte[] value) {
         return (current, now) -> current != null && Arrays.equals(current.value(), value)
-                ? new Step.Remove<>(true)
-                : new Step.Keep<>(false);
+                ? new Update.Remove<>(true)
+                : new Update.Keep<>(false);
     }
 
     // ---- ranges
 
     private void append(CommandCall call) {
-        change(call, StringChanges.append(call.request().argument(2), defaultLifetime(call), maxBytes));
+        update(call, StringUpdates.append(call.request().argument(2), defaultExpiry(call), maxBytes));
     }
 
     private void range(CommandCall call) {
         long start = call.request().integer(2);
         long end = call.request().integer(3);
-        read(call, found -> new Reply.Bulk(StringChanges.range(bytes(found), start, end)));
+        read(call, found -> new Reply.Bulk(StringUpdates.range(bytes(found), start, end)));
     }
 
     private void setRange(CommandCall call) {
@@ -419,7 +416,7 @@ public final class StringCommands implements CommandGroup {
         if (offset < 0) {
             throw new CommandException("ERR offset is out of range");
         }
-        change(call, StringChanges.setRange(offset, call.request().argument(3), defaultLifetime(call), maxBytes));
+        update(call, StringUpdates.setRange(offset, call.request().argument(3), defaultExpiry(call), maxBytes));
     }
 
     // ---- numbers
@@ -429,7 +426,7 @@ public final class StringCommands implements CommandGroup {
     }
 
     private Command.Handler by(DeltaParser by) {
-        return call -> change(call, StringChanges.increment(by.of(call.request()), defaultLifetime(call)));
+        return call -> update(call, StringUpdates.increment(by.of(call.request()), defaultExpiry(call)));
     }
 
     private static long parseIncrement(CommandRequest request) {
@@ -449,7 +446,7 @@ public final class StringCommands implements CommandGroup {
         if (by == null) {
             throw new CommandException(CommandException.NOT_A_FLOAT);
         }
-        change(call, StringChanges.increment(by, defaultLifetime(call)));
+        update(call, StringUpdates.increment(by, defaultExpiry(call)));
     }
 
     // ---- LCS
@@ -479,7 +476,7 @@ public final class StringCommands implements CommandGroup {
         boolean lengthOnly = wantsLength;
         LcsMatchesReply matches = wantsMatches ? new LcsMatchesReply(minLength, withLengths) : null;
         keyspace.getAll(call, request.arguments(1).subList(0, 2), found -> {
-            if (!found.stream().allMatch(StringChanges::isStringOrAbsent)) {
+            if (!found.stream().allMatch(StringUpdates::isStringOrAbsent)) {
                 throw new CommandException("ERR The specified keys must contain string values");
             }
             byte[] first = bytes(found.get(0));
@@ -503,7 +500,7 @@ public final class StringCommands implements CommandGroup {
                 call,
                 call.request().argument(1),
                 found -> call.reply(
-                        found == null ? Reply.NIL : new Reply.Bulk(StringDigests.of(StringChanges.bytes(found)))));
+                        found == null ? Reply.NIL : new Reply.Bulk(StringDigests.of(StringUpdates.bytes(found)))));
     }
 
     private void deleteIf(CommandCall call) {
@@ -517,7 +514,7 @@ public final class StringCommands implements CommandGroup {
             throw new CommandException("ERR wrong number of arguments for 'delex' command");
         }
         delete(call, current -> {
-            if (!StringChanges.isStringOrAbsent(current)) {
+            if (!StringUpdates.isStringOrAbsent(current)) {
                 throw new CommandException("ERR Key should be of string type if conditions are specified");
             }
             return condition.isMetBy(current);
@@ -525,15 +522,16 @@ public final class StringCommands implements CommandGroup {
     }
 
     private void delete(CommandCall call, Condition condition) {
-        ChangeFunction<Reply> change = (current, now) -> current != null && condition.isMetBy(current)
-                ? new Step.Remove<>(Reply.ONE)
-                : new Step.Keep<>(Reply.ZERO);
-        keyspace.change(call, call.request().argument(1), change, call::reply);
+        UpdateFunction<Reply> change = (current, now) -> current != null && condition.isMetBy(current)
+                ? new Update.Remove<>(Reply.ONE)
+                : new Update.Keep<>(Reply.ZERO);
+        keyspace.update(call, call.request().argument(1), change, call::reply);
     }
 
     private void incrementWithinBounds(CommandCall call) {
         BoundedIncrement increment = BoundedIncrement.of(call.request(), keyspace);
-        keyspace.change(call, call.request().argument(1), increment.change(Lifetime.of(call.cache())), call::reply);
+        keyspace.update(
+                call, call.request().argument(1), increment.updateFunction(Expiry.of(call.cache())), call::reply);
     }
 
     private void setAllWithOptions(CommandCall call) {
@@ -548,14 +546,14 @@ public final class StringCommands implements CommandGroup {
         }
         int end = (int) count * 2 + 2;
         SetOptions options = SetOptions.parseMsetex(request, end, request.size());
-        Lifetime requested = options.lifetime(request, keyspace);
-        Lifetime defaultLifetime = requested == null ? Lifetime.of(call.cache()) : requested;
-        Lifetime lifetime = options.keepsExpiry() ? new Lifetime.KeepTtl(defaultLifetime) : defaultLifetime;
+        Expiry requested = options.lifetime(request, keyspace);
+        Expiry defaultExpiry = requested == null ? Expiry.of(call.cache()) : requested;
+        Expiry lifetime = options.keepsExpiry() ? new Expiry.KeepTtl(defaultExpiry) : defaultExpiry;
         List<byte[]> keys = new ArrayList<>();
         for (int index = 2; index < end; index += 2) {
             keys.add(request.argument(index));
             if (request.argument(index + 1).length > maxBytes) {
-                throw new CommandException(StringChanges.TOO_LONG);
+                throw new CommandException(StringUpdates.TOO_LONG);
             }
         }
         keyspace.transact(
@@ -569,10 +567,10 @@ public final class StringCommands implements CommandGroup {
                     }
                     for (int i = 0; i < keys.size(); i++) {
                         byte[] value = request.argument(2 * i + 3);
-                        staged.change(
+                        staged.update(
                                 call,
                                 keys.get(i),
-                                StringChanges.set(value, lifetime, Condition.ALWAYS, Reply.OK, Reply.OK),
+                                StringUpdates.set(value, lifetime, Condition.ALWAYS, Reply.OK, Reply.OK),
                                 done -> {});
                     }
                     return Reply.ONE;

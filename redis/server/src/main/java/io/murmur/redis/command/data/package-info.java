@@ -5,7 +5,7 @@
  *
  * <ul>
  *   <li>Strings: {@link io.murmur.redis.command.data.StringCommands} and
- *       {@link io.murmur.redis.command.data.BitCommands}, with {@link io.murmur.redis.command.data.StringChanges}.
+ *       {@link io.murmur.redis.command.data.BitCommands}, with {@link io.murmur.redis.command.data.StringUpdates}.
  *   <li>Collections: {@link io.murmur.redis.command.data.HashCommands},
  *       {@link io.murmur.redis.command.data.ListCommands}, {@link io.murmur.redis.command.data.SetCommands},
  *       {@link io.murmur.redis.command.data.SortedSetCommands} and

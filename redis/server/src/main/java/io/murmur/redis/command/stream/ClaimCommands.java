@@ -39,14 +39,14 @@ final class ClaimCommands {
     void claim(CommandCall call) {
         Claim claim = new Claim(call.request(), streams.nowMillis(call));
         List<StreamId> ids = claim.parseClaimArguments();
-        streams.change(call, 1, stream -> claim.claimListed(stream, ids));
+        streams.update(call, 1, stream -> claim.claimListed(stream, ids));
     }
 
     void autoClaim(CommandCall call) {
         Claim claim = new Claim(call.request(), streams.nowMillis(call));
         StreamId start = StreamArguments.rangeStart(call.request(), 5);
         claim.parseAutoClaimOptions();
-        streams.change(call, 1, stream -> claim.claimFrom(stream, start));
+        streams.update(call, 1, stream -> claim.claimFrom(stream, start));
     }
 
     /** The arguments of one command, which do not change after parsing. */

@@ -37,7 +37,7 @@ final class EntryCommands {
             throw new CommandException(
                     "ERR the stream entry exceeds " + maxBytes + " bytes; split it into several entries");
         }
-        streams.change(call, 1, stream -> {
+        streams.update(call, 1, stream -> {
             if (!stream.exists() && !options.mayCreate()) {
                 return Reply.NIL;
             }
@@ -72,13 +72,13 @@ final class EntryCommands {
 
     void trim(CommandCall call) {
         TrimOptions options = new TrimOptions(call.request(), false);
-        streams.change(call, 1, stream -> Reply.number(options.trim(stream)));
+        streams.update(call, 1, stream -> Reply.number(options.trim(stream)));
     }
 
     void delete(CommandCall call) {
         List<StreamId> ids =
                 StreamArguments.ids(call.request(), 2, call.request().size());
-        streams.change(call, 1, stream -> {
+        streams.update(call, 1, stream -> {
             long before = stream.length();
             stream.prefetch(ids, false);
             ids.forEach(stream::delete);
@@ -115,7 +115,7 @@ final class EntryCommands {
 
     void setId(CommandCall call) {
         StreamHistory given = parseHistory(call.request());
-        streams.change(call, 1, stream -> {
+        streams.update(call, 1, stream -> {
             check(stream.exists(), "ERR no such key");
             StreamHistory current = stream.history();
             long entriesAdded = given.entriesAdded() < 0 ? current.entriesAdded() : given.entriesAdded();

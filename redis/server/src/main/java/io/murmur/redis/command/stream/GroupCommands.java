@@ -51,7 +51,7 @@ final class GroupCommands {
         CommandRequest request = call.request();
         Options options = Options.of(request);
         byte[] name = StreamArguments.name(request, 3);
-        streams.change(call, 2, stream -> {
+        streams.update(call, 2, stream -> {
             check(stream.exists() || options.mayCreateStream(), NO_KEY);
             StreamId id = request.is(4, "$") ? stream.lastId() : StreamArguments.id(request, 4);
             check(stream.group(name) == null, "BUSYGROUP Consumer Group name already exists");
@@ -63,7 +63,7 @@ final class GroupCommands {
     void setId(CommandCall call) {
         CommandRequest request = call.request();
         Options options = Options.of(request);
-        changeExisting(call, stream -> {
+        updateExisting(call, stream -> {
             ConsumerGroup group = groupOfSubcommand(stream, request);
             StreamId id = request.is(4, "$") ? stream.lastId() : StreamArguments.bound(request.truncated(4), 0);
             group.setPosition(id, options.entriesReadOf(stream));
@@ -72,25 +72,25 @@ final class GroupCommands {
     }
 
     void destroy(CommandCall call) {
-        changeExisting(call, stream -> stream.destroyGroup(call.request().argument(3)) ? Reply.ONE : Reply.ZERO);
+        updateExisting(call, stream -> stream.destroyGroup(call.request().argument(3)) ? Reply.ONE : Reply.ZERO);
     }
 
     void createConsumer(CommandCall call) {
         CommandRequest request = call.request();
         byte[] name = StreamArguments.name(request, 4);
         long now = streams.nowMillis(call);
-        changeExisting(
+        updateExisting(
                 call, stream -> groupOfSubcommand(stream, request).createConsumer(name, now) ? Reply.ONE : Reply.ZERO);
     }
 
     void deleteConsumer(CommandCall call) {
         CommandRequest request = call.request();
-        changeExisting(
+        updateExisting(
                 call, stream -> Reply.number(groupOfSubcommand(stream, request).deleteConsumer(request.argument(4))));
     }
 
-    private void changeExisting(CommandCall call, Function<EntryStream, Reply> change) {
-        streams.change(call, 2, stream -> {
+    private void updateExisting(CommandCall call, Function<EntryStream, Reply> change) {
+        streams.update(call, 2, stream -> {
             check(stream.exists(), NO_KEY);
             return change.apply(stream);
         });

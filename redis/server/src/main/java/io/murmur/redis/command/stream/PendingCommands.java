@@ -26,7 +26,7 @@ final class PendingCommands {
 
     void acknowledge(CommandCall call) {
         CommandRequest request = call.request();
-        streams.change(call, 1, stream -> {
+        streams.update(call, 1, stream -> {
             ConsumerGroup group = stream.group(request.argument(2));
             if (group == null) {
                 return Reply.ZERO;

@@ -141,7 +141,7 @@ final class ReadCommands {
         private void deliver(CommandCall attempt, long now) {
             ReadResults results = new ReadResults();
             IntStream.range(0, arguments.streamCount())
-                    .forEach(index -> streams.change(
+                    .forEach(index -> streams.update(
                             attempt,
                             arguments.firstKeyIndex() + index,
                             stream -> deliver(stream, index, now),

@@ -48,16 +48,16 @@ final class StreamAccessor {
     }
 
     /** Atomically updates the stream whose key is at an index of the request, and replies with the function's result. */
-    void change(CommandCall call, int keyIndex, Function<EntryStream, Reply> change) {
-        change(call, keyIndex, change, call::reply);
+    void update(CommandCall call, int keyIndex, Function<EntryStream, Reply> change) {
+        update(call, keyIndex, change, call::reply);
     }
 
     /** Atomically updates a stream, and passes the function's result to the callback. */
-    void change(CommandCall call, int keyIndex, Function<EntryStream, Reply> change, Consumer<Reply> callback) {
+    void update(CommandCall call, int keyIndex, Function<EntryStream, Reply> change, Consumer<Reply> callback) {
         if (!keyspace.canSpanSlots()) {
             throw new CommandException("ERR " + ClusterVersion.notFinalized("a stream", ClusterVersion.V3));
         }
-        streams.change(
+        streams.update(
                 call,
                 call.request().argument(keyIndex),
                 stream -> new ReplyWithStreamEvents(change.apply(stream), stream.events()),

@@ -3,7 +3,7 @@ package io.murmur.redis.command.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.redis.backend.CacheCounts;
-import io.murmur.redis.backend.NodeFacts.Usage;
+import io.murmur.redis.backend.NodeInfo.Usage;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

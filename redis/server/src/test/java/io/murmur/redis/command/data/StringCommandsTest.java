@@ -3,8 +3,8 @@ package io.murmur.redis.command.data;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.murmur.model.CacheSettings;
+import io.murmur.model.Consistency;
 import io.murmur.model.Durability;
-import io.murmur.model.Level;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -418,8 +418,8 @@ final class StringCommandsTest {
                 "BITOP NOT a b"
             })
     void newKeysGetCacheDefaultTtl(String line) {
-        CommandLine commands = new CommandLine(
-                new CacheSettings("short", 3, Level.QUORUM, Level.QUORUM, Durability.FSYNC, Duration.ofSeconds(7)));
+        CommandLine commands = new CommandLine(new CacheSettings(
+                "short", 3, Consistency.QUORUM, Consistency.QUORUM, Durability.FSYNC, Duration.ofSeconds(7)));
         commands.execute("SET b 1 EX 100");
 
         commands.execute(line);

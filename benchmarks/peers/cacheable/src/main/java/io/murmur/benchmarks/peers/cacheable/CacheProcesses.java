@@ -8,7 +8,7 @@ import io.murmur.benchmarks.common.RedisProcesses;
 import io.murmur.benchmarks.common.RedisProcesses.Appending;
 import io.murmur.benchmarks.peers.HazelcastServers;
 import io.murmur.benchmarks.peers.hazelcast.HazelcastMember;
-import io.murmur.node.demo.LocalCluster;
+import io.murmur.cli.demo.LocalCluster;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;

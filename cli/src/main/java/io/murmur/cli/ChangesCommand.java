@@ -1,0 +1,160 @@
+package io.murmur.cli;
+
+import io.murmur.client.Cache;
+import io.murmur.client.ChangeEvent;
+import io.murmur.client.ChangeFeed;
+import io.murmur.client.Codec;
+import io.murmur.client.MurmurClient;
+import io.murmur.client.MurmurException;
+import io.murmur.node.http.endpoints.ChangeEventJson;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code murmur changes}: prints a cache's change feed until interrupted. */
+@Command(
+        name = "changes",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Print a cache's changes as JSON lines until Ctrl-C: the latest state of each written,"
+                    + " deleted or expired entry.",
+            "",
+            "With --group, the first run starts with a snapshot of all entries, and later runs resume"
+                    + " from the committed position. Delivery is at least once, even if nodes fail."
+        },
+        footer = {"", "Example: ./murmur changes sessions --group audit"})
+final class ChangesCommand implements Callable<Integer> {
+
+    private static final Duration POLL_TIMEOUT = Duration.ofSeconds(1);
+
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Mixin
+    private ConnectionOptions connection = new ConnectionOptions();
+
+    @Parameters(
+            paramLabel = "CACHE",
+            arity = "0..1",
+            defaultValue = "default",
+            description = "the cache (default: ${DEFAULT-VALUE})")
+    private String cache = "default";
+
+    @Option(
+            names = "--group",
+            paramLabel = "NAME",
+            description = "consumer group; the cluster stores its position and divides the keys among its members")
+    private @Nullable String group;
+
+    @Option(
+            names = "--most",
+            paramLabel = "NUMBER",
+            defaultValue = "" + Long.MAX_VALUE,
+            description = "exit after at least NUMBER changes")
+    private long limit;
+
+    @Option(names = "--forget", description = "delete the consumer group and exit")
+    private boolean deletesGroup;
+
+    private volatile boolean isStopping;
+
+    @Override
+    public Integer call() throws IOException {
+        CountDownLatch hasEnded = new CountDownLatch(1);
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(hasEnded)));
+        try (MurmurClient client = connection.client(POLL_TIMEOUT)) {
+            Cache<byte[], byte[]> source = client.cache(cache, Codec.bytes(), Codec.raw());
+            return deletesGroup ? deleteGroup(source) : follow(source);
+        } finally {
+            hasEnded.countDown();
+        }
+    }
+
+    /**
+     * Waits in the shutdown hook for the feed to close, so that another consumer of the group can take over
+     * immediately.
+     */
+    private void stop(CountDownLatch hasEnded) {
+        isStopping = true;
+        try {
+            if (!hasEnded.await(SHUTDOWN_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+                spec.commandLine()
+                        .getErr()
+                        .println(
+                                "murmur changes: no response from the cluster; the group will rebalance after a delay");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private int deleteGroup(Cache<byte[], byte[]> source) throws IOException {
+        if (group == null) {
+            throw new ParameterException(spec.commandLine(), "--forget needs --group NAME");
+        }
+        try {
+            source.changes(group).deleteGroup();
+            return 0;
+        } catch (IllegalStateException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private int follow(Cache<byte[], byte[]> source) {
+        PrintWriter out = spec.commandLine().getOut();
+        try (ChangeFeed<byte[], byte[]> changes = group == null ? source.changes() : source.changes(group)) {
+            for (long printed = 0; printed < limit && !isStopping; ) {
+                List<ChangeEvent<byte[], byte[]>> batch = next(changes);
+                batch.forEach(change -> out.println(line(change)));
+                printed += batch.size();
+                // The process that reads standard output may have exited.
+                if (out.checkError()) {
+                    return 1;
+                }
+            }
+            changes.commit();
+            return 0;
+        }
+    }
+
+    /** Polls the feed. Returns an empty list after a transient failure, so that the caller retries. */
+    private List<ChangeEvent<byte[], byte[]>> next(ChangeFeed<byte[], byte[]> changes) {
+        try {
+            return changes.poll(POLL_TIMEOUT);
+        } catch (MurmurException e) {
+            if (!e.isTransient()) {
+                throw e;
+            }
+            spec.commandLine().getErr().println("murmur changes: retrying after a transient error: " + e.getMessage());
+            return List.of();
+        }
+    }
+
+    private static String line(ChangeEvent<byte[], byte[]> change) {
+        return switch (change) {
+            case ChangeEvent.Put<byte[], byte[]> put ->
+                ChangeEventJson.put(put.key(), put.value(), put.version().writtenAt(), put.expiresAt());
+            case ChangeEvent.Delete<byte[], byte[]> removed -> ChangeEventJson.removed(removed.key());
+            case ChangeEvent.Unreadable<byte[], byte[]> unreadable ->
+                ChangeEventJson.unreadable(
+                        unreadable.key().getBytes(StandardCharsets.UTF_8),
+                        String.valueOf(unreadable.cause().getMessage()));
+            case ChangeEvent.SnapshotStart<byte[], byte[]> start -> ChangeEventJson.startedOver(start.reason());
+        };
+    }
+}

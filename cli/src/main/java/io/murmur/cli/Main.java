@@ -1,0 +1,147 @@
+package io.murmur.cli;
+
+import io.murmur.cli.admin.AbortCommand;
+import io.murmur.cli.admin.BackupCommand;
+import io.murmur.cli.admin.CacheCommand;
+import io.murmur.cli.admin.ImportCommand;
+import io.murmur.cli.admin.LeaveCommand;
+import io.murmur.cli.admin.MoveCommand;
+import io.murmur.cli.admin.RecoverCommand;
+import io.murmur.cli.admin.RemoveCommand;
+import io.murmur.cli.admin.RepairCommand;
+import io.murmur.cli.admin.ReplaceCommand;
+import io.murmur.cli.admin.ReplicasCommand;
+import io.murmur.cli.admin.RingCommand;
+import io.murmur.cli.admin.RolloutCommand;
+import io.murmur.cli.admin.StatusCommand;
+import io.murmur.cli.admin.UpgradeCommand;
+import io.murmur.cli.admin.WatchCommand;
+import io.murmur.cli.demo.DemoCommand;
+import io.murmur.cli.shell.ShellCommand;
+import io.murmur.node.config.Release;
+import java.io.PrintWriter;
+import java.security.Security;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/**
+ * Entry point of the {@code murmur} command line.
+ *
+ * <p>Exit codes: 0 success; 1 the command failed; 2 invalid usage or startup failure; 3 the node halted because of a
+ * disk failure, a copied data directory or a fence; 4 another {@code backup follow} took over.
+ */
+@Command(
+        name = "murmur",
+        mixinStandardHelpOptions = true,
+        versionProvider = Main.VersionProvider.class,
+        description = "A leaderless, quorum-replicated, durable cache.",
+        subcommands = {
+            NodeCommand.class,
+            GetCommand.class,
+            PutCommand.class,
+            DeleteCommand.class,
+            ChangesCommand.class,
+            ShellCommand.class,
+            StatusCommand.class,
+            RingCommand.class,
+            CacheCommand.class,
+            WatchCommand.class,
+            RepairCommand.class,
+            BackupCommand.class,
+            ImportCommand.class,
+            LeaveCommand.class,
+            RemoveCommand.class,
+            ReplaceCommand.class,
+            RecoverCommand.class,
+            MoveCommand.class,
+            ReplicasCommand.class,
+            AbortCommand.class,
+            UpgradeCommand.class,
+            ConfigCommand.class,
+            UserCommand.class,
+            RolloutCommand.class,
+            DemoCommand.class,
+            CommandLine.HelpCommand.class
+        },
+        footer = {
+            "",
+            "Also available in a source checkout:",
+            "  simulate  Simulate clusters under faults, one run per random seed.",
+            "  bench     Benchmark three local nodes, optionally against Redis.",
+            "",
+            "Try ./murmur demo first. Run ./murmur COMMAND --help for details."
+        })
+public final class Main implements Callable<Integer> {
+
+    /**
+     * How long the JVM caches DNS results. A restarted container often gets a new IP address, and with the JVM's
+     * default, other nodes could not reach it for 30 s.
+     */
+    private static final String DNS_TTL_SECONDS = "1";
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    public static void main(String[] arguments) {
+        shortenDnsCacheTtl();
+        configureLogging();
+        disableLeakDetection();
+        System.exit(commandLine().execute(arguments));
+    }
+
+    /**
+     * Selects Murmur's Logback configuration unless the class path has another. Call before anything is logged. The
+     * file is not in Logback's default location, where it would override the logging of applications that embed a node.
+     */
+    static void configureLogging() {
+        if (Stream.of("logback.xml", "logback-test.xml")
+                .allMatch(name -> ClassLoader.getSystemResource(name) == null)) {
+            System.getProperties().putIfAbsent("logback.configurationFile", "io/murmur/cli/logback.xml");
+        }
+    }
+
+    /**
+     * Disables Netty's leak detection, which records stack traces for one buffer in 128, unless the user configured it.
+     * Call before Netty is used.
+     */
+    static void disableLeakDetection() {
+        System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");
+    }
+
+    /** Shortens the JVM's DNS cache TTL, unless the user configured it. Has no effect after the first DNS lookup. */
+    public static void shortenDnsCacheTtl() {
+        if (Security.getProperty("networkaddress.cache.ttl") == null) {
+            Security.setProperty("networkaddress.cache.ttl", DNS_TTL_SECONDS);
+            Security.setProperty("networkaddress.cache.negative.ttl", DNS_TTL_SECONDS);
+        }
+    }
+
+    /** Creates the command line with all subcommands, for use in this or another program. */
+    public static CommandLine commandLine() {
+        return new CommandLine(new Main()).setExecutionExceptionHandler((failure, command, parsed) -> {
+            PrintWriter err = command.getErr();
+            err.println(
+                    command.getCommandName() + ": " + (failure.getMessage() == null ? failure : failure.getMessage()));
+            err.flush();
+            return 1;
+        });
+    }
+
+    @Override
+    public Integer call() {
+        spec.commandLine().usage(spec.commandLine().getOut());
+        return 2;
+    }
+
+    /** Supplies the output of {@code --version}. */
+    static final class VersionProvider implements CommandLine.IVersionProvider {
+        @Override
+        public String[] getVersion() {
+            return new String[] {"murmur " + Release.VERSION};
+        }
+    }
+}

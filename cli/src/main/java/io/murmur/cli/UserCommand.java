@@ -1,0 +1,105 @@
+package io.murmur.cli;
+
+import io.murmur.protocol.WireCredentials;
+import io.murmur.security.SecretHash;
+import io.murmur.security.Users;
+import java.io.BufferedReader;
+import java.io.Console;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code murmur user}: prints an entry for the users file. */
+@Command(
+        name = "user",
+        mixinStandardHelpOptions = true,
+        description = "Print an entry for the users file, with the hash of a password or of a new token.",
+        footer = {
+            "",
+            "On a terminal, prompts twice for the password without echo. If input or output",
+            "is redirected, reads the password from the first line of standard input.",
+            "Examples:",
+            "  ./murmur user alice                          # and copy what it prints",
+            "  ./murmur user alice <password >>users.yaml",
+            "  ./murmur user robot --token >>users.yaml     # the token itself goes to standard error"
+        })
+final class UserCommand implements Callable<Integer> {
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Parameters(paramLabel = "NAME", description = "the user's name")
+    private String name = "";
+
+    @Option(names = "--token", description = "generate a token instead of reading a password")
+    private boolean token;
+
+    @Override
+    public Integer call() throws IOException {
+        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter err = spec.commandLine().getErr();
+        try {
+            String entry = entry(Users.checkedName(name), err);
+            out.print(entry);
+            out.flush();
+            return 0;
+        } catch (IllegalArgumentException e) {
+            err.println("murmur user: " + e.getMessage());
+            return 2;
+        } finally {
+            err.flush();
+        }
+    }
+
+    /**
+     * Returns the console, or null without a terminal. The launcher sets {@code jdk.console} to keep this Java 21
+     * behaviour.
+     */
+    @SuppressWarnings("SystemConsoleNull")
+    private static @Nullable Console console() {
+        return System.console();
+    }
+
+    private String entry(String user, PrintWriter err) throws IOException {
+        String secret;
+        if (token) {
+            String newToken = SecretHash.OfToken.newToken();
+            err.println("token (shown only once): " + newToken);
+            secret = "token: " + SecretHash.OfToken.of(newToken).text();
+        } else {
+            Console console = console();
+            String password = console == null ? line() : promptPassword(console);
+            int bytes = password.getBytes(StandardCharsets.UTF_8).length;
+            if (bytes < 1 || bytes > WireCredentials.MAX_SECRET_BYTES) {
+                throw new IllegalArgumentException("the password must be 1 to " + WireCredentials.MAX_SECRET_BYTES
+                        + " bytes long, but is " + bytes);
+            }
+            secret = "password: " + SecretHash.OfPassword.create(password).text();
+        }
+        return String.format("- name: '%s'%n  %s%n  rights: { \"*\": [read] }%n", user.replace("'", "''"), secret);
+    }
+
+    private static String promptPassword(Console console) {
+        char[] password = console.readPassword("password: ");
+        char[] confirmation = console.readPassword("repeat password: ");
+        if (password == null || !Arrays.equals(password, confirmation)) {
+            throw new IllegalArgumentException("the passwords do not match");
+        }
+        return new String(password);
+    }
+
+    private static String line() throws IOException {
+        BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        String line = in.readLine();
+        return line == null ? "" : line;
+    }
+}

@@ -1,0 +1,397 @@
+package io.murmur.cli.admin;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.murmur.cli.login.LoginOptions;
+import io.murmur.client.MurmurClient;
+import io.murmur.protocol.WireCredentials;
+import io.murmur.transport.TlsFailure;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
+import java.nio.channels.UnresolvedAddressException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Client of the nodes' HTTP API, and the picocli mixin with its address and credential options. */
+final class AdminHttpClient {
+
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(2);
+
+    static final ObjectMapper JSON = new ObjectMapper();
+
+    /** Created lazily, because picocli instantiates this mixin for every command, including those that do not run. */
+    private @Nullable HttpClient http;
+
+    /** Authorization headers built from the token files of local nodes, keyed by node address. */
+    private final Map<String, String> localTokens = new ConcurrentHashMap<>();
+
+    @Option(
+            names = "--http",
+            paramLabel = "HOST:PORT",
+            defaultValue = "127.0.0.1:8101",
+            description = "HTTP address of any node (default: ${DEFAULT-VALUE})")
+    private String address = "127.0.0.1:8101";
+
+    @Mixin
+    private TokenOptions token = new TokenOptions();
+
+    @Mixin
+    private LoginOptions login = new LoginOptions();
+
+    ClusterStatus cluster() throws IOException, InterruptedException {
+        return cluster(address);
+    }
+
+    ClusterStatus cluster(String nodeAddress) throws IOException, InterruptedException {
+        return ClusterStatus.of(get(nodeAddress, "/cluster", REQUEST_TIMEOUT));
+    }
+
+    /** Returns why a node considers it unsafe to be stopped, or null if it is safe. Needs no credentials. */
+    @Nullable
+    String stopProblem(String nodeAddress) throws IOException, InterruptedException {
+        HttpRequest.Builder request =
+                HttpRequest.newBuilder(uri(nodeAddress, "/health/safe-to-stop")).timeout(REQUEST_TIMEOUT);
+        HttpResponse<String> response = send(nodeAddress, request, HttpResponse.BodyHandlers.ofString());
+        return response.statusCode() == 200
+                ? null
+                : JSON.readTree(response.body()).path("reason").asText(response.body());
+    }
+
+    /**
+     * Returns the cluster status with exact transfer progress. Also queries each node that is receiving data, since
+     * only that node knows its progress.
+     */
+    ClusterStatus clusterWithProgress() throws IOException, InterruptedException {
+        ClusterStatus status = cluster();
+        List<ClusterStatus.NodeStatus> nodes = new ArrayList<>();
+        for (ClusterStatus.NodeStatus nodeInfo : status.nodes()) {
+            boolean isReceiving =
+                    nodeInfo.done() < nodeInfo.total() && nodeInfo.state().equals("alive");
+            nodes.add(isReceiving && !nodeInfo.http().isEmpty() ? fetchProgress(nodeInfo) : nodeInfo);
+        }
+        return new ClusterStatus(
+                status.cluster(),
+                status.respondingNode(),
+                status.epoch(),
+                status.change(),
+                status.last(),
+                nodes,
+                status.json());
+    }
+
+    private ClusterStatus.NodeStatus fetchProgress(ClusterStatus.NodeStatus nodeInfo) throws InterruptedException {
+        try {
+            return ClusterStatus.of(get(nodeInfo.http(), "/cluster", PROGRESS_TIMEOUT)).nodes().stream()
+                    .filter(reported -> reported.id().equals(nodeInfo.id()) && reported.total() > 0)
+                    .findAny()
+                    .orElse(nodeInfo);
+        } catch (IOException e) {
+            // The node's HTTP port is unreachable. Keep the status reported by the first node.
+            return nodeInfo;
+        }
+    }
+
+    /** Returns which members may be stopped, in the view of the contacted node. */
+    JsonNode safeToStop() throws IOException, InterruptedException {
+        return get(address, "/cluster/safe-to-stop", REQUEST_TIMEOUT);
+    }
+
+    /** Returns which members may be stopped, in the view of another member. */
+    JsonNode safeToStop(ClusterStatus.NodeStatus member) throws IOException, InterruptedException {
+        return get(member.http(), "/cluster/safe-to-stop", PROGRESS_TIMEOUT);
+    }
+
+    JsonNode ring() throws IOException, InterruptedException {
+        return get(address, "/ring", REQUEST_TIMEOUT);
+    }
+
+    int clusterVersion() throws IOException, InterruptedException {
+        return ring().path("clusterVersion").asInt();
+    }
+
+    /** Raises the cluster version, and returns the node's response. */
+    JsonNode finalizeUpgrade() throws IOException, InterruptedException {
+        return post(address, "/upgrade/finalize", JSON.createObjectNode());
+    }
+
+    JsonNode caches() throws IOException, InterruptedException {
+        return get(address, "/caches", REQUEST_TIMEOUT);
+    }
+
+    JsonNode cache(String name) throws IOException, InterruptedException {
+        return get(address, "/caches/" + name, REQUEST_TIMEOUT);
+    }
+
+    /** Creates, updates, clears or drops a cache, and returns the node's response. */
+    JsonNode changeCache(JsonNode change) throws IOException, InterruptedException {
+        return post(address, "/caches/changes", change);
+    }
+
+    /** Returns the progress of a delete-by-prefix job. */
+    JsonNode removal(long id) throws IOException, InterruptedException {
+        return get(address, "/caches/removals/" + id, REQUEST_TIMEOUT);
+    }
+
+    /** Creates a snapshot of a node's SSTables, and returns its id and files. */
+    JsonNode createSnapshot(String nodeAddress) throws IOException, InterruptedException {
+        return post(nodeAddress, "/snapshots", JSON.createObjectNode());
+    }
+
+    /** Runs one snapshot step (pause, renew, resume or end), and returns the node's response. */
+    JsonNode runSnapshotStep(String nodeAddress, String id, String step) throws IOException, InterruptedException {
+        return post(nodeAddress, "/snapshots/" + id + "/" + step, JSON.createObjectNode());
+    }
+
+    /**
+     * Downloads a chunk of a snapshot file, starting at byte {@code from}. Returns an empty array at the end of the
+     * file.
+     */
+    byte[] readSnapshotChunk(String nodeAddress, String id, String file, long from)
+            throws IOException, InterruptedException {
+        URI uri = URI.create(uri(nodeAddress, "/snapshots/" + id + "/files/" + file) + "?from=" + from);
+        HttpRequest.Builder request = HttpRequest.newBuilder(uri)
+                .timeout(REQUEST_TIMEOUT)
+                .header("Content-Type", "application/json")
+                .header("Authorization", authorizationOf(nodeAddress))
+                .POST(HttpRequest.BodyPublishers.noBody());
+        HttpResponse<byte[]> response = send(nodeAddress, request, HttpResponse.BodyHandlers.ofByteArray());
+        if (response.statusCode() >= 300) {
+            throw new IOException(nodeAddress + " failed to send " + file + ": "
+                    + JSON.readTree(response.body()).path("error").asText());
+        }
+        return response.body();
+    }
+
+    /** Creates a Java client for the cluster with the same credentials. */
+    MurmurClient client() throws IOException, InterruptedException {
+        MurmurClient.Builder builder = MurmurClient.builder().clientName("murmur-cli");
+        cluster().nodes().stream()
+                .filter(nodeInfo -> nodeInfo.state().equals("alive"))
+                .forEach(nodeInfo -> builder.seed(nodeInfo.address()));
+        SSLContext tls = login.tls();
+        if (tls != null) {
+            builder.tls(tls);
+            WireCredentials.Password user = login.login();
+            String given = token.configured();
+            if (user != null) {
+                builder.credentials(user.user(), user.password());
+            } else if (given != null) {
+                builder.token(given);
+            }
+        }
+        return builder.build();
+    }
+
+    private JsonNode get(String from, String path, Duration timeout) throws IOException, InterruptedException {
+        HttpRequest.Builder request =
+                HttpRequest.newBuilder(uri(from, path)).GET().timeout(timeout);
+        // Without TLS, reads need no authentication.
+        String authorization = login.trust() == null ? null : authorization();
+        if (authorization != null) {
+            request.header("Authorization", authorization);
+        }
+        return sendForJson(from, request);
+    }
+
+    /**
+     * Returns the Authorization header for the configured token or, failing that, user; null if neither is set. Never
+     * sends a password without TLS.
+     */
+    private @Nullable String authorization() throws IOException {
+        String given = token.configured();
+        if (given != null) {
+            return "Bearer " + given;
+        }
+        WireCredentials.Password user = login.trust() == null ? null : login.login();
+        if (user == null) {
+            return null;
+        }
+        byte[] credentials = (user.user() + ":" + user.password()).getBytes(StandardCharsets.UTF_8);
+        return "Basic " + Base64.getEncoder().encodeToString(credentials);
+    }
+
+    /**
+     * Submits a ring change and returns the node's response.
+     *
+     * @throws IOException with the node's error message if it rejects the change
+     */
+    JsonNode change(JsonNode change) throws IOException, InterruptedException {
+        return change(address, change);
+    }
+
+    JsonNode change(String nodeAddress, JsonNode change) throws IOException, InterruptedException {
+        return post(nodeAddress, "/ring/changes", change);
+    }
+
+    /** Submits a recovery or its dry run, and returns the node's response. */
+    JsonNode recover(JsonNode request) throws IOException, InterruptedException {
+        return post(address, "/ring/recovery", request);
+    }
+
+    private JsonNode post(String nodeAddress, String path, JsonNode body) throws IOException, InterruptedException {
+        HttpRequest.Builder request = HttpRequest.newBuilder(uri(nodeAddress, path))
+                .timeout(REQUEST_TIMEOUT)
+                .header("Content-Type", "application/json")
+                .header("Authorization", authorizationOf(nodeAddress));
+        return sendForJson(nodeAddress, request.POST(HttpRequest.BodyPublishers.ofString(body.toString())));
+    }
+
+    /**
+     * Returns the Authorization header for a node. Falls back to the token in its data directory if it runs on this
+     * machine.
+     */
+    private String authorizationOf(String nodeAddress) throws IOException, InterruptedException {
+        String given = authorization();
+        if (given != null) {
+            return given;
+        }
+        String known = localTokens.get(nodeAddress);
+        if (known == null) {
+            known = "Bearer "
+                    + TokenOptions.readLocalToken(
+                            uri(nodeAddress, "/config").getHost(), get(nodeAddress, "/config", REQUEST_TIMEOUT));
+            localTokens.put(nodeAddress, known);
+        }
+        return known;
+    }
+
+    /**
+     * Returns a member's HTTP address: {@code --http} for the contacted node, and the gossiped address for the others.
+     */
+    String addressOf(ClusterStatus status, ClusterStatus.NodeStatus member) {
+        return member.name().equals(status.respondingNode()) ? address : member.http();
+    }
+
+    /**
+     * Starts a repair on a node.
+     *
+     * @return the repair's status, including its {@code id}
+     * @throws Refused if the node rejects the request
+     */
+    JsonNode repair(String nodeAddress, JsonNode request) throws IOException, InterruptedException {
+        return post(nodeAddress, "/repairs", request);
+    }
+
+    /** Returns the status of a repair that the node coordinates. */
+    JsonNode repair(String nodeAddress, long id) throws IOException, InterruptedException {
+        return get(nodeAddress, "/repairs/" + id, REQUEST_TIMEOUT);
+    }
+
+    /** Thrown when a node responds with an error status. Carries the node's error message. */
+    static final class Refused extends IOException {
+        private static final long serialVersionUID = 1L;
+        private final int status;
+
+        Refused(int status, String message) {
+            super(message);
+            this.status = status;
+        }
+
+        /** Returns whether the node lacks the endpoint, as an older release may. */
+        boolean isNotFound() {
+            return status == 404;
+        }
+
+        /** Returns whether the request is invalid, so that retrying on another node would fail too. */
+        boolean isPermanent() {
+            return status == 400;
+        }
+    }
+
+    private String scheme() {
+        return login.trust() == null ? "http://" : "https://";
+    }
+
+    private URI uri(String nodeAddress, String path) throws IOException {
+        String error = "--http must be HOST:PORT, such as 127.0.0.1:8101, not '" + nodeAddress + "'";
+        try {
+            URI uri = new URI(scheme() + nodeAddress + path);
+            if (uri.getHost() == null
+                    || uri.getPort() <= 0
+                    || uri.getPort() > 65_535
+                    || !uri.getRawPath().equals(path)) {
+                throw new IOException(error);
+            }
+            return uri;
+        } catch (URISyntaxException e) {
+            throw new IOException(error, e);
+        }
+    }
+
+    private static String reason(IOException e) {
+        TlsFailure tls = TlsFailure.of(e);
+        return tls != null ? tls.reason() : reasonWithoutTls(e);
+    }
+
+    private static String reasonWithoutTls(IOException e) {
+        return switch (e) {
+            case HttpConnectTimeoutException ignored -> "connection timed out";
+            case HttpTimeoutException ignored -> "request timed out";
+            case ConnectException unresolved
+            when unresolved.getCause() != null
+                    && unresolved.getCause().getCause() instanceof UnresolvedAddressException -> "unknown host";
+            case ConnectException ignored -> "connection refused";
+            default -> "invalid HTTP response";
+        };
+    }
+
+    private HttpClient http() throws IOException {
+        HttpClient client = http;
+        if (client == null) {
+            HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2));
+            SSLContext tls = login.tls();
+            if (tls != null) {
+                builder.sslContext(tls);
+            }
+            client = builder.build();
+            http = client;
+        }
+        return client;
+    }
+
+    private <T> HttpResponse<T> send(String from, HttpRequest.Builder request, HttpResponse.BodyHandler<T> body)
+            throws IOException, InterruptedException {
+        try {
+            return http().send(request.build(), body);
+        } catch (IOException e) {
+            throw new IOException(
+                    "no response from " + scheme() + from + ": " + reason(e)
+                            + "; specify a node's HTTP port with --http",
+                    e);
+        }
+    }
+
+    private JsonNode sendForJson(String from, HttpRequest.Builder request) throws IOException, InterruptedException {
+        HttpResponse<String> response = send(from, request, HttpResponse.BodyHandlers.ofString());
+        JsonNode body;
+        try {
+            body = JSON.readTree(response.body());
+        } catch (JsonProcessingException e) {
+            throw new IOException(scheme() + from + " is not a Murmur node: the response is not JSON", e);
+        }
+        if (response.statusCode() >= 300) {
+            throw new Refused(
+                    response.statusCode(),
+                    body.path("error").asText("request rejected with HTTP status " + response.statusCode()));
+        }
+        return body;
+    }
+}

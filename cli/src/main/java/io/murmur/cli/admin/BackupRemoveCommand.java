@@ -1,0 +1,37 @@
+package io.murmur.cli.admin;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code murmur backup remove}: deletes a backup and its unshared files. */
+@Command(
+        name = "remove",
+        mixinStandardHelpOptions = true,
+        description = "Delete a backup and the files that no other backup needs. Do not run this while a backup"
+                + " is being created in the same location.",
+        footer = {"", "Example: ./murmur backup remove /backups/shop --backup 2026-12-01T03-00-00-000Z"})
+final class BackupRemoveCommand implements Callable<Integer> {
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Mixin
+    private BackupFolderParameter folder = new BackupFolderParameter();
+
+    @Option(names = "--backup", paramLabel = "NAME", required = true, description = "the backup to delete")
+    private String name = "";
+
+    @Override
+    public Integer call() throws IOException {
+        PrintWriter out = spec.commandLine().getOut();
+        out.println(name + " removed; " + TextTable.bytes(folder.open().remove(name)) + " freed");
+        out.flush();
+        return 0;
+    }
+}

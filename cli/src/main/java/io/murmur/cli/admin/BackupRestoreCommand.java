@@ -1,0 +1,250 @@
+package io.murmur.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.cli.backup.Backup;
+import io.murmur.cli.backup.BackupPageSource;
+import io.murmur.cli.backup.BackupRepository;
+import io.murmur.cli.backup.BulkEntryWriter;
+import io.murmur.cli.backup.ChangeArchive;
+import io.murmur.client.MurmurClient;
+import io.murmur.model.Cell;
+import io.murmur.model.Database;
+import io.murmur.model.Key;
+import io.murmur.model.ReservedKey;
+import io.murmur.model.SystemCache;
+import io.murmur.model.TagGeneration;
+import io.murmur.model.TagRecord;
+import io.murmur.model.ring.Caches;
+import io.murmur.protocol.feed.ConsumerStateEntry;
+import io.murmur.quorum.call.TagEnvelope;
+import io.murmur.quorum.transaction.BackupValueResolver;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code murmur backup restore}: writes a backup's entries to a cluster. */
+@Command(
+        name = "restore",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Restore a backup into a cluster of any size.",
+            "",
+            "Missing caches are created with their saved settings. Keys in the backup are overwritten"
+                    + " and other keys are kept. For an exact restore, clear the cache first."
+        },
+        footer = {"", "Example: ./murmur backup restore /backups/shop --cache sessions"})
+final class BackupRestoreCommand implements Callable<Integer> {
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Mixin
+    private BackupFolderParameter folder = new BackupFolderParameter();
+
+    @Mixin
+    private AdminHttpClient node = new AdminHttpClient();
+
+    @Option(names = "--backup", paramLabel = "NAME", description = "the backup to restore (default: the latest)")
+    private @Nullable String name;
+
+    @Option(
+            names = "--cache",
+            paramLabel = "NAME",
+            description = "restore only this cache and its databases (default: all)")
+    private @Nullable String cache;
+
+    @Option(
+            names = "--to",
+            paramLabel = "MOMENT",
+            description = "point in time to restore, such as 2026-12-24T18:30:00Z. Uses the preceding backup and"
+                    + " the changes archived by backup follow. A MULTI from the final seconds may be partially"
+                    + " restored. Entries with tags are omitted")
+    private @Nullable OffsetDateTime targetTime;
+
+    @Option(
+            names = "--temp-folder",
+            paramLabel = "FOLDER",
+            description = "directory for SSTables downloaded from S3, and for large collections with --to;"
+                    + " needs space for the whole backup (default: ${DEFAULT-VALUE})")
+    private Path tempDirectory = Path.of(System.getProperty("java.io.tmpdir"));
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (!Files.isDirectory(tempDirectory) || !Files.isWritable(tempDirectory)) {
+            throw new ParameterException(
+                    spec.commandLine(), "--temp-folder must be a writable directory, not " + tempDirectory);
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        BackupRepository backups = folder.open();
+        Backup backup =
+                targetTime == null || name != null ? backups.read(name) : backups.latestBefore(targetTime.toInstant());
+        if (cache != null && !backup.caches().findValuesAsText("name").contains(cache)) {
+            throw new IOException("the backup has no cache '" + cache + "'");
+        }
+        List<ChangeArchive.Replay> replays =
+                targetTime == null ? List.of() : replays(backups, backup, targetTime.toInstant());
+        Set<String> startedOver = replays.stream()
+                .filter(ChangeArchive.Replay::startsWithSnapshot)
+                .map(ChangeArchive.Replay::cache)
+                .collect(Collectors.toSet());
+        // Fail fast on a wrong address or token, before the long download.
+        node.caches();
+        long[] written = {0};
+        @Nullable String[] rejections = {null};
+        backups.read(backup, tempDirectory, tables -> {
+            createMissingCaches(backup);
+            try (MurmurClient client = node.client()) {
+                BulkEntryWriter writer = new BulkEntryWriter(client, node.clusterVersion());
+                tables.forEach(entry -> {
+                    if (!isRestored(entry.key(), startedOver)) {
+                        return;
+                    }
+                    Cell.Live value = BackupValueResolver.of(entry.key(), entry.cell(), tables::get);
+                    List<TagGeneration> tags = TagEnvelope.tags(value);
+                    if (value != null && areValid(tags, entry.key().cache(), tables::get)) {
+                        writer.write(
+                                entry.key().cache(),
+                                entry.key().bytes(),
+                                TagEnvelope.unwrap(value).value(),
+                                value.expiresAtMillis(),
+                                BackupPageSource.of(tables, entry.key().cache()),
+                                tags.stream().map(TagGeneration::tag).toArray(String[]::new));
+                    }
+                });
+                for (ChangeArchive.Replay replay : replays) {
+                    replay.writeTo(writer, BackupPageSource.of(tables, replay.cache()), tempDirectory);
+                }
+                written[0] = writer.finish();
+                rejections[0] = writer.rejectionSummary();
+            }
+        });
+        out.println(backup.name() + ": " + written[0] + " entries were written");
+        replays.forEach(
+                replay -> out.println("cache '" + replay.cache() + "' has all changes until " + replay.completeUntil()
+                        + (replay.segments().isEmpty() ? "" : "; a later MULTI or script may be partially restored")));
+        out.flush();
+        if (rejections[0] != null) {
+            throw new IOException(rejections[0]);
+        }
+        return 0;
+    }
+
+    /**
+     * Returns whether to restore a key. Change-feed positions are skipped, because restoring them would rewind
+     * consumers to the time of the backup. So are locks, whose holders and tokens are outdated, and tag records, which
+     * would revive invalidated entries.
+     *
+     * @param startedOver caches whose entries all come from the change archive, which contains no scripts
+     */
+    private boolean isRestored(Key key, Set<String> startedOver) {
+        return isWanted(key.cache())
+                && !key.cache().equals(Caches.LOCKS)
+                && !SystemCache.is(key.cache())
+                && (ReservedKey.isReserved(key)
+                        ? !ConsumerStateEntry.isKey(key) && !TagRecord.isKey(key)
+                        : !startedOver.contains(key.cache()));
+    }
+
+    /** Returns whether all tags are known to be valid. The change archive does not record invalidations. */
+    private boolean areValid(List<TagGeneration> tags, String cacheName, BackupValueResolver.Cells backup)
+            throws IOException {
+        for (TagGeneration tag : tags) {
+            if (targetTime != null || !TagRecord.matches(backup.get(TagRecord.key(cacheName, tag.tag())), tag)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean isWanted(String cacheName) {
+        return cache == null
+                || cache.equals(cacheName)
+                || cache.equals(Database.of(cacheName).parent());
+    }
+
+    private List<ChangeArchive.Replay> replays(BackupRepository backups, Backup backup, Instant until)
+            throws IOException {
+        if (!backup.isEntirelyBefore(until)) {
+            throw new IOException("backup " + backup.name() + " is newer than " + until + "; omit --backup");
+        }
+        List<String> saved = backup.caches().findValuesAsText("name");
+        List<ChangeArchive.Replay> replays = new ArrayList<>();
+        for (String cacheName : saved) {
+            if (isWanted(cacheName)) {
+                replays.add(backups.changes(cacheName).between(backup.startTime(), until));
+            }
+        }
+        for (ChangeArchive archive : backups.changes()) {
+            if (isWanted(archive.cache()) && !saved.contains(archive.cache())) {
+                spec.commandLine()
+                        .getErr()
+                        .println("cache '" + archive.cache() + "' was skipped: it is not in backup " + backup.name());
+            }
+        }
+        return replays;
+    }
+
+    private void createMissingCaches(Backup backup) throws IOException, InterruptedException {
+        Set<String> existing = new HashSet<>();
+        node.caches()
+                .path("caches")
+                .forEach(known -> existing.add(known.path("name").asText()));
+        int replicas = node.ring().path("replicas").asInt();
+        for (JsonNode saved : backup.caches()) {
+            String cacheName = saved.path("name").asText();
+            if (isWanted(cacheName) && !existing.contains(cacheName)) {
+                node.changeCache(createRequest(saved, replicas));
+            }
+        }
+    }
+
+    /**
+     * Builds the request that creates a backed-up cache.
+     *
+     * @param maxReplicas the target cluster's replication factor
+     */
+    private static JsonNode createRequest(JsonNode saved, int maxReplicas) {
+        ObjectNode change = AdminHttpClient.JSON
+                .createObjectNode()
+                .put("change", "create")
+                .put("cache", saved.path("name").asText())
+                .put("replicas", Math.min(maxReplicas, saved.path("replicas").asInt()));
+        for (String setting : List.of("read", "write", "durability")) {
+            change.put(setting, saved.path(setting).asText());
+        }
+        String events = saved.path("events").asText();
+        change.put("events", events.isEmpty() ? "none" : events);
+        double seconds = saved.path("timeToLiveSeconds").asDouble();
+        change.put("ttl", seconds == 0 ? "none" : Math.round(seconds * 1000) + "ms");
+        // Set the limits explicitly: the cache of a numbered Redis database would otherwise inherit those of its parent
+        // cache.
+        change.put("max-bytes", "none").put("max-entries", "none");
+        if (saved.path("maxBytes").isNumber()) {
+            change.put("max-bytes", saved.path("maxBytes").asLong() + "B");
+        }
+        if (saved.path("maxEntries").isNumber()) {
+            change.put("max-entries", saved.path("maxEntries").asLong());
+        }
+        if (saved.has("eviction")) {
+            change.put("eviction", saved.path("eviction").asText());
+        }
+        return change;
+    }
+}

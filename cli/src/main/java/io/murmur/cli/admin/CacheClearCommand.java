@@ -1,0 +1,80 @@
+package io.murmur.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code murmur cache clear}: deletes all keys of a cache, or the keys with a prefix. */
+@Command(
+        name = "clear",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Clear a cache immediately, regardless of its size. With --prefix, scan all keys and"
+                    + " delete the matching ones.",
+            "",
+            "Exit code 1: some keys could not be deleted."
+        },
+        footer = {"", "Example: ./murmur cache clear sessions --prefix user:42:"})
+final class CacheClearCommand implements Callable<Integer> {
+
+    private static final long POLL_MILLIS = 200;
+
+    private static final int POLLS_PER_REPORT = 25;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Parameters(paramLabel = "NAME", description = "the cache")
+    private String name = "";
+
+    @Option(
+            names = "--prefix",
+            paramLabel = "TEXT",
+            description = "delete only keys with this prefix; keys written during the scan may remain")
+    private @Nullable String prefix;
+
+    @Mixin
+    private AdminHttpClient node = new AdminHttpClient();
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        ObjectNode change =
+                AdminHttpClient.JSON.createObjectNode().put("change", "clear").put("cache", name);
+        PrintWriter out = spec.commandLine().getOut();
+        if (prefix == null) {
+            node.changeCache(change);
+            out.println("cache '" + name + "' is cleared");
+            return 0;
+        }
+        JsonNode removal = node.changeCache(change.put("prefix", prefix));
+        for (int polls = 1; !removal.path("isOver").asBoolean(); polls++) {
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            removal = node.removal(removal.path("id").asLong());
+            if (polls % POLLS_PER_REPORT == 0) {
+                out.printf(
+                        "%d keys deleted, %d of %d partitions scanned%n",
+                        removal.path("removed").asLong(),
+                        removal.path("partitionsDone").asInt(),
+                        removal.path("partitions").asInt());
+                out.flush();
+            }
+        }
+        out.printf("%d keys deleted%n", removal.path("removed").asLong());
+        out.flush();
+        if (removal.path("failure").isNull()) {
+            return 0;
+        }
+        spec.commandLine().getErr().println(removal.path("failure").asText());
+        return 1;
+    }
+}

@@ -1,0 +1,43 @@
+package io.murmur.cli.admin;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code murmur cache drop}: deletes a cache and its data. */
+@Command(
+        name = "drop",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Permanently delete a cache and its data from all nodes.",
+            "",
+            "After an interrupted drop, the cache rejects requests; run the command again. A cache"
+                    + " defined in the 'caches' setting cannot be dropped: clear it, or remove it from that"
+                    + " setting."
+        },
+        footer = {"", "Example: ./murmur cache drop sessions"})
+final class CacheDropCommand implements Callable<Integer> {
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Parameters(paramLabel = "NAME", description = "the cache")
+    private String name = "";
+
+    @Mixin
+    private AdminHttpClient node = new AdminHttpClient();
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        ObjectNode change =
+                AdminHttpClient.JSON.createObjectNode().put("change", "drop").put("cache", name);
+        node.changeCache(change);
+        spec.commandLine().getOut().println("cache '" + name + "' was dropped");
+        return 0;
+    }
+}

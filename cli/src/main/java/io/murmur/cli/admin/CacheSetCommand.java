@@ -1,0 +1,74 @@
+package io.murmur.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code murmur cache set}: changes a cache's settings. */
+@Command(
+        name = "set",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Change a cache's settings on all nodes. Omitted settings keep their values.",
+            "",
+            "Changes survive restarts. A new TTL applies only to later writes. A lower size limit"
+                    + " starts eviction within seconds. ./murmur replicas changes the replication factor."
+        },
+        footer = {"", "Example: ./murmur cache set sessions --max-bytes 4GiB"})
+final class CacheSetCommand implements Callable<Integer> {
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Parameters(paramLabel = "NAME", description = "the cache")
+    private String name = "";
+
+    @Mixin
+    private CacheSettingsOptions options = new CacheSettingsOptions();
+
+    @Mixin
+    private AdminHttpClient node = new AdminHttpClient();
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        ObjectNode change =
+                AdminHttpClient.JSON.createObjectNode().put("change", "set").put("cache", name);
+        options.addTo(change);
+        if (change.size() == 2) {
+            throw new IOException("nothing to change; specify a setting, such as --max-bytes 4GiB");
+        }
+        JsonNode cache = node.changeCache(change);
+        PrintWriter out = spec.commandLine().getOut();
+        CacheTable.print(cache, out);
+        if (change.has("max-bytes") || change.has("max-entries")) {
+            out.print(notice(cache));
+            out.flush();
+        }
+        return 0;
+    }
+
+    /**
+     * Returns a message that explains the effect of a new size limit. Only size-limited caches are measured, so if the
+     * cache had no limit before, the node cannot yet know whether it exceeds the new one.
+     */
+    private static String notice(JsonNode cache) {
+        if (!cache.has("eviction")) {
+            return "";
+        }
+        String effect = cache.path("eviction").asText().equals("none")
+                ? "rejects writes until enough data is deleted"
+                : "evicts entries in the background";
+        return CacheTable.utilization(cache) > 1
+                ? "the node exceeds the new limit and " + effect + "\n"
+                : "a node that exceeds the new limit " + effect + "; see ./murmur cache show "
+                        + cache.path("name").asText() + "\n";
+    }
+}

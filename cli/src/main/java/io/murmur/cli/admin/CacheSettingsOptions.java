@@ -1,0 +1,69 @@
+package io.murmur.cli.admin;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Cache setting options. The node parses the values with the syntax of its configuration file. */
+final class CacheSettingsOptions {
+
+    @Option(names = "--ttl", paramLabel = "TIME", description = "default time to live, such as 30m; none for no expiry")
+    private @Nullable String timeToLive;
+
+    @Option(
+            names = "--max-bytes",
+            paramLabel = "SIZE",
+            description = "size limit per node, such as 2GiB; none for no limit")
+    private @Nullable String maxBytes;
+
+    @Option(
+            names = "--max-entries",
+            paramLabel = "N",
+            description = "maximum number of entries per node; none for no limit")
+    private @Nullable String maxEntries;
+
+    @Option(
+            names = "--eviction",
+            paramLabel = "HOW",
+            description = "eviction policy: lfu (least frequently used, the default), lru (least recently used),"
+                    + " ttl (only entries with a TTL), written (for write-behind) or none (reject writes when full)")
+    private @Nullable String eviction;
+
+    @Option(names = "--read", paramLabel = "LEVEL", description = "default read consistency level, such as quorum")
+    private @Nullable String read;
+
+    @Option(names = "--write", paramLabel = "LEVEL", description = "default write consistency level, such as quorum")
+    private @Nullable String write;
+
+    @Option(
+            names = "--durability",
+            paramLabel = "HOW",
+            description = "fsync: sync writes to disk before acknowledging them; interval: sync periodically")
+    private @Nullable String durability;
+
+    @Option(
+            names = "--events",
+            paramLabel = "LETTERS",
+            description = "keyspace notifications to publish, as in Redis' notify-keyspace-events; none to disable")
+    private @Nullable String events;
+
+    /** Adds the specified options to the request. */
+    void addTo(ObjectNode change) {
+        Map<String, @Nullable String> values = new LinkedHashMap<>();
+        values.put("ttl", timeToLive);
+        values.put("max-bytes", maxBytes);
+        values.put("max-entries", maxEntries);
+        values.put("eviction", eviction);
+        values.put("read", read);
+        values.put("write", write);
+        values.put("durability", durability);
+        values.put("events", events);
+        values.forEach((setting, value) -> {
+            if (value != null) {
+                change.put(setting, value);
+            }
+        });
+    }
+}

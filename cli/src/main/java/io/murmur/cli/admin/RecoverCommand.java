@@ -1,0 +1,119 @@
+package io.murmur.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code murmur recover}: fences and removes permanently lost nodes that {@code remove} cannot remove. */
+@Command(
+        name = "recover",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Remove a permanently lost region, or several lost nodes.",
+            "",
+            "Works without a majority of the ring's voters, but every surviving node must be running. The lost"
+                    + " nodes are fenced: they stop if they return. Without --confirm, this is a dry run that shows"
+                    + " what may be lost."
+        },
+        footer = {"", "Example: ./murmur recover --region west"})
+public final class RecoverCommand implements Callable<Integer> {
+
+    private static final String RISKS = """
+            What may be lost, by the columns above:
+              some:     Writes that only the lost nodes stored, at levels such as ONE, LOCAL_QUORUM and
+                        LOCAL_SERIAL. If a delete is lost, the deleted value reappears.
+              majority: Also QUORUM writes and SERIAL atomic operations: counters can go back, and
+                        transactions can be incomplete. In murmur.locks, a held lock can be granted again,
+                        and fencing tokens keep increasing only if the clocks were correct.
+              all:      Every entry of the partition. If it has moved recently, old values can reappear.
+            If the lost nodes are only cut off, everything that they accept from now on is lost too, and
+            their locks and fencing tokens can conflict with the survivors'. Stop them and their clients.
+            """;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Mixin
+    private RingChangeOptions options = new RingChangeOptions();
+
+    @Option(names = "--region", paramLabel = "REGION", description = "a region whose nodes are all lost; repeatable")
+    private List<String> regions = List.of();
+
+    @Option(names = "--node", paramLabel = "NAME", description = "a lost node; repeatable")
+    private List<String> nodes = List.of();
+
+    @Option(
+            names = "--confirm",
+            paramLabel = "CODE",
+            description = "the code from the dry run; starts the recovery, which cannot be undone")
+    private @Nullable String code;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (regions.isEmpty() && nodes.isEmpty()) {
+            throw new ParameterException(spec.commandLine(), "name the lost nodes with --region or --node");
+        }
+        ObjectNode request = AdminHttpClient.JSON.createObjectNode();
+        regions.forEach(request.putArray("regions")::add);
+        nodes.forEach(request.putArray("nodes")::add);
+        if (code != null) {
+            request.put("confirm", code);
+        }
+        JsonNode response = options.node().recover(request);
+        PrintWriter out = spec.commandLine().getOut();
+        if (response.has("what")) {
+            return options.follow(response, out);
+        }
+        if (response.path("started").asBoolean()) {
+            out.printf(
+                    "the lost nodes are fenced and removed (ring epoch %d)%n",
+                    response.path("epoch").asLong());
+        } else {
+            printDryRun(response, out);
+        }
+        out.flush();
+        return 0;
+    }
+
+    private static void printDryRun(JsonNode plan, PrintWriter out) {
+        out.println("Dry run: nothing was changed.");
+        out.printf(
+                "Lost:      %s (%s of %s voters)%n",
+                names(plan.path("lost")), plan.path("lostVoters"), plan.path("voters"));
+        out.printf("Survivors: %s (all agree)%n", names(plan.path("survivors")));
+        if (plan.has("aborts")) {
+            out.printf("Aborts:    %s%n", plan.path("aborts").asText());
+        }
+        out.printf("%nPartitions, out of %s, by the replicas that they have lost:%n", plan.path("partitions"));
+        out.println("   some  majority    all  cache");
+        for (JsonNode cache : plan.path("caches")) {
+            out.printf(
+                    "%7s %9s %6s  %s%n",
+                    cache.path("someLost"),
+                    cache.path("majorityLost"),
+                    cache.path("allLost"),
+                    cache.path("name").asText());
+        }
+        out.printf(
+                "%n%s%nThis cannot be undone. To proceed, repeat the command with --confirm %s%n",
+                RISKS, plan.path("confirm").asText());
+    }
+
+    private static String names(JsonNode array) {
+        return StreamSupport.stream(array.spliterator(), false)
+                .map(JsonNode::asText)
+                .collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,44 @@
+package io.murmur.cli.admin;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code murmur remove}: removes a dead member from the ring. */
+@Command(
+        name = "remove",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Remove a dead member from the ring.",
+            "",
+            "Its data is copied from the other replicas. Writes below QUORUM that reached only this"
+                    + " node are lost. For a live member, use 'leave' instead."
+        },
+        footer = {"", "Example: ./murmur remove b"})
+public final class RemoveCommand implements Callable<Integer> {
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Mixin
+    private RingChangeOptions options = new RingChangeOptions();
+
+    @Parameters(paramLabel = "NODE", description = "the name of the member, or its id")
+    private String node = "";
+
+    @Option(names = "--even-if-alive", description = "remove the member even if it is reachable")
+    private boolean evenIfAlive;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        ObjectNode change = AdminHttpClient.JSON.createObjectNode().put("change", "remove");
+        change.put("node", node).put("evenIfAlive", evenIfAlive);
+        return options.run(change, spec.commandLine().getOut());
+    }
+}

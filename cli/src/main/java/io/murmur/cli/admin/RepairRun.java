@@ -1,0 +1,284 @@
+package io.murmur.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Drives one {@code murmur repair}: assigns each partition to its first live replica that is reachable over HTTP, and
+ * polls those nodes until they finish. The nodes do the work, so interrupting the command is safe.
+ */
+final class RepairRun {
+
+    private static final int BAR_WIDTH = 30;
+    private static final int POLL_MILLIS = 100;
+    private static final int PRINT_EVERY_MILLIS = 1000;
+
+    private final AdminHttpClient node;
+    private final ClusterStatus cluster;
+    private final JsonNode ring;
+    private final @Nullable String cache;
+    private final PrintWriter out;
+    private final boolean isTerminal = Boolean.getBoolean("murmur.terminal");
+
+    private final Map<String, ClusterStatus.NodeStatus> members = new TreeMap<>();
+
+    /** Names of the nodes that cannot coordinate a repair, mapped to the reasons. */
+    private final Map<String, String> unusable = new TreeMap<>();
+
+    private final List<NodeRepair> repairs = new ArrayList<>();
+
+    /** Partitions for which no coordinator was found, grouped by reason. */
+    private final Map<String, List<Integer>> unassigned = new TreeMap<>();
+
+    /** The part of the repair that one node coordinates. */
+    private static final class NodeRepair {
+        final String name;
+        final String address;
+        JsonNode status;
+
+        @Nullable
+        String pollFailure;
+
+        NodeRepair(String name, String address, JsonNode initialStatus) {
+            this.name = name;
+            this.address = address;
+            this.status = initialStatus;
+        }
+
+        boolean isFinished() {
+            return pollFailure != null || status.path("over").asBoolean();
+        }
+
+        long count(String field) {
+            return status.path(field).asLong();
+        }
+    }
+
+    /**
+     * Prepares a repair, and determines which members can coordinate it.
+     *
+     * @param ring the response of {@code /ring}
+     * @param cache a cache whose existence the nodes verify, or null
+     */
+    RepairRun(AdminHttpClient node, ClusterStatus cluster, JsonNode ring, @Nullable String cache, PrintWriter out)
+            throws IOException {
+        this.node = node;
+        this.cluster = cluster;
+        this.ring = ring;
+        this.cache = cache;
+        this.out = out;
+        for (ClusterStatus.NodeStatus line : cluster.nodes()) {
+            if (line.role().equals("member") || line.role().equals("leaving")) {
+                if (members.put(line.name(), line) != null) {
+                    throw new IOException("more than one member is called '" + line.name()
+                            + "', so replicas are ambiguous; give each node a unique name");
+                }
+                if (!line.isGossiping() && !line.name().equals(cluster.respondingNode())) {
+                    unusable.put(line.name(), "'" + line.name() + "' is " + line.state());
+                }
+            }
+        }
+    }
+
+    /** Repairs the partitions, and returns whether all their replicas were compared. */
+    boolean run(List<Integer> partitions) throws IOException, InterruptedException {
+        RemainingTime estimate = new RemainingTime(System.nanoTime());
+        start(partitions);
+        String previous = "";
+        long printedNanos = System.nanoTime();
+        while (!repairs.stream().allMatch(NodeRepair::isFinished)) {
+            for (NodeRepair repair : repairs) {
+                poll(repair);
+            }
+            String line = line(partitions.size(), estimate);
+            boolean isTime =
+                    isTerminal || System.nanoTime() - printedNanos >= TimeUnit.MILLISECONDS.toNanos(PRINT_EVERY_MILLIS);
+            if (isTime && !line.equals(previous)) {
+                out.print(isTerminal ? "\r\033[2K" + line : line + System.lineSeparator());
+                out.flush();
+                previous = line;
+                printedNanos = System.nanoTime();
+            }
+            if (!repairs.stream().allMatch(NodeRepair::isFinished)) {
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            }
+        }
+        out.print(isTerminal && !previous.isEmpty() ? "\r\033[2K" : "");
+        return printSummary(partitions.size(), estimate);
+    }
+
+    // ---- Choosing coordinators
+
+    private void start(List<Integer> partitions) throws IOException, InterruptedException {
+        List<Integer> left = partitions;
+        while (!left.isEmpty()) {
+            Map<String, List<Integer>> byCoordinator = new TreeMap<>();
+            for (int partition : left) {
+                String coordinator = coordinator(partition);
+                if (coordinator == null) {
+                    unassigned
+                            .computeIfAbsent(noCoordinatorReason(partition), ignored -> new ArrayList<>())
+                            .add(partition);
+                } else {
+                    byCoordinator
+                            .computeIfAbsent(coordinator, ignored -> new ArrayList<>())
+                            .add(partition);
+                }
+            }
+            left = new ArrayList<>();
+            for (Map.Entry<String, List<Integer>> entry : byCoordinator.entrySet()) {
+                if (!start(entry.getKey(), entry.getValue())) {
+                    left.addAll(entry.getValue());
+                }
+            }
+        }
+    }
+
+    private List<String> owners(int partition) {
+        List<String> owners = new ArrayList<>();
+        ring.path("owners").path(partition).forEach(owner -> owners.add(owner.asText()));
+        return owners;
+    }
+
+    private @Nullable String coordinator(int partition) {
+        return owners(partition).stream()
+                .filter(owner -> members.containsKey(owner) && !unusable.containsKey(owner))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private String noCoordinatorReason(int partition) {
+        return "no replica is available: "
+                + owners(partition).stream()
+                        .map(owner -> unusable.getOrDefault(owner, "'" + owner + "' is unknown"))
+                        .collect(Collectors.joining("; "));
+    }
+
+    /** Starts the repair of these partitions on a node, and returns whether the node accepted it. */
+    private boolean start(String name, List<Integer> partitions) throws IOException, InterruptedException {
+        ClusterStatus.NodeStatus line = members.get(name);
+        String address = line == null ? "" : node.addressOf(cluster, line);
+        if (address.isEmpty()) {
+            unusable.put(name, "'" + name + "' has not advertised an HTTP address");
+            return false;
+        }
+        ObjectNode request = AdminHttpClient.JSON.createObjectNode();
+        partitions.forEach(request.putArray("partitions")::add);
+        if (cache != null) {
+            request.put("cache", cache);
+        }
+        try {
+            repairs.add(new NodeRepair(name, address, node.repair(address, request)));
+            return true;
+        } catch (AdminHttpClient.Refused e) {
+            if (e.isPermanent()) {
+                throw e;
+            }
+            unusable.put(name, "'" + name + "' rejected the repair: " + e.getMessage());
+        } catch (IOException e) {
+            unusable.put(name, "'" + name + "' failed: " + e.getMessage());
+        }
+        return false;
+    }
+
+    // ---- Progress
+
+    private void poll(NodeRepair repair) throws InterruptedException {
+        if (repair.isFinished()) {
+            return;
+        }
+        try {
+            repair.status = node.repair(repair.address, repair.count("id"));
+        } catch (IOException e) {
+            repair.pollFailure =
+                    "'" + repair.name + "' became unreachable while coordinating the repair: " + e.getMessage();
+        }
+    }
+
+    private long sum(String field) {
+        return repairs.stream().mapToLong(repair -> repair.count(field)).sum();
+    }
+
+    private String line(int total, RemainingTime estimate) {
+        long done = sum("done");
+        int filled = total == 0 ? 0 : (int) (done * BAR_WIDTH / total);
+        return String.format(
+                Locale.ROOT,
+                "[%s%s] %d of %d partitions, %d differed, keys: %d pulled, %d pushed%s",
+                "#".repeat(filled),
+                ".".repeat(BAR_WIDTH - filled),
+                done,
+                total,
+                sum("differing"),
+                sum("keysPulled"),
+                sum("keysPushed"),
+                estimate.left(done, total, System.nanoTime()));
+    }
+
+    private boolean printSummary(int total, RemainingTime estimate) {
+        Map<String, Long> incomplete = new TreeMap<>();
+        Map<String, List<Integer>> partitionsByReason = new TreeMap<>(unassigned);
+        unassigned.forEach((reason, affected) -> incomplete.put(reason, (long) affected.size()));
+        for (NodeRepair repair : repairs) {
+            for (JsonNode part : repair.status.path("incomplete")) {
+                List<Integer> affected =
+                        partitionsByReason.computeIfAbsent(part.path("why").asText(), ignored -> new ArrayList<>());
+                part.path("partitions").forEach(partition -> affected.add(partition.asInt()));
+                incomplete.merge(
+                        part.path("why").asText(),
+                        (long) part.path("partitions").size(),
+                        Long::sum);
+            }
+            if (repair.pollFailure != null) {
+                incomplete.merge(repair.pollFailure, repair.count("partitions") - repair.count("done"), Long::sum);
+            }
+        }
+        long completed = sum("completed");
+        out.printf(
+                Locale.ROOT,
+                "%d of %d partitions compared across all replicas in %.1f s: %d differed; keys repaired:"
+                        + " %d pulled, %d pushed%n",
+                completed,
+                total,
+                estimate.seconds(System.nanoTime()),
+                sum("differing"),
+                sum("keysPulled"),
+                sum("keysPushed"));
+        incomplete.forEach((reason, count) -> out.printf(
+                Locale.ROOT,
+                "incomplete: %d partitions%s: %s%n",
+                count,
+                ranges(partitionsByReason.get(reason)),
+                reason));
+        out.flush();
+        return completed == total;
+    }
+
+    /** Formats partition numbers as ranges, such as " (1-3, 7)". */
+    private static String ranges(@Nullable List<Integer> partitions) {
+        if (partitions == null) {
+            return "";
+        }
+        List<Integer> sorted = partitions.stream().sorted().toList();
+        List<String> ranges = new ArrayList<>();
+        for (int first = 0; first < sorted.size(); ) {
+            int last = first;
+            while (last + 1 < sorted.size() && sorted.get(last + 1) == sorted.get(last) + 1) {
+                last++;
+            }
+            ranges.add(first == last ? "" + sorted.get(first) : sorted.get(first) + "-" + sorted.get(last));
+            first = last + 1;
+        }
+        return " (" + String.join(", ", ranges) + ")";
+    }
+}

@@ -1,0 +1,44 @@
+package io.murmur.cli.admin;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code murmur replace}: replaces a dead member with a new node. */
+@Command(
+        name = "replace",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Replace a dead member with a running node that has not joined the ring.",
+            "",
+            "Start the new node with '--set join=false' to prevent it from joining. Alternatively,"
+                    + " start it with '--replace', which makes this command unnecessary."
+        },
+        footer = {"", "Example: ./murmur replace b --by e"})
+public final class ReplaceCommand implements Callable<Integer> {
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Mixin
+    private RingChangeOptions options = new RingChangeOptions();
+
+    @Parameters(paramLabel = "DEAD", description = "the name of the dead member, or its id")
+    private String dead = "";
+
+    @Option(names = "--by", required = true, paramLabel = "NODE", description = "the name or id of the new node")
+    private String replacement = "";
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        ObjectNode change = AdminHttpClient.JSON.createObjectNode().put("change", "replace");
+        change.put("node", dead).put("by", replacement);
+        return options.run(change, spec.commandLine().getOut());
+    }
+}

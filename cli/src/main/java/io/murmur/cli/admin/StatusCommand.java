@@ -1,0 +1,122 @@
+package io.murmur.cli.admin;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code murmur status}: prints the state of every node. */
+@Command(
+        name = "status",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Show the state of all nodes, as seen by one node, and which may be stopped.",
+            "",
+            "state: alive, suspect (silent, being probed through other nodes), unreachable"
+                    + " (gossiping, but not responding to the contacted node), dead, stopped (shut down"
+                    + " cleanly) or left (former member). role: member, joining, leaving or none. partitions:"
+                    + " number currently owned. share: fraction of all partition replicas; adds up to 100 %%."
+                    + " load: bytes stored. phi: the failure detector's suspicion level. epoch: the node's ring"
+                    + " version. votes: whether it votes on ring changes."
+        },
+        footer = {"", "Example: ./murmur status --http 127.0.0.1:8101"})
+public final class StatusCommand implements Callable<Integer> {
+
+    private static final int NOT_SAFE_EXIT_CODE = 4;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Mixin
+    private AdminHttpClient node = new AdminHttpClient();
+
+    @Option(names = "--json", description = "print the raw JSON response")
+    private boolean json;
+
+    @Option(
+            names = "--safe-to-stop",
+            paramLabel = "NODE",
+            description = "only check whether this node may be stopped now: exit with 0 if so, and with 4 if not")
+    private @Nullable String nodeToStop;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (json && nodeToStop != null) {
+            throw new ParameterException(spec.commandLine(), "--json and --safe-to-stop cannot be combined");
+        }
+        ClusterStatus status = node.clusterWithProgress();
+        PrintWriter out = spec.commandLine().getOut();
+        if (nodeToStop != null) {
+            return checkStop(StopSafety.query(node, status), nodeToStop, out);
+        }
+        if (json) {
+            out.println(status.json().toPrettyString());
+            return 0;
+        }
+        out.printf(
+                "Cluster '%s' as seen by '%s', ring epoch %d%n",
+                status.cluster(), status.respondingNode(), status.epoch());
+        ClusterStatus.Change change = status.change();
+        if (change != null) {
+            out.printf(
+                    "In progress: %s; %d of %d partitions, waiting for: %s%n",
+                    change.description(), status.done(), status.total(), String.join(", ", change.behind()));
+        }
+        for (ClusterStatus.NodeStatus nodeInfo : status.nodes()) {
+            if (!nodeInfo.lastFailure().isEmpty()) {
+                out.printf("%s is retrying: %s%n", nodeInfo.name(), nodeInfo.lastFailure());
+            }
+        }
+        TextTable table = new TextTable(
+                "node",
+                "state",
+                "role",
+                "address",
+                "region/zone",
+                "weight",
+                "partitions",
+                "share",
+                "load",
+                "phi",
+                "epoch",
+                "votes",
+                "id");
+        for (ClusterStatus.NodeStatus nodeInfo : status.nodes()) {
+            boolean isKnown = !nodeInfo.state().equals("unknown");
+            table.row(
+                    nodeInfo.name(),
+                    nodeInfo.state(),
+                    nodeInfo.role(),
+                    nodeInfo.address(),
+                    nodeInfo.region() + "/" + nodeInfo.zone(),
+                    Integer.toString(nodeInfo.weight()),
+                    Integer.toString(nodeInfo.partitions()),
+                    String.format(Locale.ROOT, "%.1f %%", nodeInfo.share() * 100),
+                    isKnown ? TextTable.bytes(nodeInfo.loadBytes()) : "-",
+                    nodeInfo.isGossiping() ? String.format(Locale.ROOT, "%.1f", nodeInfo.phi()) : "-",
+                    isKnown ? Long.toString(nodeInfo.epoch()) : "-",
+                    nodeInfo.votes() ? "yes" : "no",
+                    nodeInfo.id().substring(0, Math.min(8, nodeInfo.id().length())));
+        }
+        table.print(out);
+        out.flush();
+        StopSafety.query(node, status).print(out);
+        out.flush();
+        return 0;
+    }
+
+    private static int checkStop(StopSafety safety, String name, PrintWriter out) throws IOException {
+        String reason = safety.blocker(name);
+        out.println(reason == null ? "Safe to stop " + name : "Not safe to stop " + name + ": " + reason);
+        safety.printUnanswered(out);
+        out.flush();
+        return reason == null ? 0 : NOT_SAFE_EXIT_CODE;
+    }
+}

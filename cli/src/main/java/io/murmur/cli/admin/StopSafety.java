@@ -1,0 +1,128 @@
+package io.murmur.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Determines which members may be stopped. Combines the views of all live members, because only a node itself knows
+ * whether it is ready and which replicas it reaches.
+ */
+final class StopSafety {
+
+    private final ClusterStatus status;
+
+    /** The first reason against stopping each member, by node id. */
+    private final Map<String, String> blockers = new HashMap<>();
+
+    /** The names of the live members whose view is missing. */
+    private final List<String> unanswered = new ArrayList<>();
+
+    private StopSafety(ClusterStatus status) {
+        this.status = status;
+    }
+
+    /** Queries the contacted node, and the other live members in {@code status}. */
+    static StopSafety query(AdminHttpClient client, ClusterStatus status) throws IOException, InterruptedException {
+        StopSafety safety = new StopSafety(status);
+        try {
+            safety.add(client.safeToStop());
+        } catch (AdminHttpClient.Refused e) {
+            if (!e.isNotFound()) {
+                throw e;
+            }
+            safety.requireAllAlive();
+        }
+        for (ClusterStatus.NodeStatus member : safety.members()) {
+            if (member.state().equals("alive") && !member.name().equals(status.respondingNode())) {
+                try {
+                    safety.add(client.safeToStop(member));
+                } catch (IOException e) {
+                    safety.unanswered.add(member.name());
+                }
+            }
+        }
+        return safety;
+    }
+
+    private List<ClusterStatus.NodeStatus> members() {
+        return status.nodes().stream()
+                .filter(node -> !node.role().equals("none"))
+                .toList();
+    }
+
+    private void add(JsonNode view) {
+        for (JsonNode node : view.path("nodes")) {
+            if (!node.path("safe").asBoolean()) {
+                blockers.putIfAbsent(
+                        node.path("id").asText(), node.path("reason").asText());
+            }
+        }
+    }
+
+    /** Applies a coarser rule instead of the view of a node whose release does not check quorums. */
+    private void requireAllAlive() {
+        unanswered.add(status.respondingNode());
+        if (status.change() != null
+                || members().stream().anyMatch(member -> !member.state().equals("alive"))) {
+            members().forEach(member -> blockers.put(member.id(), "a member is down, or a ring change is in progress"));
+        }
+    }
+
+    /**
+     * Returns why a node must not be stopped now, or null if that is safe.
+     *
+     * @param node a name or an id
+     * @throws IOException if the contacted node has no ring or does not know the node
+     */
+    @Nullable
+    String blocker(String node) throws IOException {
+        if (status.epoch() == 0) {
+            throw new IOException("'" + status.respondingNode() + "' has no ring yet; specify a member with --http");
+        }
+        // A member can have the same name as a node that has left.
+        List<String> ids = status.nodes().stream()
+                .filter(known -> known.name().equals(node) || known.id().equals(node))
+                .map(ClusterStatus.NodeStatus::id)
+                .toList();
+        if (ids.isEmpty()) {
+            throw new IOException("there is no node '" + node + "'; './murmur status' lists the nodes");
+        }
+        return ids.stream()
+                .map(blockers::get)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Prints the result for all running members. */
+    void print(PrintWriter out) {
+        members().stream()
+                .filter(ClusterStatus.NodeStatus::isGossiping)
+                .collect(Collectors.groupingBy(
+                        member -> blockers.getOrDefault(member.id(), ""),
+                        TreeMap::new,
+                        Collectors.mapping(ClusterStatus.NodeStatus::name, Collectors.joining(", "))))
+                .forEach((reason, names) -> out.println(
+                        reason.isEmpty()
+                                ? "Safe to stop, one at a time: " + names
+                                : "Not safe to stop " + names + ": " + reason));
+        printUnanswered(out);
+    }
+
+    /** Prints which members could not be queried, if any. */
+    void printUnanswered(PrintWriter out) {
+        if (!unanswered.isEmpty()) {
+            out.println("Not confirmed by " + String.join(", ", unanswered)
+                    + " (unreachable HTTP port, or an older release)");
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package io.murmur.cli.admin;
+
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** Prints rows of text in aligned columns. Numeric columns are right-aligned. */
+public final class TextTable {
+
+    private static final String GAP = "  ";
+
+    private final List<String> headers;
+    private final List<List<String>> rows = new ArrayList<>();
+
+    public TextTable(String... headers) {
+        this.headers = List.of(headers);
+        rows.add(this.headers);
+    }
+
+    public void row(String... cells) {
+        rows.add(List.of(cells));
+    }
+
+    public void print(PrintWriter out) {
+        for (List<String> row : rows) {
+            StringBuilder line = new StringBuilder();
+            for (int column = 0; column < row.size(); column++) {
+                String cell = row.get(column);
+                String padding = " ".repeat(width(column) - cell.length());
+                line.append(column == 0 ? "" : GAP).append(isNumericColumn(column) ? padding + cell : cell + padding);
+            }
+            out.println(line.toString().stripTrailing());
+        }
+    }
+
+    private int width(int column) {
+        return rows.stream().mapToInt(row -> row.get(column).length()).max().orElse(0);
+    }
+
+    private boolean isNumericColumn(int column) {
+        return rows.size() > 1
+                && rows.stream().skip(1).map(row -> row.get(column)).allMatch(TextTable::isNumber);
+    }
+
+    /** Returns whether the cell is a number with an optional unit, or the placeholder "-". */
+    private static boolean isNumber(String cell) {
+        return cell.matches("-|[0-9.]+( ?([KMGT]iB|B|%))?");
+    }
+
+    /** Formats a byte count with a binary unit, such as "1.5 MiB". */
+    static String bytes(long bytes) {
+        String[] units = {"B", "KiB", "MiB", "GiB", "TiB"};
+        double value = bytes;
+        int unit = 0;
+        while (value >= 1024 && unit < units.length - 1) {
+            value /= 1024;
+            unit++;
+        }
+        return String.format(Locale.ROOT, unit == 0 ? "%.0f %s" : "%.1f %s", value, units[unit]);
+    }
+}

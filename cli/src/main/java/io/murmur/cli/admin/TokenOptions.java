@@ -1,0 +1,89 @@
+package io.murmur.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.murmur.node.config.Setting;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.UnknownHostException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/**
+ * Resolves the token that authorizes administrative HTTP requests, from options, the environment or a local node's data
+ * directory.
+ */
+final class TokenOptions {
+
+    private static final String FILE = "http-token";
+
+    private static final String REMEDY =
+            "; pass the token with --token-file FILE, --token TOKEN or " + Setting.HTTP_TOKEN.environmentVariable();
+
+    @Option(
+            names = "--token",
+            paramLabel = "TOKEN",
+            defaultValue = "${env:MURMUR_HTTP_TOKEN}",
+            description = "token that authorizes changes (default: MURMUR_HTTP_TOKEN, or the token in a local"
+                    + " node's data directory)")
+    private @Nullable String token;
+
+    @Option(names = "--token-file", paramLabel = "FILE", description = "file that contains the token")
+    private @Nullable Path file;
+
+    /** Returns the token from the options or the environment, or null. */
+    @Nullable
+    String configured() throws IOException {
+        return file != null ? read(file) : token == null || token.isEmpty() ? null : token;
+    }
+
+    /**
+     * Reads the token from a node's data directory. The node must run on this machine: a remote node could otherwise
+     * name any directory and receive a local token.
+     *
+     * @param config the node's {@code /config} response
+     */
+    static String readLocalToken(String host, JsonNode config) throws IOException {
+        String node = "node '" + config.path("node").asText() + "'";
+        JsonNode settings = config.path("settings");
+        for (Setting setting : new Setting[] {Setting.HTTP_TOKEN, Setting.HTTP_TOKEN_FILE}) {
+            if (!settings.path(setting.key()).path("value").asText().isEmpty()) {
+                throw new IOException("the token of " + node + " is configured by the setting " + setting.key()
+                        + " (from " + settings.path(setting.key()).path("from").asText() + ")" + REMEDY);
+            }
+        }
+        if (!isLocal(host)) {
+            throw new IOException(
+                    "the token of " + node + " is in its data directory on another machine, " + host + REMEDY);
+        }
+        return read(Path.of(config.path("data").asText(), FILE));
+    }
+
+    private static boolean isLocal(String host) throws IOException {
+        try {
+            InetAddress address = InetAddress.getByName(host);
+            return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+        } catch (UnknownHostException e) {
+            return false;
+        }
+    }
+
+    private static String read(Path file) throws IOException {
+        try {
+            return Setting.token(Files.readString(file).strip());
+        } catch (NoSuchFileException e) {
+            throw new IOException("the token file " + file + " does not exist" + REMEDY, e);
+        } catch (AccessDeniedException e) {
+            throw new IOException(
+                    "the token in " + file + " is readable for the node's user only: run this as that user, or"
+                            + REMEDY.substring(1),
+                    e);
+        } catch (IllegalArgumentException e) {
+            throw new IOException(file + " contains no valid token: " + e.getMessage() + REMEDY, e);
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package io.murmur.cli.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.model.Key;
+import io.murmur.storage.sstable.SavedFile;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The manifest of a backup.
+ *
+ * @param name the start time in UTC; the backup contains every write acknowledged before it
+ * @param clusterVersion the cluster's version, which determines the formats of the files
+ * @param files the SSTable files of all nodes, as named in the backup location; each data file is followed by its
+ *     metadata file
+ * @param caches the cache definitions, in the format of the {@code /caches} endpoint
+ * @param snapshotDuration the time from the start until all nodes had created their snapshots
+ */
+public record Backup(
+        String name,
+        String cluster,
+        int clusterVersion,
+        List<SavedFile> files,
+        ArrayNode caches,
+        BackupOwners owners,
+        Duration snapshotDuration) {
+
+    /** The JSON field that the manifests of all versions have. */
+    static final String CLUSTER_VERSION = "clusterVersion";
+
+    /** Matches the name of a backup file: node id, checksum and original file name. */
+    private static final Pattern FILE = Pattern.compile("(.+)-[0-9a-f]{8}-[^-]+");
+
+    private static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern(
+                    "yyyy-MM-dd'T'HH-mm-ss-SSS'Z'", Locale.ROOT)
+            .withZone(ZoneOffset.UTC);
+
+    /** Returns the name for a backup that starts at the given time. Names sort chronologically. */
+    public static String nameAt(Instant startTime) {
+        return NAME.format(startTime);
+    }
+
+    /** Returns whether this backup is certain to contain no write later than {@code other}. */
+    public boolean isEntirelyBefore(Instant other) {
+        return !startTime().plus(snapshotDuration).isAfter(other);
+    }
+
+    /** Returns the start time of this backup. */
+    public Instant startTime() {
+        return NAME.parse(name, Instant::from);
+    }
+
+    /**
+     * Returns the name under which a node's file is backed up. It includes the checksum, because a node that has lost
+     * its data may reuse file names.
+     */
+    public static String nameOf(String node, int checksum, String file) {
+        return node + "-" + String.format(Locale.ROOT, "%08x", checksum) + "-" + file;
+    }
+
+    /** Returns whether a file came from a replica of {@code key}. A restore ignores the key in other files. */
+    boolean isFromReplica(SavedFile file, Key key) {
+        Matcher name = FILE.matcher(file.name());
+        return name.matches() && owners.isOwner(name.group(1), key.slot(), replicasOf(Key.baseCache(key.cache())));
+    }
+
+    private int replicasOf(String cache) {
+        for (JsonNode definition : caches) {
+            if (definition.path("name").asText().equals(cache)) {
+                return definition.path("replicas").asInt();
+            }
+        }
+        return Integer.MAX_VALUE;
+    }
+
+    /** Returns the total size of this backup's files. */
+    public long bytes() {
+        return files.stream().mapToLong(SavedFile::bytes).sum();
+    }
+
+    ObjectNode toJson() {
+        ObjectNode json =
+                JsonNodeFactory.instance.objectNode().put("backup", name).put("cluster", cluster);
+        json.put(CLUSTER_VERSION, clusterVersion);
+        json.put("spreadMillis", snapshotDuration.toMillis());
+        json.set("caches", caches);
+        json.set("owners", owners.toJson());
+        ArrayNode entries = json.putArray("files");
+        for (SavedFile file : files) {
+            entries.addObject()
+                    .put("name", file.name())
+                    .put("bytes", file.bytes())
+                    .put("crc32c", Integer.toUnsignedLong(file.checksum()));
+        }
+        return json;
+    }
+
+    static Backup of(JsonNode json) {
+        List<SavedFile> files = new ArrayList<>();
+        for (JsonNode file : json.path("files")) {
+            files.add(
+                    new SavedFile(file.path("name").asText(), file.path("bytes").asLong(), (int)
+                            file.path("crc32c").asLong()));
+        }
+        ArrayNode caches = JsonNodeFactory.instance.arrayNode();
+        json.path("caches").forEach(caches::add);
+        return new Backup(
+                json.path("backup").asText(),
+                json.path("cluster").asText(),
+                json.path(CLUSTER_VERSION).asInt(),
+                files,
+                caches,
+                BackupOwners.of(json.path("owners")),
+                Duration.ofMillis(json.path("spreadMillis").asLong()));
+    }
+}

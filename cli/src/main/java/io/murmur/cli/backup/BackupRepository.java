@@ -1,0 +1,353 @@
+package io.murmur.cli.backup;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.io.CountingOutputStream;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.node.snapshot.Snapshots;
+import io.murmur.storage.BackupSsTables;
+import io.murmur.storage.file.FileDisk;
+import io.murmur.storage.sstable.SavedFile;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A collection of backups in a local directory or an S3 bucket. {@code tables} holds the SSTable files, which backups
+ * share; {@code backups} holds one manifest per backup; and {@code changes} holds the changes between backups. SSTables
+ * are immutable, so each backup downloads only new files. All methods block.
+ */
+public final class BackupRepository {
+
+    /**
+     * Advice to print for damaged SSTables. The user must delete them, because a backup to a bucket skips any file
+     * whose name and size match.
+     */
+    public static final String REMEDY =
+            "delete the damaged files; the next backup fetches them again, if a node still has them";
+
+    private static final String TABLES = "tables";
+    private static final String MANIFESTS = "backups";
+    private static final String CHANGES = "changes";
+    private static final String SUFFIX = ".json";
+    private static final String CHECKSUM = "crc32c";
+    private static final String CACHE_PREFIX = "cache-";
+
+    /** Matches file names that are safe from path traversal. */
+    private static final Pattern SAFE_NAME = Pattern.compile("\\w[\\w.-]*");
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final BackupStore store;
+
+    public BackupRepository(Path root) {
+        this(new FolderStore(root));
+    }
+
+    private BackupRepository(BackupStore store) {
+        this.store = store;
+    }
+
+    /** Opens the backups at a local path or at {@code s3://bucket/prefix}. The AWS SDK is loaded only for S3. */
+    public static BackupRepository at(String location) throws IOException {
+        if (location.startsWith("s3:/") || location.startsWith("S3:/")) {
+            return new BackupRepository(BucketStore.open(location));
+        }
+        if (location.matches("(?i)[a-z][a-z0-9]+:/.*")) {
+            throw new IOException(
+                    "unsupported URL scheme: the backup location must be a directory or s3://BUCKET/PREFIX;"
+                            + " for an S3-compatible service, set AWS_ENDPOINT_URL");
+        }
+        return new BackupRepository(Path.of(location));
+    }
+
+    private static String tableFile(SavedFile file) {
+        return TABLES + "/" + file.name();
+    }
+
+    private static boolean hasSafeName(SavedFile file) {
+        return SAFE_NAME.matcher(file.name()).matches();
+    }
+
+    private static String manifestFile(String backup) {
+        return MANIFESTS + "/" + backup + SUFFIX;
+    }
+
+    /** Returns the change archive of a cache, which may be empty. */
+    public ChangeArchive changes(String cache) {
+        return new ChangeArchive(store, CHANGES + "/" + CACHE_PREFIX + cache, cache);
+    }
+
+    /** Returns all existing change archives. */
+    public List<ChangeArchive> changes() throws IOException {
+        return store.list(CHANGES).stream()
+                .filter(name -> name.startsWith(CACHE_PREFIX))
+                .map(name -> changes(name.substring(CACHE_PREFIX.length())))
+                .toList();
+    }
+
+    /**
+     * Returns the latest backup whose snapshots were complete at the given time.
+     *
+     * @throws IOException if there is none
+     */
+    public Backup latestBefore(Instant time) throws IOException {
+        for (String name : names().reversed()) {
+            Backup backup = read(name);
+            if (backup.isEntirelyBefore(time)) {
+                return backup;
+            }
+        }
+        throw new IOException("there is no backup from before " + time + "; see ./murmur backup list");
+    }
+
+    /** Returns the names of all backups, the oldest first. */
+    public List<String> names() throws IOException {
+        return store.list(MANIFESTS).stream()
+                .filter(name -> name.endsWith(SUFFIX))
+                .map(name -> name.substring(0, name.length() - SUFFIX.length()))
+                .toList();
+    }
+
+    /**
+     * Reads the manifest of a backup.
+     *
+     * @param name the backup's name, or null for the latest backup
+     * @throws IOException if the backup does not exist, has an unsupported version, or its manifest is damaged
+     */
+    public Backup read(@Nullable String name) throws IOException {
+        List<String> names = names();
+        if (names.isEmpty()) {
+            throw new IOException("there is no backup in " + store.locate(""));
+        }
+        if (name != null && !names.contains(name)) {
+            throw new IOException("there is no backup '" + name + "'; available backups: " + String.join(", ", names));
+        }
+        String wanted = name == null ? names.get(names.size() - 1) : name;
+        String manifest = manifestFile(wanted);
+        try {
+            if (JSON.readTree(store.read(manifest)) instanceof ObjectNode json) {
+                JsonNode expectedChecksum = json.remove(CHECKSUM);
+                if (expectedChecksum == null || expectedChecksum.asLong() != checksum(json)) {
+                    throw damaged(manifest, null);
+                }
+                int version = json.path(Backup.CLUSTER_VERSION).asInt();
+                if (!ClusterVersion.SUPPORTED.contains(version)) {
+                    throw new IOException(
+                            ClusterVersion.unsupported(store.locate(manifest), version, ClusterVersion.SUPPORTED));
+                }
+                Backup backup = Backup.of(json);
+                if (backup.files().stream().allMatch(BackupRepository::hasSafeName)) {
+                    return backup;
+                }
+            }
+        } catch (JsonProcessingException e) {
+            throw damaged(manifest, e);
+        }
+        throw damaged(manifest, null);
+    }
+
+    private IOException damaged(String manifest, @Nullable Exception cause) {
+        return new IOException(store.locate(manifest) + " is damaged; move it away, and use another backup", cause);
+    }
+
+    static long checksum(JsonNode json) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(json.toString().getBytes(StandardCharsets.UTF_8));
+        return checksum.getValue();
+    }
+
+    /**
+     * Commits a backup by writing its manifest.
+     *
+     * @throws IOException if any of its files is missing
+     */
+    public void write(Backup backup) throws IOException {
+        Map<String, Long> sizes = store.sizes(TABLES);
+        List<String> missing = backup.files().stream()
+                .filter(file -> sizes.getOrDefault(file.name(), -1L) != file.bytes())
+                .map(file -> store.locate(tableFile(file)))
+                .toList();
+        if (!missing.isEmpty()) {
+            throw new IOException("no backup was made: " + missing
+                    + " disappeared during the backup; retry when 'backup remove' is not running");
+        }
+        ObjectNode json = backup.toJson();
+        String text = json.put(CHECKSUM, checksum(json)).toPrettyString() + "\n";
+        store.write(manifestFile(backup.name()), text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Supplies the content of a file in chunks. */
+    public interface ChunkSource {
+        /** Returns the chunk at the given byte offset, or an empty array at the end of the file. */
+        byte[] readAt(long offset) throws IOException, InterruptedException;
+    }
+
+    /** Thrown when the node that supplies a file fails, as opposed to the backup destination. */
+    public static final class SourceFailure extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        private SourceFailure(@Nullable String message, @Nullable IOException cause) {
+            super(message, cause);
+        }
+    }
+
+    /**
+     * Downloads a file unless it is already stored.
+     *
+     * @return the number of bytes downloaded
+     * @throws SourceFailure if a chunk cannot be read, or the size or checksum does not match
+     */
+    public long fetch(SavedFile file, ChunkSource source) throws IOException, InterruptedException {
+        if (!hasSafeName(file)) {
+            throw new SourceFailure("'" + file.name() + "' is not a valid SSTable file name", null);
+        }
+        if (store.has(tableFile(file), file)) {
+            return 0;
+        }
+        CRC32C checksum = new CRC32C();
+        long bytes = 0;
+        try (BackupStore.PendingFile pending = store.create(tableFile(file), file.bytes())) {
+            for (byte[] next = next(source, 0); next.length > 0; next = next(source, bytes)) {
+                pending.append(next);
+                checksum.update(next);
+                bytes += next.length;
+            }
+            if (!matches(file, bytes, checksum)) {
+                throw new SourceFailure(
+                        file.name() + " was downloaded with a wrong checksum; the node's copy may be damaged", null);
+            }
+            pending.finish();
+        }
+        return bytes;
+    }
+
+    private static byte[] next(ChunkSource source, long offset) throws SourceFailure, InterruptedException {
+        try {
+            return source.readAt(offset);
+        } catch (IOException e) {
+            throw new SourceFailure(e.getMessage(), e);
+        }
+    }
+
+    private static boolean matches(SavedFile file, long bytes, CRC32C checksum) {
+        return bytes == file.bytes() && (int) checksum.getValue() == file.checksum();
+    }
+
+    /**
+     * Verifies the files of a backup, and returns the paths or URLs of the damaged or missing ones. Uses no disk space.
+     */
+    public List<String> damaged(Backup backup) throws IOException {
+        List<String> damaged = new ArrayList<>();
+        for (SavedFile file : backup.files()) {
+            if (!isIntact(file)) {
+                damaged.add(store.locate(tableFile(file)));
+            }
+        }
+        return damaged;
+    }
+
+    private boolean isIntact(SavedFile file) throws IOException {
+        CRC32C checksum = new CRC32C();
+        try (CountingOutputStream read =
+                new CountingOutputStream(new CheckedOutputStream(OutputStream.nullOutputStream(), checksum))) {
+            store.read(tableFile(file), read);
+            return matches(file, read.getCount(), checksum);
+        } catch (NoSuchFileException e) {
+            return false;
+        }
+    }
+
+    /** Deletes a backup and the files that no other backup needs. Returns the number of bytes freed. */
+    public long remove(String name) throws IOException {
+        Backup removed = read(name);
+        Set<String> needed = new HashSet<>();
+        for (String other : names()) {
+            if (!other.equals(name)) {
+                read(other).files().forEach(file -> needed.add(file.name()));
+            }
+        }
+        Map<String, Long> sizes = store.sizes(TABLES);
+        List<SavedFile> unneeded = removed.files().stream()
+                .filter(file -> !needed.contains(file.name()))
+                .toList();
+        store.delete(List.of(manifestFile(name)));
+        store.delete(unneeded.stream().map(BackupRepository::tableFile).toList());
+        long freedBytes = unneeded.stream()
+                .mapToLong(file -> sizes.getOrDefault(file.name(), 0L))
+                .sum();
+        if (!names().isEmpty()) {
+            Instant oldest = read(names().getFirst()).startTime();
+            for (ChangeArchive archive : changes()) {
+                freedBytes += archive.removeBefore(oldest);
+            }
+        }
+        return freedBytes;
+    }
+
+    /** Processes the SSTables of a backup. */
+    public interface SsTableConsumer {
+        void accept(BackupSsTables tables) throws IOException, InterruptedException;
+    }
+
+    /**
+     * Verifies the SSTables of a backup and opens them as a single store. Does not modify the backup.
+     *
+     * @param temporary parent of a temporary directory with links to the SSTables, or copies from a bucket; that
+     *     directory is deleted when this method returns or the JVM shuts down
+     * @throws IOException if files are damaged or missing; the callback is not run in that case
+     */
+    public void read(Backup backup, Path temporary, SsTableConsumer consumer) throws IOException, InterruptedException {
+        Path stagingDirectory = Files.createTempDirectory(temporary, "murmur-backup-");
+        Thread onExit = new Thread(() -> Snapshots.deleteRecursively(stagingDirectory));
+        Runtime.getRuntime().addShutdownHook(onExit);
+        try {
+            Files.createDirectories(
+                    stagingDirectory.resolve(BackupSsTables.name(1, true)).getParent());
+            List<String> damaged = new ArrayList<>();
+            for (int i = 0; i < backup.files().size(); i++) {
+                SavedFile file = backup.files().get(i);
+                if (!makeLocal(file, stagingDirectory.resolve(BackupSsTables.name(1 + i / 2, i % 2 == 0)))) {
+                    damaged.add(store.locate(tableFile(file)));
+                }
+            }
+            if (!damaged.isEmpty()) {
+                throw new IOException("nothing was restored: " + damaged + " are damaged or missing; " + REMEDY);
+            }
+            try (FileDisk disk = FileDisk.open(stagingDirectory);
+                    BackupSsTables opened = BackupSsTables.open(
+                            disk,
+                            (number, key) -> backup.isFromReplica(backup.files().get(2 * (int) (number - 1)), key))) {
+                consumer.accept(opened);
+            }
+        } finally {
+            Snapshots.deleteRecursively(stagingDirectory);
+            Runtime.getRuntime().removeShutdownHook(onExit);
+        }
+    }
+
+    /** Makes a file readable at a local path, and returns whether its size and checksum are correct. */
+    private boolean makeLocal(SavedFile file, Path at) throws IOException {
+        try {
+            store.linkOrCopy(tableFile(file), at);
+            return file.matches(at);
+        } catch (NoSuchFileException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,164 @@
+package io.murmur.cli.backup;
+
+import com.google.common.base.Strings;
+import com.google.common.base.Throwables;
+import java.io.IOException;
+import java.net.UnknownHostException;
+import java.nio.file.NoSuchFileException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.Function;
+import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
+import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.endpoints.S3EndpointProvider;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+
+/**
+ * An S3 client that uses the user's AWS settings. Converts failures to one-line messages that suggest a fix and contain
+ * no secrets.
+ */
+final class BucketClient {
+
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+
+    /** Aborts stalled uploads, since sockets have no write timeout. */
+    private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(10);
+
+    private final String bucket;
+    private final S3Client s3;
+
+    /**
+     * Creates a client for one bucket.
+     *
+     * @throws IOException if no AWS credentials are found, or the AWS settings are invalid
+     */
+    BucketClient(String bucket) throws IOException {
+        this.bucket = bucket;
+        DefaultCredentialsProvider credentials = credentials();
+        S3EndpointProvider endpoints = S3EndpointProvider.defaultProvider();
+        try {
+            this.s3 = S3Client.builder()
+                    .credentialsProvider(credentials)
+                    .region(region())
+                    .httpClientBuilder(UrlConnectionHttpClient.builder().connectionTimeout(CONNECT_TIMEOUT))
+                    .overrideConfiguration(settings -> settings.apiCallAttemptTimeout(REQUEST_TIMEOUT))
+                    // S3-compatible services rarely support virtual-hosted bucket names.
+                    .endpointProvider(parameters -> endpoints.resolveEndpoint(parameters.toBuilder()
+                            .forcePathStyle(parameters.endpoint() != null)
+                            .build()))
+                    // Many S3-compatible services support neither chunked encoding nor the newer checksums. Uploads
+                    // send Content-MD5 instead.
+                    .serviceConfiguration(
+                            settings -> settings.chunkedEncodingEnabled(false).expectContinueEnabled(false))
+                    .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+                    .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+                    // Such services also require Content-MD5 for batch deletes.
+                    .addPlugin(LegacyMd5Plugin.create())
+                    .build();
+        } catch (RuntimeException e) {
+            throw new IOException(
+                    "invalid S3 settings (" + e.getMessage()
+                            + "); check ~/.aws/config, and that AWS_ENDPOINT_URL has the form https://host:port",
+                    e);
+        }
+    }
+
+    private static DefaultCredentialsProvider credentials() throws IOException {
+        try {
+            DefaultCredentialsProvider credentials =
+                    DefaultCredentialsProvider.builder().build();
+            credentials.resolveCredentials();
+            return credentials;
+        } catch (RuntimeException e) {
+            // Omit the SDK's message: it is very long, and may quote the output of a credential_process.
+            throw new IOException(
+                    "no usable credentials for S3 were found; set AWS_ACCESS_KEY_ID and"
+                            + " AWS_SECRET_ACCESS_KEY, or AWS_PROFILE",
+                    e);
+        }
+    }
+
+    /** Resolves the region as the AWS CLI does. The SDK ignores AWS_DEFAULT_REGION and has no default region. */
+    private static Region region() {
+        String defaultRegion = System.getenv("AWS_DEFAULT_REGION");
+        if (Strings.isNullOrEmpty(System.getenv("AWS_REGION")) && !Strings.isNullOrEmpty(defaultRegion)) {
+            return Region.of(defaultRegion);
+        }
+        try {
+            return new DefaultAwsRegionProviderChain().getRegion();
+        } catch (SdkClientException e) {
+            return Region.US_EAST_1;
+        }
+    }
+
+    /**
+     * Executes a request and returns its response. The SDK retries transient failures.
+     *
+     * @param verb describes the request in error messages, for example "read"
+     * @throws NoSuchFileException if the object does not exist
+     */
+    <T> T call(String verb, String key, Function<S3Client, T> request) throws IOException {
+        String url = "s3://" + bucket + "/" + key;
+        String failed = "cannot " + verb + " " + url + ": ";
+        try {
+            return request.apply(s3);
+        } catch (S3Exception e) {
+            String code = Objects.requireNonNullElse(e.awsErrorDetails().errorCode(), "HTTP " + e.statusCode());
+            if (code.equals("NoSuchKey")) {
+                throw new NoSuchFileException(url, null, "there is no such object");
+            }
+            throw new BackupStore.Unavailable(failed + explain(e, code), e);
+        } catch (SdkException e) {
+            Throwable cause = Throwables.getRootCause(e);
+            String reason = (cause instanceof UnknownHostException ? "unknown host " : "") + cause.getMessage();
+            throw new BackupStore.Unavailable(
+                    failed + "the request to " + endpoint() + " failed (" + reason
+                            + "); check AWS_ENDPOINT_URL and the network",
+                    e);
+        } catch (IllegalArgumentException e) {
+            // Omit the exception's message: it may quote a header that contains the session token.
+            throw new BackupStore.Unavailable(
+                    failed + "the bucket's name or the credentials have characters that are not allowed; check them",
+                    e);
+        }
+    }
+
+    private String explain(S3Exception error, String code) {
+        return switch (code) {
+            case "NoSuchBucket" ->
+                "there is no bucket '" + bucket + "' at " + endpoint() + "; create it, or correct its name";
+            case "InvalidAccessKeyId", "SignatureDoesNotMatch", "InvalidToken", "ExpiredToken" ->
+                endpoint() + " rejected the credentials (" + code
+                        + "); check AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN, or AWS_PROFILE";
+            case "AccessDenied", "HTTP 403" ->
+                endpoint() + " denied access (" + code
+                        + "); check the credentials, and their permissions for this bucket";
+            case "PermanentRedirect", "AuthorizationHeaderMalformed", "IllegalLocationConstraintException" ->
+                "the bucket is not in region " + s3.serviceClientConfiguration().region() + " (" + code
+                        + "); set AWS_REGION to "
+                        + error.awsErrorDetails()
+                                .sdkHttpResponse()
+                                .firstMatchingHeader("x-amz-bucket-region")
+                                .orElse("its region");
+            default ->
+                endpoint() + " returned " + code + " ("
+                        + Objects.requireNonNullElse(error.awsErrorDetails().errorMessage(), "no reason")
+                        + "); check that it is an S3-compatible service, and see its log";
+        };
+    }
+
+    private String endpoint() {
+        return s3.serviceClientConfiguration()
+                .endpointOverride()
+                .map(url -> url.getScheme() + "://" + url.getHost() + (url.getPort() < 0 ? "" : ":" + url.getPort()))
+                .orElse("Amazon S3 in " + s3.serviceClientConfiguration().region());
+    }
+}

@@ -1,0 +1,249 @@
+package io.murmur.cli.backup;
+
+import com.google.common.collect.Lists;
+import io.murmur.storage.sstable.SavedFile;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import software.amazon.awssdk.core.exception.RetryableException;
+import software.amazon.awssdk.http.AbortableInputStream;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.CommonPrefix;
+import software.amazon.awssdk.services.s3.model.DeleteObjectsResponse;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
+import software.amazon.awssdk.services.s3.model.S3Error;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.S3Object;
+
+/**
+ * Stores backup files as objects under one prefix in an S3 bucket. Large objects are transferred in parts, so only one
+ * part is repeated after a connection failure.
+ */
+final class BucketStore implements BackupStore {
+
+    static final int PART_BYTES = 8 << 20;
+
+    private static final Pattern URL = Pattern.compile("[sS]3://([\\w.-]+)(?:/+(.*?))?/*");
+    private static final int RANGE_NOT_SATISFIABLE = 416;
+
+    /** Maximum number of objects that S3 deletes in one request. */
+    private static final int MAX_DELETE_BATCH = 1000;
+
+    private final BucketClient client;
+    private final String bucket;
+
+    /** The object key prefix, which is empty or ends with a slash. */
+    private final String prefix;
+
+    private BucketStore(String bucket, String prefix) throws IOException {
+        this.client = new BucketClient(bucket);
+        this.bucket = bucket;
+        this.prefix = prefix;
+    }
+
+    /**
+     * Opens the store at {@code s3://bucket/prefix}. Lists the bucket, so that access errors surface before a backup
+     * pauses the nodes.
+     */
+    static BackupStore open(String url) throws IOException {
+        Matcher parts = URL.matcher(url);
+        if (!parts.matches()) {
+            // Do not include the URL in the message: it may contain a password.
+            throw new IOException("a bucket URL must be s3://BUCKET/PREFIX, without a host or credentials;"
+                    + " set those with AWS_ENDPOINT_URL, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
+        }
+        String path = parts.group(2);
+        BucketStore store = new BucketStore(parts.group(1), path == null || path.isEmpty() ? "" : path + "/");
+        store.client.call(
+                "list",
+                store.prefix,
+                s3 -> s3.listObjectsV2(
+                        list -> list.bucket(store.bucket).prefix(store.prefix).maxKeys(1)));
+        return store;
+    }
+
+    @Override
+    public String locate(String name) {
+        return "s3://" + bucket + "/" + prefix + name;
+    }
+
+    @Override
+    public List<String> list(String folder) throws IOException {
+        return pages(folder).stream()
+                .flatMap(page -> Stream.concat(
+                        page.contents().stream().map(S3Object::key),
+                        page.commonPrefixes().stream().map(CommonPrefix::prefix)))
+                .map(key -> nameIn(folder, key))
+                // Some tools create an object for the directory itself.
+                .filter(name -> !name.isEmpty())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    @Override
+    public SortedMap<String, Long> sizes(String folder) throws IOException {
+        SortedMap<String, Long> sizes = new TreeMap<>();
+        for (ListObjectsV2Response page : pages(folder)) {
+            page.contents().forEach(object -> sizes.put(nameIn(folder, object.key()), object.size()));
+        }
+        sizes.remove("");
+        return sizes;
+    }
+
+    private List<ListObjectsV2Response> pages(String folder) throws IOException {
+        String start = prefix + folder + "/";
+        return client.call(
+                "list",
+                start,
+                s3 -> s3
+                        .listObjectsV2Paginator(
+                                list -> list.bucket(bucket).prefix(start).delimiter("/"))
+                        .stream()
+                        .toList());
+    }
+
+    private String nameIn(String folder, String key) {
+        return key.substring((prefix + folder + "/").length()).replace("/", "");
+    }
+
+    /**
+     * Returns whether an object with this name and size exists. The name already includes the checksum, and comparing
+     * content would download every SSTable for each backup.
+     */
+    @Override
+    public boolean has(String name, SavedFile file) throws IOException {
+        return size(prefix + name) == file.bytes();
+    }
+
+    /**
+     * Returns the size of an object, or -1 if it does not exist. Uses a list request, because a failed HEAD request has
+     * no error details.
+     */
+    private long size(String key) throws IOException {
+        return client
+                .call(
+                        "list",
+                        key,
+                        s3 -> s3.listObjectsV2(
+                                list -> list.bucket(bucket).prefix(key).maxKeys(1)))
+                .contents()
+                .stream()
+                .filter(object -> object.key().equals(key))
+                .mapToLong(S3Object::size)
+                .findFirst()
+                .orElse(-1);
+    }
+
+    @Override
+    public void read(String name, OutputStream to) throws IOException {
+        long offset = 0;
+        byte[] part;
+        do {
+            long from = offset;
+            part = client.call("read", prefix + name, s3 -> readPart(s3, prefix + name, from));
+            to.write(part);
+            offset += part.length;
+        } while (part.length == PART_BYTES);
+    }
+
+    /** Returns the part at a byte offset, or an empty array at the end of the object. */
+    private byte[] readPart(S3Client s3, String key, long from) {
+        try {
+            return s3.getObject(
+                    get -> get.bucket(bucket).key(key).range("bytes=" + from + "-" + (from + PART_BYTES - 1)),
+                    BucketStore::readFullBody);
+        } catch (S3Exception e) {
+            if (e.statusCode() == RANGE_NOT_SATISFIABLE) {
+                return new byte[0];
+            }
+            throw e;
+        }
+    }
+
+    /** Reads a response body. Triggers a retry if it is truncated, so that it is not mistaken for a damaged object. */
+    private static byte[] readFullBody(GetObjectResponse response, AbortableInputStream body) {
+        try {
+            byte[] bytes = body.readAllBytes();
+            if (response.contentLength() != null && bytes.length != response.contentLength()) {
+                throw new IOException("the response was truncated");
+            }
+            return bytes;
+        } catch (IOException e) {
+            throw RetryableException.create("failed to download part of an object", e);
+        }
+    }
+
+    @Override
+    public void linkOrCopy(String name, Path at) throws IOException {
+        try (OutputStream out = Files.newOutputStream(at)) {
+            read(name, out);
+        } catch (Unavailable | NoSuchFileException e) {
+            throw e;
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot download " + locate(name) + " to " + at + " (" + e.getMessage()
+                            + "); set --temp-folder to a directory with enough space for the whole backup",
+                    e);
+        }
+    }
+
+    @Override
+    public PendingFile create(String name, long bytes) {
+        return new BucketUpload(client, bucket, prefix + name, bytes);
+    }
+
+    @Override
+    public void delete(List<String> names) throws IOException {
+        for (List<String> batch : Lists.partition(names, MAX_DELETE_BATCH)) {
+            List<ObjectIdentifier> objects = batch.stream()
+                    .map(name -> ObjectIdentifier.builder().key(prefix + name).build())
+                    .toList();
+            DeleteObjectsResponse response = client.call(
+                    "delete",
+                    prefix + batch.getFirst(),
+                    s3 -> s3.deleteObjects(request -> request.bucket(bucket)
+                            .delete(delete -> delete.objects(objects).quiet(true))));
+            // The request succeeds even if some objects were not deleted.
+            for (S3Error error : response.errors()) {
+                if (!"NoSuchKey".equals(error.code())) {
+                    throw new IOException("cannot delete s3://" + bucket + "/" + error.key() + ": the service returned "
+                            + error.code() + "; check the permissions for this bucket");
+                }
+            }
+        }
+    }
+
+    /**
+     * Takes the directory's lock from any previous holder. S3 has no lock that is released when a process dies, so the
+     * latest process wins: each writes a random id to the object {@code lock}, and stops when it reads a different id.
+     * The previous holder may still write one more file, after an unbounded delay.
+     */
+    @Override
+    public Lock lock(String folder) throws IOException {
+        String name = folder + "/lock";
+        byte[] id = UUID.randomUUID().toString().getBytes(StandardCharsets.UTF_8);
+        write(name, id);
+        return new Lock() {
+            @Override
+            public void check() throws IOException {
+                if (!Arrays.equals(read(name), id)) {
+                    throw new TakenOverException(locate(folder));
+                }
+            }
+        };
+    }
+}

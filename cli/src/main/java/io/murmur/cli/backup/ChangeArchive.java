@@ -1,0 +1,204 @@
+package io.murmur.cli.backup;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/**
+ * The archived changes of one cache, which are replayed over a backup for point-in-time recovery. All methods block.
+ */
+public final class ChangeArchive {
+
+    /** Maximum time between the last usable segment (or the backup) and the restore target. */
+    private static final Duration MAX_GAP = ChangeArchiver.IDLE_FLUSH_INTERVAL.multipliedBy(2);
+
+    private final BackupStore store;
+    private final String folder;
+    private final String cache;
+
+    ChangeArchive(BackupStore store, String folder, String cache) {
+        this.store = store;
+        this.folder = folder;
+        this.cache = cache;
+    }
+
+    /** Returns the name of the cache. */
+    public String cache() {
+        return cache;
+    }
+
+    BackupStore store() {
+        return store;
+    }
+
+    /** Returns the path of one of this archive's files within the store. */
+    String nameOf(String file) {
+        return folder + "/" + file;
+    }
+
+    /** Acquires this archive's write lock. */
+    BackupStore.Lock lock() throws IOException {
+        return store.lock(folder);
+    }
+
+    private List<ChangeSegment> segments() throws IOException {
+        return segments(store.list(folder));
+    }
+
+    private List<ChangeSegment> segments(Collection<String> names) {
+        return names.stream()
+                .flatMap(name -> ChangeSegment.parseName(this, name).stream())
+                .toList();
+    }
+
+    /** Returns the newest segment. */
+    public Optional<ChangeSegment> last() throws IOException {
+        return segments().reversed().stream().findFirst();
+    }
+
+    /** Verifies all segments, and returns a message for each damaged, missing or duplicate one. */
+    public List<String> faults() throws IOException {
+        return faults(segments());
+    }
+
+    private static List<String> faults(List<ChangeSegment> segments) throws IOException {
+        List<String> faults = new ArrayList<>();
+        for (int i = 0; i < segments.size(); i++) {
+            ChangeSegment segment = segments.get(i);
+            long step = i == 0 ? 1 : segment.number() - segments.get(i - 1).number();
+            if (step == 0) {
+                faults.add(segment.location()
+                        + " has a duplicate sequence number: two processes archived changes concurrently");
+            } else if (step != 1) {
+                faults.add(missingBefore(segment));
+            }
+            try {
+                segment.read();
+            } catch (BackupStore.Unavailable e) {
+                throw e;
+            } catch (IOException e) {
+                faults.add(String.valueOf(e.getMessage()));
+            }
+        }
+        return faults;
+    }
+
+    private static String missingBefore(ChangeSegment segment) {
+        return "the file before " + segment.location() + " is missing";
+    }
+
+    /**
+     * The segments to apply on top of a backup.
+     *
+     * @param completeUntil the replay restores every write up to this time
+     */
+    public record Replay(String cache, List<ChangeSegment> segments, Instant completeUntil) {
+
+        /** Returns whether the segments start with a full snapshot, which supersedes the backup's entries. */
+        public boolean startsWithSnapshot() {
+            return !segments.isEmpty() && segments.getFirst().startsSnapshot();
+        }
+
+        /**
+         * Applies the segments in order, after all earlier writes of {@code writer} have completed. Writes only the last
+         * state of each paged collection.
+         *
+         * @param tempFolder a directory with space for the archived pages of those collections
+         */
+        public void writeTo(BulkEntryWriter writer, BackupPageSource backup, Path tempFolder)
+                throws IOException, InterruptedException {
+            Map<ByteBuffer, ChangeSegment.State> paged = new LinkedHashMap<>();
+            for (ChangeSegment segment : segments) {
+                writer.finish();
+                for (ChangeSegment.State state : segment.read().states()) {
+                    if (state.root() == null) {
+                        paged.remove(ByteBuffer.wrap(state.key()));
+                        writer.replace(cache, state, BackupPageSource.NONE);
+                    } else {
+                        paged.put(ByteBuffer.wrap(state.key()), state);
+                    }
+                }
+            }
+            try (ArchivedPages pages = new ArchivedPages(tempFolder, backup)) {
+                paged.values().forEach(state -> pages.want(Objects.requireNonNull(state.root())));
+                pages.extract(segments);
+                for (ChangeSegment.State state : paged.values()) {
+                    writer.replace(cache, state, pages);
+                }
+            }
+        }
+    }
+
+    /**
+     * Returns the changes that roll a backup forward as close as possible to the target time, without passing it.
+     *
+     * @throws IOException if the archive ends too long before that time, or a segment is damaged or missing
+     */
+    public Replay between(Instant backup, Instant target) throws IOException {
+        List<ChangeSegment> all = segments();
+        // Changes that are complete only up to a time before the backup would overwrite it with older values.
+        int last = lastIndex(
+                all,
+                segment -> !segment.savedAt().isAfter(target)
+                        && segment.savedAt().isAfter(backup)
+                        && segment.completeUntil().isAfter(backup)
+                        && segment.completeUntil().plus(MAX_GAP).isAfter(segment.savedAt()));
+        Instant reached = last < 0 ? backup : all.get(last).savedAt();
+        if (reached.plus(MAX_GAP).isBefore(target)) {
+            throw new IOException("nothing was restored: the change archive of cache '" + cache
+                    + "' is incomplete between " + reached + " and " + target + "; use --to " + reached
+                    + ", or restore the other caches with --cache");
+        }
+        if (last < 0) {
+            return new Replay(cache, List.of(), backup);
+        }
+        List<ChangeSegment> until = all.subList(0, last + 1);
+        int first = Math.max(
+                lastIndex(until, segment -> !segment.savedAt().isAfter(backup)) + 1,
+                lastIndex(until, ChangeSegment::startsSnapshot));
+        Replay replay = new Replay(
+                cache, until.subList(first, last + 1), until.getLast().completeUntil());
+        List<String> faults = faults(replay.segments);
+        if (!replay.startsWithSnapshot()
+                && (first == 0
+                        || all.get(first - 1).number() + 1 != all.get(first).number())) {
+            faults.add(missingBefore(all.get(first)));
+        }
+        if (!faults.isEmpty()) {
+            throw new IOException("nothing was restored: " + String.join(", ", faults) + "; choose an earlier time");
+        }
+        return replay;
+    }
+
+    private static int lastIndex(List<ChangeSegment> segments, Predicate<ChangeSegment> predicate) {
+        return IntStream.range(0, segments.size())
+                .filter(i -> predicate.test(segments.get(i)))
+                .max()
+                .orElse(-1);
+    }
+
+    /** Deletes the segments that backups from the given time onward do not need. Returns the number of bytes freed. */
+    long removeBefore(Instant backup) throws IOException {
+        SortedMap<String, Long> sizes = store.sizes(folder);
+        List<ChangeSegment> all = segments(sizes.keySet());
+        // Keep the last segment before the backup: its number proves that no later segment is missing.
+        List<ChangeSegment> old = all.subList(
+                0, Math.max(0, lastIndex(all, segment -> !segment.savedAt().isAfter(backup))));
+        store.delete(old.stream().map(ChangeSegment::file).toList());
+        return old.stream()
+                .mapToLong(segment -> sizes.getOrDefault(segment.name(), 0L))
+                .sum();
+    }
+}

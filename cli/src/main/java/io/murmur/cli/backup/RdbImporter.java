@@ -1,0 +1,97 @@
+package io.murmur.cli.backup;
+
+import io.murmur.datatypes.collection.ExpiringValue;
+import io.murmur.datatypes.tree.CollectionId;
+import io.murmur.datatypes.tree.MemoryPages;
+import io.murmur.datatypes.tree.PageContext;
+import io.murmur.datatypes.tree.TreeShape;
+import io.murmur.redis.rdb.RedisValue;
+import io.murmur.redis.resp.CommandException;
+import io.murmur.redis.value.RdbValueConverter;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/** Converts the values of an RDB file and writes them to a cluster. Not thread-safe. All methods block. */
+public final class RdbImporter implements AutoCloseable {
+
+    private static final PageContext FLAT = context(Integer.MAX_VALUE);
+    private static final PageContext PAGED_IF_LARGE = context(TreeShape.DEFAULT.flatBytes());
+    private static final PageContext PAGED = context(0);
+
+    private final BulkEntryWriter writer;
+    private final Path tempFolder;
+
+    /** The leading parts of the next value, or null if it has none. */
+    private @Nullable CollectionMerger parts;
+
+    private @Nullable CommandException partFailure;
+
+    /**
+     * Creates an importer.
+     *
+     * @param tempFolder a directory with space for the largest collection
+     */
+    public RdbImporter(BulkEntryWriter writer, Path tempFolder) {
+        this.writer = writer;
+        this.tempFolder = tempFolder;
+    }
+
+    /** Returns a context with a placeholder id, which the upload replaces. */
+    private static PageContext context(int flatBytes) {
+        return new MemoryPages(TreeShape.DEFAULT.withFlatBytes(flatBytes), () -> new CollectionId(0, 0, 0));
+    }
+
+    /** Adds a leading part of the next value. */
+    public void addPart(RedisValue part) throws IOException {
+        if (parts == null) {
+            parts = new CollectionMerger(tempFolder, PAGED);
+        }
+        try {
+            parts.add(RdbValueConverter.fromRedis(part, PAGED));
+        } catch (CommandException e) {
+            partFailure = e;
+        }
+    }
+
+    /**
+     * Writes a value together with its leading parts, or records why it was rejected.
+     *
+     * @param expiresAtMillis the key's expiry time since the Unix epoch, or {@link RedisValue.Field#NEVER}
+     */
+    public void write(String cache, byte[] key, RedisValue value, long expiresAtMillis)
+            throws IOException, InterruptedException {
+        CollectionMerger merger = parts;
+        try {
+            if (partFailure != null) {
+                throw partFailure;
+            }
+            if (merger == null) {
+                ExpiringValue stored = ExpiringValue.of(
+                        RdbValueConverter.fromRedis(value, writer.supportsPages() ? PAGED_IF_LARGE : FLAT),
+                        expiresAtMillis);
+                writer.write(cache, key, stored.bytes(), stored.expiresAtMillis(), BackupPageSource.NONE);
+            } else if (expiresAtMillis > System.currentTimeMillis()) {
+                merger.add(RdbValueConverter.fromRedis(value, PAGED));
+                writer.upload(cache, key, upload -> ExpiringValue.of(merger.writeTo(upload), expiresAtMillis));
+            }
+        } catch (CommandException e) {
+            writer.recordRejected(key, String.valueOf(e.getMessage()));
+        }
+        discardParts();
+    }
+
+    /** Discards the leading parts of the next value. */
+    public void discardParts() throws IOException {
+        if (parts != null) {
+            parts.close();
+        }
+        parts = null;
+        partFailure = null;
+    }
+
+    @Override
+    public void close() throws IOException {
+        discardParts();
+    }
+}

@@ -1,0 +1,16 @@
+/**
+ * Backups and point-in-time recovery.
+ * <ul>
+ *   <li>{@link io.murmur.cli.backup.BackupRepository}: stores backups, each described by a
+ *       {@link io.murmur.cli.backup.Backup} manifest.
+ *   <li>{@link io.murmur.cli.backup.BackupStore}: file access, implemented by
+ *       {@link io.murmur.cli.backup.FolderStore} and {@link io.murmur.cli.backup.BucketStore}.
+ *   <li>{@link io.murmur.cli.backup.ChangeArchive}: the changes between backups, in
+ *       {@link io.murmur.cli.backup.ChangeSegment}s that a {@link io.murmur.cli.backup.ChangeArchiver} writes.
+ *   <li>{@link io.murmur.cli.backup.BulkEntryWriter}: writes restored or imported entries to a cluster.
+ * </ul>
+ */
+@NullMarked
+package io.murmur.cli.backup;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,375 @@
+package io.murmur.cli.demo;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.collect.Streams;
+import io.murmur.node.memory.MappedFileReleaser;
+import java.io.File;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a cluster of node processes on this machine, with one zone per founding node and all data under one directory.
+ * The nodes stop when this process exits, because their standard input closes.
+ */
+public final class LocalCluster implements AutoCloseable {
+
+    private static final String MARKER_FILE = "murmur-local-cluster";
+    private static final int MAX_SEEDS = 3;
+    private static final int HTTP_OFFSET = 1000;
+    private static final int RESP_OFFSET = 2000;
+    private static final int READY_SECONDS = 120;
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
+
+    /** A health check waits for every event loop, and a node that is catching up under load has a backlog. */
+    private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(15);
+
+    private static final int STOP_SECONDS = 20;
+
+    /** Each poll is an HTTP request, which takes CPU time from the JVMs that are starting. */
+    private static final int POLL_MILLIS = 25;
+
+    private final Path folder;
+    private final int basePort;
+    private final int founders;
+    private final int nodes;
+    private final List<String> extraFlags;
+    private final List<String> jvmFlags;
+    private final Hosts hosts;
+    private final Process[] processes;
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final HttpClient http =
+            HttpClient.newBuilder().connectTimeout(Duration.ofMillis(500)).build();
+
+    /** Maps nodes to hosts, all of which run on this machine. */
+    public interface Hosts {
+
+        /** Returns the address that the node will listen on at its next start. */
+        String address(int node);
+
+        /** Returns the node's advertised host: a stable host name, or its address. */
+        default String name(int node) {
+            return address(node);
+        }
+
+        /**
+         * Wraps a command to run on the node's host. The wrapper must exec the command, so that both have the same
+         * process id.
+         */
+        default List<String> run(int node, List<String> command) {
+            return command;
+        }
+    }
+
+    /**
+     * Creates a cluster on the loopback address, without starting any node.
+     *
+     * @param founders number of initial nodes
+     * @param nodes total number of nodes, including those that may join later
+     * @param extraFlags additional command-line flags for every node
+     * @param jvmFlags JVM options for every node, appended to those of this process
+     */
+    public LocalCluster(
+            Path folder, int basePort, int founders, int nodes, List<String> extraFlags, List<String> jvmFlags) {
+        this(folder, basePort, founders, nodes, extraFlags, jvmFlags, node -> "127.0.0.1");
+    }
+
+    public LocalCluster(
+            Path folder,
+            int basePort,
+            int founders,
+            int nodes,
+            List<String> extraFlags,
+            List<String> jvmFlags,
+            Hosts hosts) {
+        this.folder = folder.toAbsolutePath();
+        this.basePort = basePort;
+        this.founders = founders;
+        this.nodes = nodes;
+        this.extraFlags = List.copyOf(extraFlags);
+        this.jvmFlags = List.copyOf(jvmFlags);
+        this.hosts = hosts;
+        this.processes = new Process[nodes];
+    }
+
+    /** Creates or empties the data directory. Rejects a non-empty directory that this class did not create. */
+    public void prepareFolder() throws IOException {
+        Path mark = folder.resolve(MARKER_FILE);
+        if (Files.isDirectory(folder) && !Files.exists(mark)) {
+            try (Stream<Path> content = Files.list(folder)) {
+                if (content.findAny().isPresent()) {
+                    throw new IOException("the directory " + folder
+                            + " contains files that are not from a previous demo;"
+                            + " empty it or choose another with --data");
+                }
+            }
+        }
+        try {
+            if (Files.isDirectory(folder)) {
+                deleteContent(folder);
+            }
+            Files.createDirectories(folder);
+            Files.writeString(mark, "made by ./murmur; may be deleted\n");
+        } catch (IOException e) {
+            throw new IOException(
+                    "the directory " + folder + " cannot be written: "
+                            + e.getClass().getSimpleName() + " " + e.getMessage() + "; choose another with --data",
+                    e);
+        }
+    }
+
+    private static void deleteContent(Path folder) throws IOException {
+        List<Path> all;
+        try (Stream<Path> tree = Files.walk(folder)) {
+            all = new ArrayList<>(tree.filter(path -> !path.equals(folder)).toList());
+        }
+        all.sort(Comparator.reverseOrder());
+        for (Path path : all) {
+            Files.delete(path);
+        }
+    }
+
+    /** Throws if any of the cluster's ports is in use. */
+    public void checkPorts() throws IOException {
+        if (basePort < 1 || respPort(nodes - 1) > 65535) {
+            throw new IOException(
+                    "--base-port must be from 1 to " + (65535 - RESP_OFFSET - nodes + 1) + ", not " + basePort);
+        }
+        for (int node = 0; node < nodes; node++) {
+            for (int port : new int[] {port(node), httpPort(node), respPort(node)}) {
+                try (ServerSocket probe = new ServerSocket()) {
+                    probe.setReuseAddress(true);
+                    probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+                } catch (IOException e) {
+                    throw new IOException(
+                            "port " + port
+                                    + " is in use; free it or change --base-port (nodes"
+                                    + " use consecutive ports from there, HTTP"
+                                    + " ports are " + HTTP_OFFSET
+                                    + " higher, Redis ports "
+                                    + RESP_OFFSET + " higher)",
+                            e);
+                }
+            }
+        }
+    }
+
+    /** Starts the initial nodes, which discover each other by gossip and form the cluster. */
+    public void startFounders() throws IOException {
+        for (int node = 0; node < founders; node++) {
+            start(node);
+        }
+    }
+
+    /** Starts one node, keeping its existing data. */
+    public void start(int node) throws IOException {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(inheritedJvmFlags());
+        command.add(MappedFileReleaser.JVM_OPTION);
+        command.addAll(
+                jvmFlags.stream().map(flag -> flag.replace("%n", name(node))).toList());
+        command.add("-cp");
+        command.add(System.getProperty("java.class.path"));
+        command.add("io.murmur.cli.Main");
+        command.addAll(List.of("node", "--stop-with-parent", "--name", name(node)));
+        command.addAll(List.of("--host", hosts.address(node), "--set", "http.host=" + hosts.address(node)));
+        command.addAll(List.of("--set", "advertised-host=" + hosts.name(node)));
+        command.addAll(List.of("--port", String.valueOf(port(node)), "--http-port", String.valueOf(httpPort(node))));
+        command.addAll(List.of("--resp-port", String.valueOf(respPort(node))));
+        command.addAll(List.of("--data", folder.resolve(name(node)).toString()));
+        command.addAll(List.of("--zone", "zone-" + name(node % founders)));
+        for (int seed = 0; seed < Math.min(founders, MAX_SEEDS); seed++) {
+            command.addAll(List.of("--seed", hosts.name(seed) + ":" + port(seed)));
+        }
+        command.addAll(List.of("--set", "initial-nodes=" + founders));
+        command.addAll(extraFlags);
+        File log = folder.resolve(name(node) + ".log").toFile();
+        // The node's standard input is a pipe that closes when this process exits.
+        processes[node] = new ProcessBuilder(hosts.run(node, command))
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log))
+                .start();
+    }
+
+    /**
+     * Returns the JVM options for a node process: those of this JVM, plus the node-only options that the launcher
+     * passes in system properties, such as the ahead-of-time archive.
+     */
+    private static List<String> inheritedJvmFlags() {
+        return Streams.concat(
+                        Stream.ofNullable(System.getProperty("murmur.node-options"))
+                                .flatMap(options -> Stream.of(options.split(" "))),
+                        currentJvmFlags(),
+                        Stream.ofNullable(System.getProperty("murmur.node-archive")))
+                .toList();
+    }
+
+    /** Returns the options of this JVM that child JVMs should inherit. */
+    public static Stream<String> currentJvmFlags() {
+        return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(flag -> flag.startsWith("-X") || flag.startsWith("--"));
+    }
+
+    /** Returns a node's name: {@code a} for index 0, {@code b} for 1, and so on. */
+    public static String name(int node) {
+        return String.valueOf((char) ('a' + node));
+    }
+
+    public int port(int node) {
+        return basePort + node;
+    }
+
+    public int httpPort(int node) {
+        return port(node) + HTTP_OFFSET;
+    }
+
+    /** Returns the node's port for Redis clients. */
+    public int respPort(int node) {
+        return port(node) + RESP_OFFSET;
+    }
+
+    /** Returns the address of the node's host. */
+    public String host(int node) {
+        return hosts.address(node);
+    }
+
+    /** Returns the host name or address that the node advertises. */
+    public String hostName(int node) {
+        return hosts.name(node);
+    }
+
+    public String address(int node) {
+        return hosts.address(node) + ":" + port(node);
+    }
+
+    public int size() {
+        return nodes;
+    }
+
+    /** Returns the node's current or most recent process. */
+    public Process process(int node) {
+        return processes[node];
+    }
+
+    /** Kills the node with SIGKILL and waits for it to exit. */
+    public void kill(int node) {
+        processes[node].destroyForcibly().onExit().join();
+    }
+
+    /** Deletes the data of a stopped node. */
+    public void emptyFolder(int node) throws IOException {
+        deleteContent(folder.resolve(name(node)));
+    }
+
+    /** Returns whether the node is ready and reaches enough replicas to serve every key. */
+    public boolean isReady(int node) throws IOException, InterruptedException {
+        HttpResponse<String> response = httpGet(node, "/health/cluster", HEALTH_TIMEOUT);
+        if (response != null && response.statusCode() == 404) {
+            // In 0.1.0-rc.1, the readiness check includes the cluster.
+            response = httpGet(node, "/health/ready", HEALTH_TIMEOUT);
+        }
+        return response != null && response.statusCode() == 200;
+    }
+
+    /** Fetches an endpoint as JSON. Returns null if the node does not respond with status 200. */
+    public @Nullable JsonNode getJson(int node, String path) throws IOException, InterruptedException {
+        HttpResponse<String> response = httpGet(node, path, QUERY_TIMEOUT);
+        return response == null || response.statusCode() != 200 ? null : JSON.readTree(response.body());
+    }
+
+    /** Fetches an endpoint as text. Returns null if the node does not respond. */
+    public @Nullable String getText(int node, String path) throws IOException, InterruptedException {
+        HttpResponse<String> response = httpGet(node, path, QUERY_TIMEOUT);
+        return response == null ? null : response.body();
+    }
+
+    /** Returns the token that authorizes HTTP changes on a started node. */
+    public String httpToken(int node) throws IOException {
+        return Files.readString(folder.resolve(name(node)).resolve("http-token"))
+                .strip();
+    }
+
+    /** Returns whether the node's process is alive. */
+    public boolean isRunning(int node) {
+        Process process = processes[node];
+        return process != null && process.isAlive();
+    }
+
+    private @Nullable HttpResponse<String> httpGet(int node, String path, Duration timeout)
+            throws IOException, InterruptedException {
+        if (!processes[node].isAlive()) {
+            throw new IOException("node " + name(node) + " has stopped: " + lastLogLine(node));
+        }
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create("http://" + hosts.address(node) + ":" + httpPort(node) + path))
+                .timeout(timeout)
+                .build();
+        try {
+            return http.send(request, HttpResponse.BodyHandlers.ofString());
+        } catch (IOException e) {
+            return null;
+        }
+    }
+
+    /** Waits until the node is ready. Throws if it exits or takes longer than two minutes. */
+    public void awaitReady(int node) throws IOException, InterruptedException {
+        await("node " + name(node) + " is not ready", () -> isReady(node));
+    }
+
+    /** A condition on the cluster to poll for. */
+    interface Condition {
+        boolean holds() throws IOException, InterruptedException;
+    }
+
+    /** Polls until the condition holds. Throws after two minutes. */
+    void await(String timeoutMessage, Condition condition) throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        while (!condition.holds()) {
+            if (System.nanoTime() - start > TimeUnit.SECONDS.toNanos(READY_SECONDS)) {
+                throw new IOException(timeoutMessage + " after " + READY_SECONDS + " s; see the logs in " + folder);
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
+    }
+
+    private String lastLogLine(int node) throws IOException {
+        List<String> lines = Files.readAllLines(folder.resolve(name(node) + ".log"));
+        return lines.isEmpty() ? "it wrote no log" : lines.get(lines.size() - 1);
+    }
+
+    /** Stops all nodes gracefully, and kills any that take too long. Idempotent. */
+    @Override
+    public void close() {
+        for (Process process : processes) {
+            if (process != null) {
+                process.destroy();
+            }
+        }
+        for (Process process : processes) {
+            if (process != null) {
+                process.onExit()
+                        .completeOnTimeout(process, STOP_SECONDS, TimeUnit.SECONDS)
+                        .join();
+                process.destroyForcibly().onExit().join();
+            }
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package io.murmur.cli.demo;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.util.Locale;
+
+/** Demo step that starts a fourth node after 20% of the requests and tracks its join. */
+final class NodeJoinStep {
+
+    private final LocalCluster cluster;
+    private final int newNode;
+    private final DemoOutput report;
+    private final int startAt;
+    private long startedNanos;
+    private long joinedAfterMillis;
+    private String ownership = "";
+    private Stage stage = Stage.BEFORE;
+
+    private enum Stage {
+        BEFORE,
+        JOINING,
+        JOINED
+    }
+
+    NodeJoinStep(LocalCluster cluster, int newNode, int requests, DemoOutput report) {
+        this.cluster = cluster;
+        this.newNode = newNode;
+        this.report = report;
+        this.startAt = requests / 5;
+    }
+
+    boolean hasJoined() {
+        return stage == Stage.JOINED;
+    }
+
+    String summary() {
+        return String.format(
+                Locale.ROOT,
+                "node %s joined in %,d ms and owns %s",
+                LocalCluster.name(newNode),
+                joinedAfterMillis,
+                ownership);
+    }
+
+    /** Starts the new node once enough requests have completed. Later calls check whether it has joined. */
+    void advance(int done) throws IOException, InterruptedException {
+        switch (stage) {
+            case BEFORE -> {
+                if (done >= startAt) {
+                    start();
+                    report.line("  %,10d requests: starting new node %s", done, LocalCluster.name(newNode));
+                }
+            }
+            case JOINING -> {
+                if (isMember()) {
+                    report.line("  %,10d requests: %s", done, summary());
+                }
+            }
+            case JOINED -> {}
+        }
+    }
+
+    /** Waits for a join that is still in progress when the replay ends. */
+    void awaitEnd() throws IOException, InterruptedException {
+        if (stage == Stage.JOINING) {
+            cluster.await("node " + LocalCluster.name(newNode) + " has not joined", this::isMember);
+        }
+    }
+
+    private void start() throws IOException {
+        startedNanos = System.nanoTime();
+        cluster.start(newNode);
+        stage = Stage.JOINING;
+    }
+
+    private boolean isMember() throws IOException, InterruptedException {
+        JsonNode page = cluster.getJson(newNode, "/cluster");
+        if (page != null && page.path("change").isNull()) {
+            for (JsonNode node : page.path("nodes")) {
+                if (node.path("name").asText().equals(LocalCluster.name(newNode))
+                        && node.path("role").asText().equals("member")) {
+                    joinedAfterMillis = (System.nanoTime() - startedNanos) / 1_000_000;
+                    ownership = String.format(
+                            Locale.ROOT,
+                            "%d partitions (%.0f %% of all replicas)",
+                            node.path("partitions").asInt(),
+                            node.path("share").asDouble() * 100);
+                    stage = Stage.JOINED;
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+}

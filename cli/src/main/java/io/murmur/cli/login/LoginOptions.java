@@ -1,0 +1,110 @@
+package io.murmur.cli.login;
+
+import io.murmur.protocol.WireCredentials;
+import io.murmur.security.PrivateKeys;
+import io.murmur.transport.Pem;
+import io.murmur.transport.Tls;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/**
+ * Command-line options for connecting to a node that has security enabled. The password comes from a file or the
+ * environment, never from an argument, because other users of the machine can see arguments.
+ */
+public final class LoginOptions {
+
+    @Option(
+            names = "--tls-trust",
+            paramLabel = "FILE",
+            defaultValue = "${env:MURMUR_TLS_TRUST}",
+            description = "connect with TLS, trusting the CA certificates in this PEM file (or: MURMUR_TLS_TRUST)")
+    private @Nullable Path trust;
+
+    @Option(names = "--tls-cert", paramLabel = "FILE", description = "PEM file with a client certificate")
+    private @Nullable Path certificate;
+
+    @Option(names = "--tls-key", paramLabel = "FILE", description = "PEM file with the client certificate's PKCS#8 key")
+    private @Nullable Path key;
+
+    @Option(
+            names = "--user",
+            paramLabel = "NAME",
+            defaultValue = "${env:MURMUR_USER}",
+            description = "user name (or: MURMUR_USER); the password is read from --password-file or MURMUR_PASSWORD")
+    private @Nullable String user;
+
+    @Option(names = "--password-file", paramLabel = "FILE", description = "a file whose first line is the password")
+    private @Nullable Path passwordFile;
+
+    /** Returns the PEM file of trusted CA certificates, or null to connect without TLS. */
+    public @Nullable Path trust() {
+        // Treat an empty environment variable as unset.
+        return trust == null || trust.toString().isEmpty() ? null : trust;
+    }
+
+    /**
+     * Returns the TLS context, or null to connect without TLS.
+     *
+     * @throws IOException if a file is unusable or the options are incomplete
+     */
+    public @Nullable SSLContext tls() throws IOException {
+        Path authorities = trust();
+        if (certificate == null && key == null) {
+            return authorities == null ? null : Tls.context(Pem.certificates(authorities));
+        }
+        if (certificate == null || key == null || authorities == null) {
+            throw new IOException("a client certificate needs all of --tls-cert, --tls-key and --tls-trust");
+        }
+        return Tls.context(
+                Pem.certificates(authorities), new Tls.Identity(PrivateKeys.read(key), Pem.certificates(certificate)));
+    }
+
+    /**
+     * Returns the credentials, or null if no user was given.
+     *
+     * @throws IOException if the password is missing or its file is unreadable
+     */
+    public WireCredentials.@Nullable Password login() throws IOException {
+        return login(ignored -> null);
+    }
+
+    /** Prompts for a user's password. Returns null if no password can be obtained. */
+    @FunctionalInterface
+    public interface PasswordPrompt {
+        @Nullable
+        String password(String user) throws IOException;
+    }
+
+    /**
+     * Returns the credentials, or null if no user was given. Prompts for the password if it is neither in a file nor in
+     * the environment.
+     *
+     * @throws IOException if the password is missing or its file is unreadable
+     */
+    public WireCredentials.@Nullable Password login(PasswordPrompt prompt) throws IOException {
+        if (user == null || user.isEmpty()) {
+            return null;
+        }
+        String password = passwordFile == null ? System.getenv("MURMUR_PASSWORD") : firstLine(passwordFile);
+        if (password == null) {
+            password = prompt.password(user);
+        }
+        if (password == null) {
+            throw new IOException("user '" + user + "' needs a password, in --password-file or in MURMUR_PASSWORD");
+        }
+        return new WireCredentials.Password(user, password);
+    }
+
+    /** Reads the first line of a password or token file. */
+    public static String firstLine(Path file) throws IOException {
+        try {
+            return Files.readString(file).lines().findFirst().orElse("");
+        } catch (IOException e) {
+            throw new IOException(file + " cannot be read: " + e, e);
+        }
+    }
+}

@@ -1,0 +1,144 @@
+package io.murmur.cli.shell;
+
+import io.murmur.cli.login.LoginOptions;
+import io.murmur.protocol.WireCredentials;
+import java.io.BufferedReader;
+import java.io.Console;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jline.terminal.Terminal;
+import org.jline.terminal.TerminalBuilder;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Implements {@code murmur shell}: runs Redis commands interactively or from a script. */
+@Command(
+        name = "shell",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Run Redis commands at a prompt with completion, syntax hints and history.",
+            "Commands from -c or from redirected standard input run in order. The first failure exits" + " with code 1."
+        },
+        footer = {
+            "",
+            "Type \\help at the prompt for shell commands. Redirected output uses raw format.",
+            "",
+            "Examples:",
+            "  ./murmur shell",
+            "  ./murmur shell --port 6380 --level quorum -c 'SET greeting hello' -c 'GET greeting'"
+        })
+public final class ShellCommand implements Callable<Integer> {
+
+    @Option(
+            names = "--host",
+            paramLabel = "HOST",
+            defaultValue = "127.0.0.1",
+            description = "the node to connect to first (default: ${DEFAULT-VALUE})")
+    private String host = "127.0.0.1";
+
+    @Option(
+            names = {"-p", "--port"},
+            paramLabel = "PORT",
+            defaultValue = "6379",
+            description = "the node's Redis port (default: ${DEFAULT-VALUE})")
+    private int port;
+
+    @Option(
+            names = {"-c", "--command"},
+            paramLabel = "COMMAND",
+            description = "run this command instead of showing a prompt; repeatable")
+    private List<String> commands = List.of();
+
+    @Option(
+            names = "--level",
+            paramLabel = "LEVEL",
+            description = "consistency level for reads and writes, as for \\level (default: the cache's)")
+    private @Nullable String level;
+
+    @Option(
+            names = "--resp",
+            paramLabel = "VERSION",
+            defaultValue = "3",
+            description = "RESP protocol version, 2 or 3 (default: ${DEFAULT-VALUE})")
+    private int protocol;
+
+    @Option(names = "--password-stdin", description = "read the password from the first line of standard input")
+    private boolean passwordFromInput;
+
+    @Mixin
+    private LoginOptions login = new LoginOptions();
+
+    @Override
+    public Integer call() throws IOException {
+        Console console = console();
+        BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        Path trust = login.trust();
+        WireCredentials.Password user = login.login(name -> password(name, console, in));
+        if (user != null && trust == null) {
+            throw new IOException("a password requires TLS; pass the CA certificates with --tls-trust FILE");
+        }
+        OutputStream out = System.out;
+        OutputStream err = System.err;
+        ReplyFormat format = Boolean.getBoolean("murmur.terminal") ? ReplyFormat.TERMINAL : ReplyFormat.RAW;
+        ShellConnection.Settings settings = new ShellConnection.Settings(login.tls(), user, protocol);
+        try (ShellSession session = new ShellSession(
+                new Address(host, port),
+                address -> ShellConnection.open(address, settings),
+                line -> System.err.println("murmur shell: " + line))) {
+            session.connect();
+            Shell shell = new Shell(session, format, out, err, CommandSyntaxCatalog.builtIn());
+            if (level != null && shell.run("\\level " + level) != Shell.LineResult.DONE) {
+                return 1;
+            }
+            if (!commands.isEmpty()) {
+                return new ShellScript(shell, err).run(commands) ? 0 : 1;
+            }
+            if (console == null) {
+                return new ShellScript(shell, err).run(in) ? 0 : 1;
+            }
+            try (Terminal terminal =
+                    TerminalBuilder.builder().name("murmur").provider("exec").build()) {
+                new Prompt(
+                                terminal,
+                                session,
+                                history(),
+                                screen -> new Shell(session, format, screen, screen, CommandSyntaxCatalog.builtIn()))
+                        .run();
+            }
+            return 0;
+        }
+    }
+
+    /**
+     * Returns the console, or null without a terminal. The launcher sets {@code jdk.console} to keep this Java 21
+     * behaviour.
+     */
+    @SuppressWarnings("SystemConsoleNull")
+    private static @Nullable Console console() {
+        return System.console();
+    }
+
+    private @Nullable String password(String user, @Nullable Console console, BufferedReader in) throws IOException {
+        if (passwordFromInput) {
+            return in.readLine();
+        }
+        char[] typed = console == null ? null : console.readPassword("password of %s: ", user);
+        return typed == null ? null : new String(typed);
+    }
+
+    /** Returns the path of the history file in the XDG state directory. */
+    private static Path history() {
+        String state = System.getenv("XDG_STATE_HOME");
+        Path folder = state == null || state.isEmpty()
+                ? Path.of(System.getProperty("user.home"), ".local", "state")
+                : Path.of(state);
+        return folder.resolve("murmur").resolve("shell-history");
+    }
+}

@@ -1,0 +1,199 @@
+package io.murmur.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.murmur.cli.demo.LocalCluster;
+import io.murmur.client.Cache;
+import io.murmur.client.ConsistencyLevel;
+import io.murmur.client.MurmurClient;
+import io.murmur.client.MurmurException;
+import io.murmur.client.RequestOptions;
+import io.murmur.client.StorageFailureException;
+import io.murmur.fixtures.RespClient;
+import io.murmur.node.Await;
+import io.murmur.node.TestCluster;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Fills and frees the small file systems of three node processes. Requires root to mount them. */
+class FullDiskTest {
+
+    private static final int NODES = 3;
+    private static final int KEYS = 60;
+    private static final int MIB = 1 << 20;
+    private static final RequestOptions OPTIONS = RequestOptions.defaults().timeout(Duration.ofSeconds(2));
+    private static final RequestOptions QUORUM = OPTIONS.consistency(ConsistencyLevel.QUORUM);
+    private static final RequestOptions ALL = OPTIONS.consistency(ConsistencyLevel.ALL);
+
+    @TempDir
+    Path folder = Path.of("");
+
+    /** With no free-space reserve, the file system returns ENOSPC in the middle of a write. */
+    @Test
+    @Tag("slow")
+    void fullDiskRejectsOnlyWritesAndRecoversWhenSpaceIsFreed() throws Exception {
+        fillAndEmpty("0");
+    }
+
+    @Test
+    @Tag("soak")
+    void rejectsWritesWhileBelowFreeDiskFloor() throws Exception {
+        fillAndEmpty("0.05");
+    }
+
+    private void fillAndEmpty(String floor) throws Exception {
+        assumeTrue("root".equals(System.getProperty("user.name")), "only root may mount file systems");
+        try (LocalCluster cluster = cluster(floor)) {
+            try (MurmurClient client = NodeProcesses.client(cluster)) {
+                Cache<String, String> cache = TestCluster.strings(client);
+                for (int key = 0; key < KEYS; key++) {
+                    cache.put("key-" + key, "before-" + key, ALL);
+                }
+
+                fill(0);
+                assertWritesRejected(cache, ALL);
+                for (int key = 0; key < KEYS; key++) {
+                    cache.put("key-" + key, "meanwhile-" + key, QUORUM);
+                }
+                readAll(cluster, "meanwhile-");
+
+                fill(1);
+                fill(2);
+                assertWritesRejected(cache, QUORUM);
+                readAll(cluster, "meanwhile-");
+                for (int node = 0; node < NODES; node++) {
+                    try (RespClient redis = new RespClient(cluster.respPort(node))) {
+                        assertThat(redis.run("SET other value")).startsWith("(error) IOERR storage failed: ");
+                        assertThat(redis.run("INCR counter")).startsWith("(error) IOERR storage failed: ");
+                        assertThat(redis.run("GET key-1")).isEqualTo("\"meanwhile-1\"");
+                    }
+                }
+
+                for (int node = 0; node < NODES; node++) {
+                    Files.delete(filler(node));
+                }
+                Await.until("all nodes accept writes again", () -> isWritable(cache));
+                for (int key = 0; key < KEYS; key++) {
+                    cache.put("key-" + key, "after-" + key, ALL);
+                }
+                readAll(cluster, "after-");
+                for (int node = 0; node < NODES; node++) {
+                    assertThat(cluster.isReady(node)).isTrue();
+                }
+            }
+        } finally {
+            for (int node = 0; node < NODES; node++) {
+                new ProcessBuilder("umount", mount(node).toString()).start().waitFor();
+            }
+        }
+    }
+
+    /** Writes enough that every kind of file hits the full disk, and verifies that each write fails with the reason. */
+    private static void assertWritesRejected(Cache<String, String> cache, RequestOptions options) {
+        String value = "x".repeat(50_000);
+        Await.until("writes are rejected", () -> {
+            try {
+                cache.put("filling", value, options);
+                return false;
+            } catch (MurmurException e) {
+                return true;
+            }
+        });
+        for (int i = 0; i < KEYS; i++) {
+            String key = "refused-" + i;
+            assertThatThrownBy(() -> cache.put(key, value, options))
+                    .isInstanceOf(StorageFailureException.class)
+                    .hasMessageMatching("(?s).*(must stay free|No space left).*");
+        }
+    }
+
+    private static boolean isWritable(Cache<String, String> cache) {
+        try {
+            cache.put("taken", "again", ALL);
+            return true;
+        } catch (MurmurException e) {
+            return false;
+        }
+    }
+
+    /** Reads every key through every node and verifies its value. */
+    private static void readAll(LocalCluster cluster, String value) throws IOException {
+        for (int node = 0; node < NODES; node++) {
+            try (RespClient redis = new RespClient(cluster.respPort(node))) {
+                for (int key = 0; key < KEYS; key++) {
+                    assertThat(redis.run("GET key-" + key)).isEqualTo("\"" + value + key + "\"");
+                }
+            }
+        }
+    }
+
+    private Path mount(int node) {
+        return folder.resolve("cluster").resolve(LocalCluster.name(node));
+    }
+
+    private Path filler(int node) {
+        return mount(node).resolve("filler");
+    }
+
+    private void fill(int node) {
+        byte[] block = new byte[4_096];
+        try (OutputStream out = Files.newOutputStream(filler(node))) {
+            while (true) {
+                out.write(block);
+            }
+        } catch (IOException full) {
+            assertThat(full).hasMessageContaining("No space left");
+        }
+    }
+
+    private LocalCluster cluster(String floor) throws Exception {
+        LocalCluster cluster = new LocalCluster(
+                folder.resolve("cluster"),
+                NodeProcesses.basePort(),
+                NODES,
+                NODES,
+                List.of(
+                        "--set",
+                        "storage.free-disk-floor=" + floor,
+                        "--set",
+                        "shards=1",
+                        "--set",
+                        "resp.hold-sockets=false",
+                        "--set",
+                        "storage.memtable-bytes=1MiB",
+                        "--set",
+                        "storage.log-segment-bytes=1MiB"),
+                List.of("-Xmx96m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+        cluster.prepareFolder();
+        for (int node = 0; node < NODES; node++) {
+            Path image = folder.resolve(LocalCluster.name(node) + ".image");
+            try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
+                file.setLength(64L * MIB);
+            }
+            Files.createDirectories(mount(node));
+            run("mkfs.ext4", "-q", "-m", "0", image.toString());
+            run("mount", "-o", "loop", image.toString(), mount(node).toString());
+        }
+        NodeProcesses.startAll(cluster);
+        return cluster;
+    }
+
+    private static void run(String... command) throws IOException, InterruptedException {
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor())
+                .as("%s: %s", String.join(" ", command), output)
+                .isZero();
+    }
+}

@@ -1,0 +1,98 @@
+package io.murmur.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.cli.demo.LocalCluster;
+import io.murmur.client.Cache;
+import io.murmur.client.MurmurClient;
+import io.murmur.node.Await;
+import io.murmur.node.IdentityTest;
+import io.murmur.node.TestCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests identity checks with real processes: a node on a copied data directory, and a node of another cluster at a dead
+ * member's address.
+ */
+@Tag("soak")
+@Timeout(180)
+class IdentityProcessesTest {
+
+    private static final Pattern REJECTION_METRIC = Pattern.compile("(?m)^murmur_strangers_refused_total [1-9]");
+
+    @TempDir
+    Path folder = Path.of("");
+
+    @Test
+    void copiedNodeExitsAndForeignNodeIsRejected() throws Exception {
+        try (LocalCluster cluster = AllKilledTest.cluster(folder);
+                MurmurClient client = NodeProcesses.client(cluster)) {
+            Cache<String, String> cache = TestCluster.strings(client);
+            cache.put("key", "value");
+
+            Path copies = folder.resolve("copies");
+            try (LocalCluster copy = singleNode(copies, cluster.port(5))) {
+                cluster.kill(0);
+                IdentityTest.copy(folder.resolve("cluster/a"), copies.resolve("a"));
+                cluster.start(0);
+                cluster.awaitReady(0);
+                copy.start(0);
+
+                assertThat(copy.process(0).waitFor()).isEqualTo(3);
+                assertThat(Files.readString(copies.resolve("a.log"))).contains("copied from", "--replace");
+
+                // The copy must not replace the original while the original restarts.
+                cluster.kill(0);
+                copy.start(0);
+                assertThat(copy.process(0).waitFor()).isEqualTo(3);
+                cluster.start(0);
+                cluster.awaitReady(0);
+            }
+
+            cluster.kill(2);
+            try (LocalCluster foreignNode = singleNode(folder.resolve("stranger"), cluster.port(2))) {
+                foreignNode.start(0);
+                foreignNode.awaitReady(0);
+                Await.until(
+                        "a member rejects the foreign node",
+                        () -> REJECTION_METRIC
+                                .matcher(httpGet(cluster, "/metrics"))
+                                .find());
+
+                for (int call = 0; call < 20; call++) {
+                    assertThat(cache.get("key")).contains("value");
+                }
+                assertThat(cluster.isReady(0)).isTrue();
+
+                cluster.kill(1);
+                Await.until(
+                        "the last member is not ready",
+                        () -> httpGet(cluster, "/health/cluster").contains("of the 3 owners"));
+            }
+        }
+    }
+
+    private static LocalCluster singleNode(Path folder, int port) throws IOException {
+        LocalCluster cluster = new LocalCluster(
+                folder, port, 1, 1, NodeProcesses.flags("resp.hold-sockets=false"), NodeProcesses.JVM_FLAGS);
+        cluster.prepareFolder();
+        return cluster;
+    }
+
+    /** Returns the body of a GET request to the first node, or an empty string if the node does not respond. */
+    private static String httpGet(LocalCluster cluster, String path) {
+        try {
+            return Objects.requireNonNullElse(cluster.getText(0, path), "");
+        } catch (IOException | InterruptedException e) {
+            throw new AssertionError(e);
+        }
+    }
+}

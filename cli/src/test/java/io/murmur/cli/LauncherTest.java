@@ -1,0 +1,212 @@
+package io.murmur.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.jar.Attributes;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Verifies that {@code ./murmur} always runs the current build, never stale classes from a JVM training archive. Uses a
+ * fake source tree with two small JARs that print their build name.
+ */
+@Tag("slow")
+final class LauncherTest {
+
+    private static final String JAR = "murmur-cli.jar";
+    private static final String LIBRARY = "lib/library-1.jar";
+    private static final FileTime BUILT = FileTime.from(Instant.parse("2026-01-01T00:00:00Z"));
+
+    private static final String TRAINING_RUN = """
+            package io.murmur.cli;
+            public final class TrainingRun {
+                public static void main(String[] arguments) {
+                    Main.main(arguments);
+                }
+            }
+            """;
+
+    @TempDir
+    private Path home;
+
+    private Path target;
+
+    @BeforeEach
+    void buildAndTrain() throws IOException, InterruptedException {
+        target = home.resolve("cli/target");
+        Files.createDirectories(target.resolve("lib"));
+        Files.copy(Path.of("..", "murmur"), home.resolve("murmur"));
+        buildLibrary(LIBRARY, "one");
+        buildMain("one");
+        assertEquals("main one, library one", murmur(""));
+        assertEquals(1, archives().size(), "the training run created no archive");
+    }
+
+    @Test
+    void runsNewBuildWithUnchangedTimestamp() throws IOException, InterruptedException {
+        List<Path> previous = archives();
+
+        buildMain("two");
+        assertEquals("main two, library one", murmur(""));
+        buildLibrary(LIBRARY, "two");
+        assertEquals("main two, library two", murmur(""));
+
+        assertEquals(1, archives().size(), "old archives were not deleted");
+        assertEquals(List.of(), archives().stream().filter(previous::contains).toList());
+    }
+
+    @Test
+    void userBootClassPathTakesPrecedence() throws IOException, InterruptedException {
+        buildLibrary("patch.jar", "of the user");
+
+        assertEquals("main one, library of the user", murmur("-Xbootclasspath/a:" + target.resolve("patch.jar")));
+    }
+
+    @Test
+    void ignoresLibraryLeftByEarlierBuild() throws IOException, InterruptedException {
+        buildLibrary("lib/library-0.jar", "nil");
+
+        assertEquals("main one, library one", murmur(""));
+    }
+
+    @Test
+    void skipsTrainingWhenArchivesAreTurnedOff() throws IOException, InterruptedException {
+        assertEquals("main one, library one", murmur("-Xshare:off"));
+        buildMain("two");
+
+        assertEquals("main two, library one", murmur("-Xshare:off"));
+        assertEquals(1, trainingRuns());
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void concurrentlyStartedNodesCreateAotArchiveOnce() throws IOException, InterruptedException {
+        buildMain("two");
+
+        for (Process node : List.of(start(""), start(""), start(""))) {
+            assertEquals("main two, library one", output(node));
+        }
+        assertEquals(2, trainingRuns(), "one training run for each of the two builds");
+    }
+
+    @Test
+    void userHeapOptionsTakePrecedence() throws IOException, InterruptedException {
+        String print = "-XX:+PrintCommandLineFlags ";
+        String sizedByNode = "-XX:G1ExpandByPercentOfAvailable=0";
+
+        assertEquals(
+                Runtime.version().feature() <= 25, murmur(print + "-Xmx64m").contains(sizedByNode));
+        for (String option : List.of("-Xms64m", "-XX:MaxHeapFreeRatio=70", "-XX:+UseSerialGC")) {
+            assertThat(murmur(print + option)).doesNotContain(sizedByNode);
+        }
+    }
+
+    // ---- Fake build
+
+    private void buildMain(String build) throws IOException {
+        String source = """
+                package io.murmur.cli;
+                public final class Main {
+                    public static void main(String[] arguments) {
+                        System.out.println("main %s, library " + library.Library.build());
+                    }
+                }
+                """.formatted(build);
+        jar(JAR, List.of("io/murmur/cli/Main", "io/murmur/cli/TrainingRun"), List.of(source, TRAINING_RUN));
+    }
+
+    private void buildLibrary(String name, String build) throws IOException {
+        String source = """
+                package library;
+                public final class Library {
+                    public static String build() {
+                        return "%s";
+                    }
+                }
+                """.formatted(build);
+        jar(name, List.of("library/Library"), List.of(source));
+    }
+
+    /** Writes an uncompressed JAR, so that builds whose names have equal length also have equal size. */
+    private void jar(String name, List<String> classes, List<String> sources) throws IOException {
+        Path compiled = Files.createDirectories(home.resolve("classes"));
+        List<String> arguments = new ArrayList<>(List.of(
+                "-d", compiled.toString(), "-cp", target.resolve(LIBRARY).toString()));
+        for (int i = 0; i < classes.size(); i++) {
+            Path source = home.resolve("sources").resolve(classes.get(i) + ".java");
+            Files.createDirectories(source.getParent());
+            Files.writeString(source, sources.get(i));
+            arguments.add(source.toString());
+        }
+        assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(new String[0])));
+        Manifest manifest = new Manifest();
+        manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
+        manifest.getMainAttributes().put(Attributes.Name.CLASS_PATH, LIBRARY);
+        Path jar = target.resolve(name);
+        try (OutputStream file = Files.newOutputStream(jar);
+                JarOutputStream entries = new JarOutputStream(file, manifest)) {
+            entries.setLevel(0);
+            for (String each : classes) {
+                entries.putNextEntry(new JarEntry(each + ".class"));
+                entries.write(Files.readAllBytes(compiled.resolve(each + ".class")));
+            }
+        }
+        Files.setLastModifiedTime(jar, BUILT);
+    }
+
+    private List<Path> archives() throws IOException {
+        try (Stream<Path> files = Files.list(target)) {
+            return files.filter(file ->
+                            file.toString().endsWith(".aot") || file.toString().endsWith(".jsa"))
+                    .toList();
+        }
+    }
+
+    // ---- Launcher
+
+    /** Runs the launcher with the current JDK and the given JVM options, and returns its output. */
+    private String murmur(String javaOptions) throws IOException, InterruptedException {
+        return output(start(javaOptions));
+    }
+
+    private long trainingRuns() throws IOException {
+        return Files.readAllLines(home.resolve("errors")).stream()
+                .filter(line -> line.contains("training the JVM"))
+                .count();
+    }
+
+    private Process start(String javaOptions) throws IOException {
+        ProcessBuilder launcher = new ProcessBuilder(
+                        "bash", home.resolve("murmur").toString(), "node")
+                .redirectError(
+                        ProcessBuilder.Redirect.appendTo(home.resolve("errors").toFile()));
+        launcher.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        launcher.environment().put("MURMUR_JAVA_OPTIONS", javaOptions);
+        return launcher.start();
+    }
+
+    private static String output(Process process) throws IOException, InterruptedException {
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        assertEquals(0, process.waitFor(), () -> "the launcher failed with output: " + output);
+        return output;
+    }
+}

@@ -1,0 +1,82 @@
+package io.murmur.cli.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+class TokenOptionsTest {
+
+    @TempDir
+    private Path folder = Path.of(".");
+
+    @Command
+    private static final class Typed {
+        @Mixin
+        private TokenOptions token = new TokenOptions();
+    }
+
+    private static TokenOptions typed(String... words) {
+        Typed typed = new Typed();
+        new CommandLine(typed).parseArgs(words);
+        return typed.token;
+    }
+
+    private ObjectNode config(String token) {
+        ObjectNode page =
+                AdminHttpClient.JSON.createObjectNode().put("node", "a").put("data", folder.toString());
+        page.putObject("settings").putObject("http.token").put("value", token).put("from", "MURMUR_HTTP_TOKEN");
+        return page;
+    }
+
+    @Test
+    void usesTokenFromOptionOrFile() throws IOException {
+        Path file = Files.writeString(folder.resolve("mine"), "of-the-file\n");
+
+        assertThat(typed("--token", "of-the-flag").configured()).isEqualTo("of-the-flag");
+        assertThat(typed("--token-file", file.toString()).configured()).isEqualTo("of-the-file");
+        assertThat(typed().configured()).isNull();
+        assertThatThrownBy(() -> typed("--token-file", folder + "/missing").configured())
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("the token file " + folder + "/missing");
+    }
+
+    @Test
+    void readsTokenFromLocalDataDirectory() throws IOException {
+        Files.writeString(folder.resolve("http-token"), "of-the-node\n");
+
+        assertThat(TokenOptions.readLocalToken("127.0.0.1", config(""))).isEqualTo("of-the-node");
+        assertThat(TokenOptions.readLocalToken("[::1]", config(""))).isEqualTo("of-the-node");
+    }
+
+    /** A remote node could otherwise name a local data directory and receive its token. */
+    @Test
+    void neverSendsLocalTokenToRemoteNode() throws IOException {
+        Files.writeString(folder.resolve("http-token"), "of-the-node\n");
+
+        assertThatThrownBy(() -> TokenOptions.readLocalToken("192.0.2.1", config("")))
+                .isInstanceOf(IOException.class)
+                .hasMessage("the token of node 'a' is in its data directory on"
+                        + " another machine, 192.0.2.1; pass the token with"
+                        + " --token-file FILE, --token TOKEN or MURMUR_HTTP_TOKEN");
+    }
+
+    @Test
+    void explainsHowToSupplyMissingToken() {
+        assertThatThrownBy(() -> TokenOptions.readLocalToken("127.0.0.1", config("********")))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining(
+                        "is configured by the setting http.token (from MURMUR_HTTP_TOKEN); pass the token with");
+        assertThatThrownBy(() -> TokenOptions.readLocalToken("127.0.0.1", config("")))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("the token file " + folder + "/http-token does not exist");
+    }
+}

@@ -1,0 +1,128 @@
+package io.murmur.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.storage.sstable.SavedFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class BackupRepositoryTest {
+
+    @TempDir
+    private Path folder = Path.of(".");
+
+    private BackupStore.PendingFile pendingFile(String name) throws IOException {
+        return new FolderStore(folder).create("tables/" + name, 2);
+    }
+
+    private Path onlyFile() throws IOException {
+        List<String> names = new FolderStore(folder).list("tables");
+        assertThat(names).hasSize(1);
+        return folder.resolve("tables").resolve(names.getFirst());
+    }
+
+    private static Backup backup(int second, String file) {
+        return new Backup(
+                Backup.nameAt(Instant.ofEpochSecond(second)),
+                "murmur",
+                ClusterVersion.V1,
+                List.of(new SavedFile(file, 2, 0)),
+                JsonNodeFactory.instance.arrayNode(),
+                new BackupOwners(List.of()),
+                Duration.ZERO);
+    }
+
+    @Test
+    void concurrentWritersOfSameFileDoNotInterfere() throws IOException {
+        try (BackupStore.PendingFile first = pendingFile("a")) {
+            first.append(new byte[] {1});
+            try (BackupStore.PendingFile second = pendingFile("a")) {
+                first.append(new byte[] {2});
+                second.append(new byte[] {1});
+                first.finish();
+                assertThat(folder.resolve("tables/a")).hasBinaryContent(new byte[] {1, 2});
+                second.append(new byte[] {2});
+                second.finish();
+            }
+        }
+
+        assertThat(onlyFile()).hasBinaryContent(new byte[] {1, 2});
+    }
+
+    @Test
+    void discardsFileCorruptedWhileWriting() throws IOException {
+        try (BackupStore.PendingFile pendingFile = pendingFile("a")) {
+            pendingFile.append(new byte[] {1, 2});
+            Files.write(onlyFile(), new byte[] {1, 3});
+
+            assertThatThrownBy(pendingFile::finish).hasMessageContaining("does not have the bytes that were written");
+        }
+
+        assertThat(folder.resolve("tables")).isEmptyDirectory();
+    }
+
+    @Test
+    void deletesAbandonedPartialFileAndFailsItsWriter() throws IOException {
+        try (BackupStore.PendingFile old = pendingFile("a")) {
+            Files.setLastModifiedTime(onlyFile(), FileTime.from(Instant.now().minus(Duration.ofDays(1))));
+
+            pendingFile("b").close();
+
+            assertThatThrownBy(() -> old.append(new byte[2])).isInstanceOf(NoSuchFileException.class);
+            assertThat(folder.resolve("tables")).isEmptyDirectory();
+        }
+    }
+
+    @Test
+    void doesNotWriteManifestWhenSsTableIsMissing() throws IOException {
+        BackupRepository backups = new BackupRepository(folder);
+        new FolderStore(folder).write("tables/a", new byte[2]);
+        backups.write(backup(1, "a"));
+        assertThat(backups.remove(backup(1, "a").name())).isEqualTo(2);
+
+        assertThatThrownBy(() -> backups.write(backup(2, "a")))
+                .hasMessageContainingAll(
+                        "no backup was made", folder.resolve("tables/a").toString());
+        assertThat(backups.names()).isEmpty();
+    }
+
+    @Test
+    void rejectsManifestWithoutChecksum() throws IOException {
+        Backup backup = backup(1, "a");
+        Path manifest = Files.createDirectories(folder.resolve("backups")).resolve(backup.name() + ".json");
+        Files.writeString(manifest, backup.toJson().toString());
+
+        assertThatThrownBy(() -> new BackupRepository(folder).remove(backup.name()))
+                .hasMessageContaining(manifest + " is damaged");
+    }
+
+    @Test
+    void rejectsPathTraversalInFileName() throws IOException {
+        Path foreign = Files.write(folder.resolve("foreign"), new byte[2]);
+        Backup backup = backup(1, "../../foreign");
+        FolderStore store = new FolderStore(folder.resolve("shop"));
+        store.write("tables/a", new byte[2]);
+        Path manifest = Files.createDirectories(folder.resolve("shop/backups")).resolve(backup.name() + ".json");
+        ObjectNode json = backup.toJson();
+        Files.writeString(
+                manifest, json.put("crc32c", BackupRepository.checksum(json)).toString());
+        BackupRepository backups = new BackupRepository(folder.resolve("shop"));
+
+        assertThatThrownBy(() -> backups.remove(backup.name())).hasMessageContaining(manifest + " is damaged");
+        assertThatThrownBy(() -> backups.fetch(backup.files().getFirst(), offset -> new byte[0]))
+                .hasMessageContaining("is not a valid SSTable file name");
+        assertThat(foreign).exists();
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.murmur.cli.shell;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-package io.murmur.datatypes.tree;
-
-/** An entry of a {@link PagedTree}. The arrays must not be modified. */
-@SuppressWarnings("ArrayRecordComponent")
-public record Entry(byte[] key, byte[] value) {}

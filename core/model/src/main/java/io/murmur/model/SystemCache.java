@@ -1,0 +1,34 @@
+package io.murmur.model;
+
+/**
+ * Names the system cache of a cache: a hidden cache for internal data that must survive a clear or an eviction of its
+ * parent. A system cache has the replicas of its parent, always uses fsync, and has no TTL or size limit. It is cleared
+ * only when its parent is dropped. Clients cannot use its name. System caches exist from cluster version 3.
+ */
+public final class SystemCache {
+
+    private static final char SUFFIX = '+';
+
+    private SystemCache() {}
+
+    /** Returns the name of a cache's system cache. A system cache is its own system cache. */
+    public static String of(String cache) {
+        return is(cache) ? cache : cache + SUFFIX;
+    }
+
+    /** Returns the settings of a cache's system cache. */
+    public static CacheSettings settings(CacheSettings parent) {
+        return new CacheSettings(
+                of(parent.name()), parent.replicas(), Consistency.QUORUM, Consistency.QUORUM, Durability.FSYNC, null);
+    }
+
+    /** Returns whether the name is that of a system cache. */
+    public static boolean is(String cache) {
+        return !cache.isEmpty() && cache.charAt(cache.length() - 1) == SUFFIX;
+    }
+
+    /** Returns the name of a system cache's parent, and any other name unchanged. */
+    public static String parentOf(String cache) {
+        return is(cache) ? cache.substring(0, cache.length() - 1) : cache;
+    }
+}

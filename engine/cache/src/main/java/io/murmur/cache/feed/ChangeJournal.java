@@ -1,0 +1,193 @@
+package io.murmur.cache.feed;
+
+import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.model.Cell;
+import io.murmur.model.Clock;
+import io.murmur.model.Key;
+import io.murmur.model.RangeTombstone;
+import io.murmur.model.Slots;
+import io.murmur.protocol.ChangePosition;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.feed.ConsumerGroupState;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+
+/**
+ * Records the changed keys of one cache for change-feed consumers, in the order in which this node learned of them.
+ * Repeated changes of a key share one entry until it is delivered. If changes may have been missed, the journal
+ * restarts with a new id, and consumers catch up by scanning the cache. Confined to the control thread.
+ */
+final class ChangeJournal implements ChangeTracker.Listener {
+
+    /** Maximum retained entries. A consumer that lags further behind scans the cache instead. */
+    static final int MAX_CHANGES = 1 << 18;
+
+    /** Approximate maximum size of the keys and values in one reply. */
+    private static final int MAX_REPLY_BYTES = 1 << 20;
+
+    /** Maximum memory for retained keys, including per-entry overhead. */
+    private static final long MAX_RETAINED_BYTES = 64 << 20;
+
+    private static final int ENTRY_BYTES = 200;
+
+    private final String cache;
+    private final Clock clock;
+    private final RandomGenerator random;
+
+    /** Entries in sequence order, up to {@link #last}. Discarded entries at the front are removed in batches. */
+    private final List<JournalEntry> entries = new ArrayList<>();
+
+    /** Keys of the entries not yet delivered to any consumer. */
+    private final Set<Key> undelivered = new HashSet<>();
+
+    private long id;
+    private long last;
+    private long lastDiscarded;
+
+    /** Highest sequence number that has been delivered or discarded. */
+    private long lastDelivered;
+
+    private long retainedBytes;
+
+    /** Last time at which all live nodes were reporting. */
+    private long allReportingMillis;
+
+    private boolean isOpen;
+
+    private record JournalEntry(Key key, long atMillis) {}
+
+    ChangeJournal(String cache, Clock clock, RandomGenerator random) {
+        this.cache = cache;
+        this.clock = clock;
+        this.random = random;
+        reset();
+    }
+
+    /** Starts serving consumers. Called once the tracker receives every change. */
+    void open() {
+        isOpen = true;
+        allReportingMillis = clock.wallMillis();
+    }
+
+    /** Records that all live nodes are currently sending change reports. */
+    void markAllReporting() {
+        allReportingMillis = clock.wallMillis();
+    }
+
+    private void reset() {
+        id = random.nextLong() | 1;
+        entries.clear();
+        undelivered.clear();
+        retainedBytes = 0;
+        lastDiscarded = last;
+        lastDelivered = last;
+    }
+
+    @Override
+    public void changed(List<TrackingMessage.Change> changes) {
+        long nowMillis = clock.wallMillis();
+        changes.forEach(change -> add(change.key(), nowMillis));
+    }
+
+    @Override
+    public void expired(List<Key> keys) {
+        long nowMillis = clock.wallMillis();
+        keys.forEach(key -> add(key, nowMillis));
+    }
+
+    @Override
+    public void cleared(String ignored) {
+        add(RangeTombstone.key(cache, 0, Slots.COUNT - 1), clock.wallMillis());
+    }
+
+    @Override
+    public void lost() {
+        reset();
+    }
+
+    private void add(Key key, long nowMillis) {
+        if (!undelivered.add(key)) {
+            return;
+        }
+        last++;
+        entries.add(new JournalEntry(key, nowMillis));
+        retainedBytes += ENTRY_BYTES + key.bytes().length;
+        while (last - lastDiscarded > MAX_CHANGES || retainedBytes > MAX_RETAINED_BYTES) {
+            markDelivered(lastDiscarded + 1);
+            retainedBytes -= ENTRY_BYTES + entry(++lastDiscarded).key().bytes().length;
+        }
+        int retained = (int) (last - lastDiscarded);
+        if (entries.size() - retained > retained / 8) {
+            entries.subList(0, entries.size() - retained).clear();
+        }
+    }
+
+    private JournalEntry entry(long number) {
+        return entries.get(entries.size() - 1 - (int) (last - number));
+    }
+
+    /** Marks entries up to a sequence number as delivered, so that the next change of their keys adds a new entry. */
+    private void markDelivered(long number) {
+        while (lastDelivered < number) {
+            undelivered.remove(entry(++lastDelivered).key());
+        }
+    }
+
+    /**
+     * Estimates how many keys {@link #poll} would return for the request. Returns 0 if they all changed so long ago
+     * that the tracker no longer has their values.
+     */
+    long recentKeysFor(ClientRequest.GetChanges request) {
+        int shares = Integer.bitCount(request.shares() & ((1 << ConsumerGroupState.SHARES) - 1));
+        if (!canResume(request) || request.number() == last || shares == 0) {
+            return 0;
+        }
+        long until = Math.min(
+                last, request.number() + Math.max(1, (long) request.limit() * ConsumerGroupState.SHARES / shares));
+        boolean isRecent = clock.wallMillis() - entry(until).atMillis() < ChangeTracker.REPORT_RETENTION.toMillis();
+        return isRecent ? Math.ceilDiv((until - request.number()) * shares, ConsumerGroupState.SHARES) : 0;
+    }
+
+    private boolean canResume(ClientRequest.GetChanges request) {
+        return request.journal() == id && request.number() >= lastDiscarded && request.number() <= last;
+    }
+
+    /** Returns the keys changed since the requested position, with their values where known. */
+    ClientReply.ChangedKeys poll(ClientRequest.GetChanges request, ReportedReads.Values read) {
+        if (!isOpen) {
+            return new ClientReply.ChangedKeys(0, 0, 0, false, List.of());
+        }
+        if (!canResume(request)) {
+            // A consumer that resumes here must see all later changes, including those of keys already in the journal.
+            markDelivered(last);
+            return new ClientReply.ChangedKeys(id, last, deliveredUntil(clock.wallMillis()), false, List.of());
+        }
+        List<Key> keys = new ArrayList<>();
+        List<Optional<ClientReply.Value>> values = new ArrayList<>();
+        long reached = request.number();
+        int bytes = 0;
+        while (reached < last && keys.size() < request.limit() && bytes <= MAX_REPLY_BYTES) {
+            Key key = entry(++reached).key();
+            if ((request.shares() >>> ConsumerGroupState.shareOf(key) & 1) != 0 || RangeTombstone.isKey(key)) {
+                Optional<ClientReply.Value> value = read.of(key);
+                Cell.Live cell = value.isEmpty() ? null : value.get().cell();
+                keys.add(key);
+                values.add(value);
+                bytes += key.bytes().length + (cell == null ? 0 : cell.value().length);
+            }
+        }
+        markDelivered(reached);
+        long receivedMillis =
+                reached == last ? clock.wallMillis() : entry(reached + 1).atMillis();
+        return new ClientReply.ChangedKeys(id, reached, deliveredUntil(receivedMillis), true, keys, values);
+    }
+
+    private long deliveredUntil(long receivedMillis) {
+        return Math.max(1, Math.min(receivedMillis, allReportingMillis) - ChangePosition.MAX_WRITE_DELAY.toMillis());
+    }
+}

@@ -1,0 +1,302 @@
+package io.murmur.cache.feed;
+
+import io.murmur.cluster.CellObserver;
+import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.cluster.message.TrackingMessage.AsOf;
+import io.murmur.cluster.message.TrackingMessage.Change;
+import io.murmur.cluster.message.TrackingMessage.Purpose;
+import io.murmur.cluster.message.TrackingMessage.SlotRange;
+import io.murmur.cluster.message.TrackingMessage.StoredCell;
+import io.murmur.cluster.wire.PackedChanges;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Cell;
+import io.murmur.model.Digest;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.RangeTombstone;
+import io.murmur.model.ReservedKey;
+import io.murmur.model.Slots;
+import io.murmur.model.TagRecord;
+import io.murmur.model.TypedValue;
+import io.murmur.model.ring.Ring;
+import io.murmur.quorum.QuorumShard;
+import io.murmur.quorum.common.QuorumEnvironment;
+import io.murmur.quorum.common.QuorumSettings;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reports changes in one shard's storage to subscribed nodes. Every stored cell is
+ * reported, whether it came from a write, a hint, a repair or bootstrapping, so a change is noticed even if its
+ * coordinator fails. Reports for change feeds also describe the stored cell, which saves a read
+ * ({@link ReportedReads}). Confined to the shard's thread.
+ */
+public final class ChangeReporter implements CellObserver {
+
+    /** A subscription expires unless it is renewed within this time. */
+    static final Duration LEASE = Duration.ofSeconds(5);
+
+    /**
+     * Batching delay for change feeds. Consumers cache nothing that could go stale, and one message per change would
+     * cost as much as the write.
+     */
+    private static final Duration FEED_BATCH_DELAY = Duration.ofMillis(50);
+
+    /** Approximate maximum size of a report, chosen so that most reports count as small messages. */
+    private static final int MAX_REPORT_BYTES = 56 << 10;
+
+    /** Larger values are omitted from reports, and the consumer reads them separately. */
+    private static final int MAX_VALUE_BYTES = 4 << 10;
+
+    private final QuorumEnvironment environment;
+    private final QuorumSettings settings;
+    private final QuorumShard quorum;
+    private final List<Subscription> subscriptions = new ArrayList<>();
+
+    /**
+     * Identifies one of a node's trackers.
+     *
+     * @param id the subscription id
+     */
+    private record Subscriber(NodeId node, long id) {}
+
+    public ChangeReporter(QuorumEnvironment environment, QuorumSettings settings, QuorumShard quorum) {
+        this.environment = environment;
+        this.settings = settings;
+        this.quorum = quorum;
+    }
+
+    /**
+     * Starts or renews a subscription, and sends a report. Returns whether the subscription is new or had expired.
+     *
+     * @param silences an id for each of the request's silent nodes, which changes when that node sends a message
+     */
+    public boolean receive(NodeId from, TrackingMessage.Track request, List<Long> silences) {
+        Subscriber subscriber = new Subscriber(from, request.id());
+        Subscription subscription = subscriptions.stream()
+                .filter(candidate -> candidate.subscriber.equals(subscriber))
+                .findAny()
+                .orElse(null);
+        boolean isNew = subscription == null || subscription.hasExpired();
+        if (subscription == null) {
+            subscriptions.removeIf(Subscription::hasExpired);
+            subscription = new Subscription(subscriber, request);
+            subscriptions.add(subscription);
+        }
+        subscription.renewedNanos = environment.clock().monotonicNanos();
+        subscription.pollNumber = Math.max(subscription.pollNumber, request.sequence());
+        if (!silences.equals(subscription.silences)) {
+            // A node that does not report may have served reads, so the subscriber must see a gap.
+            subscription.silences = silences;
+            subscription.reports++;
+        }
+        subscription.report();
+        return isNew;
+    }
+
+    /** Returns whether any node subscribes to the expiries of a cache. */
+    public boolean reportsExpiriesOf(String cache) {
+        return subscriptions.stream()
+                .anyMatch(subscription -> subscription.isForChangeFeed
+                        && !subscription.hasExpired()
+                        && subscription.caches.contains(cache));
+    }
+
+    /** Reports that a key's value has expired. */
+    public void expired(Key key) {
+        for (Subscription subscription : subscriptions) {
+            if (subscription.isForChangeFeed && subscription.caches.contains(key.cache())) {
+                subscription.addExpired(key);
+            }
+        }
+    }
+
+    @Override
+    public void changed(Key key, @Nullable Cell previous, Cell now) {
+        if (subscriptions.isEmpty()) {
+            return;
+        }
+        if (previous == null || now.version().isAfter(previous.version())) {
+            report(key, now, true, isPageFlush(previous, now));
+        } else {
+            changed(key.slot(), key.slot());
+        }
+    }
+
+    @Override
+    public void overwritten(Key key, Cell written, boolean isRead) {
+        if (!subscriptions.isEmpty()) {
+            report(key, written, isRead, false);
+        }
+    }
+
+    /** Returns whether a large collection was rewritten with a change that this replica has already reported. */
+    private static boolean isPageFlush(@Nullable Cell previous, Cell now) {
+        return previous instanceof Cell.Live before
+                && now instanceof Cell.Live after
+                && TypedValue.isPaged(before.value())
+                && TypedValue.isPaged(after.value())
+                && before.lastChange().equals(after.lastChange());
+    }
+
+    private void report(Key key, Cell written, boolean isRead, boolean isPageFlush) {
+        boolean isInternal = RangeTombstone.isEviction(key, written.version()) || ReservedKey.isReserved(key);
+        String cache = RangeTombstone.cacheOf(key.cache());
+        for (Subscription subscription : subscriptions) {
+            // Every client-side cache depends on tag records.
+            boolean isVisible = !isInternal
+                    || subscription.isForNearCache
+                    || (!subscription.isForChangeFeed && TagRecord.isKey(key));
+            if (!subscription.caches.contains(cache) || !isVisible) {
+                continue;
+            }
+            if (isPageFlush && !subscription.isForChangeFeed && !subscription.isForNearCache) {
+                continue;
+            }
+            if (Cell.isEvictionTombstone(written) && !subscription.isForNearCache) {
+                subscription.invalidate(key.slot(), key.slot());
+            } else {
+                StoredCell storedCell = subscription.isForChangeFeed && isRead
+                        ? storedCell(key, written, subscription.subscriber.node())
+                        : null;
+                subscription.add(new Change(key, written.version(), storedCell));
+            }
+        }
+    }
+
+    /**
+     * Describes the stored cell for a report. Returns null if it needs a regular read, for example because it is large
+     * or involved in an atomic operation.
+     */
+    private @Nullable StoredCell storedCell(Key key, Cell cell, NodeId subscriber) {
+        if (RangeTombstone.isKey(key)
+                || cell.weightBytes() > MAX_VALUE_BYTES
+                || TypedValue.dependsOnOtherKeys(cell)
+                || quorum.isUnsettled(key, cell)) {
+            return null;
+        }
+        return new StoredCell(Digest.of(cell).checksum(), sendsCell(key, subscriber) ? cell : null);
+    }
+
+    /**
+     * Returns whether this replica sends the full cell. Only one does: the subscriber if it is a replica, otherwise the
+     * first replica.
+     */
+    private boolean sendsCell(Key key, NodeId subscriber) {
+        NodeId self = environment.self();
+        if (subscriber.equals(self)) {
+            return true;
+        }
+        Ring ring = environment.ring().current();
+        int partition = ring.partitionOf(key.slot());
+        if (!ring.owners(partition).get(0).equals(self)) {
+            return false;
+        }
+        CacheSettings cache = settings.caches().get(key.cache());
+        return cache != null && !ring.isOwner(subscriber, partition, ring.replication(cache));
+    }
+
+    /**
+     * Invalidates the reported cells of these slots, but reports no change: lost cells exist on other replicas, purged
+     * cells were already absent, and a clear is reported through its mark.
+     */
+    @Override
+    public void changed(int firstSlot, int lastSlot) {
+        subscriptions.forEach(subscription -> subscription.invalidate(firstSlot, lastSlot));
+    }
+
+    /** Buffers and sends the reports for one subscriber. */
+    private final class Subscription {
+        private final Subscriber subscriber;
+        private final Set<String> caches;
+        private final boolean isForChangeFeed;
+        private final boolean isForNearCache;
+        private final long stream = environment.random().nextLong();
+        private final List<Key> expired = new ArrayList<>();
+        private final List<SlotRange> invalidated = new ArrayList<>();
+        private List<Long> silences = List.of();
+        private long pollNumber;
+        private PackedChanges changes = new PackedChanges();
+        private long expiredBytes;
+        private long reports;
+        private long renewedNanos;
+        private boolean isScheduled;
+
+        Subscription(Subscriber subscriber, TrackingMessage.Track request) {
+            this.subscriber = subscriber;
+            this.caches = Set.copyOf(request.caches());
+            this.isForChangeFeed = request.purpose() == Purpose.CHANGE_FEED;
+            this.isForNearCache = request.purpose() == Purpose.NEAR_CACHE;
+        }
+
+        boolean hasExpired() {
+            return environment.clock().monotonicNanos() - renewedNanos > LEASE.toNanos();
+        }
+
+        /** Queues a change. Changes are batched per event-loop iteration, or for a short delay for change feeds. */
+        void add(Change change) {
+            changes.add(change);
+            reportSoon(changes.size());
+        }
+
+        void addExpired(Key key) {
+            expired.add(key);
+            expiredBytes += key.bytes().length;
+            reportSoon(expired.size());
+        }
+
+        /** Invalidates, with the next report, the cells reported so far for these slots. */
+        void invalidate(int firstSlot, int lastSlot) {
+            if (invalidated.size() == TrackingMessage.MAX_CHANGES) {
+                invalidated.set(0, new SlotRange(0, Slots.COUNT - 1));
+            } else if (isForChangeFeed) {
+                invalidated.add(new SlotRange(firstSlot, lastSlot));
+            }
+        }
+
+        private void reportSoon(int size) {
+            if (size == TrackingMessage.MAX_CHANGES || changes.bytes() + expiredBytes > MAX_REPORT_BYTES) {
+                report();
+            } else if (!isScheduled) {
+                isScheduled = true;
+                environment.timers().after(isForChangeFeed ? FEED_BATCH_DELAY : Duration.ZERO, this::reportDue);
+            }
+        }
+
+        private void reportDue() {
+            isScheduled = false;
+            if (hasExpired()) {
+                subscriptions.remove(this);
+            } else if (!changes.isEmpty() || !expired.isEmpty()) {
+                report();
+            }
+        }
+
+        void report() {
+            environment
+                    .network()
+                    .send(
+                            subscriber.node(),
+                            new TrackingMessage.Changes(
+                                    subscriber.id(),
+                                    stream,
+                                    settings.shard(),
+                                    settings.shards(),
+                                    reports,
+                                    changes,
+                                    List.copyOf(expired),
+                                    new AsOf(
+                                            pollNumber,
+                                            environment.ring().current().epoch(),
+                                            List.copyOf(invalidated))));
+            reports++;
+            changes = new PackedChanges();
+            expired.clear();
+            invalidated.clear();
+            expiredBytes = 0;
+        }
+    }
+}

@@ -1,0 +1,485 @@
+package io.murmur.cache.feed;
+
+import io.murmur.cluster.Network;
+import io.murmur.cluster.Timers;
+import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.cluster.message.TrackingMessage.Change;
+import io.murmur.cluster.message.TrackingMessage.Purpose;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Clock;
+import io.murmur.model.Consistency;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.RangeTombstone;
+import io.murmur.model.Version;
+import io.murmur.model.ring.Caches;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.quorum.plan.QuorumRule;
+import io.murmur.quorum.plan.ReplicaPlan;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks changed keys for this node's client-side caches or change-feed consumers. Notifies its listener as soon as no
+ * read can miss a change, usually once. For change feeds it can also {@link #read} the new values.
+ *
+ * <p>Coordinators cannot send these notifications: one may fail during a write that hints or repair complete later. A
+ * notification must not be early either, or the client would read and cache the stale value again.
+ *
+ * <p>So each replica reports every cell that it stores ({@link ChangeReporter}). The listener is notified when the
+ * replicas that have not reported a change are too few to serve a read at the cache's level. Any read then either
+ * precedes the notification or sees the change. If that takes longer than {@link #REPORT_RETENTION}, for example
+ * because a replica is down, the listener is notified anyway, and again for each replica that reports later.
+ *
+ * <p>Reports are numbered. If one is missing, or a replica is silent for {@link #SILENCE_TIMEOUT} or resumes reporting,
+ * the listener is notified that any key may have changed. This bounds how long a client caches a stale value.
+ *
+ * <p>Confined to the control thread.
+ */
+public final class ChangeTracker {
+
+    /** Maximum time without a report from a replica, which is polled every {@link #POLL_INTERVAL}. */
+    static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(3);
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+    private static final Duration TICK_INTERVAL = Duration.ofMillis(100);
+
+    /** Nodes that do not reply to a new subscription within this time are treated as down. */
+    private static final Duration SUBSCRIBE_TIMEOUT = Duration.ofSeconds(1);
+
+    /** How long the reports of a key are retained. */
+    static final Duration REPORT_RETENTION = Duration.ofSeconds(1);
+
+    /** Maximum total size of the cells retained for {@link #read}. */
+    private static final long MAX_CELL_BYTES = 32 << 20;
+
+    /** Receives change notifications on the control thread. */
+    public interface Listener {
+
+        /** Called when keys were written or deleted. Each change has a version that no read can miss. */
+        void changed(List<Change> changes);
+
+        /** Called when a cache was cleared. */
+        void cleared(String cache);
+
+        /** Called when reports may have been lost, so that any key may have changed. */
+        void lost();
+
+        /** Called when values have expired. Only change-feed trackers call this. */
+        default void expired(List<Key> keys) {}
+    }
+
+    private final NodeId self;
+    private final Clock clock;
+    private final Timers timers;
+    private final Network network;
+    private final RandomGenerator random;
+    private final Supplier<@Nullable Ring> rings;
+    private final Predicate<NodeId> isDown;
+    private final Caches settings;
+    private final boolean isForChangeFeed;
+    private final Set<String> caches = new TreeSet<>();
+    private final ReportStreams streams = new ReportStreams();
+    private final List<Runnable> waiting = new ArrayList<>();
+    private final Map<Key, KeyReports> reports = new LinkedHashMap<>();
+    private final ReportedReads reads;
+    private final Set<String> cleared = new LinkedHashSet<>();
+    private @Nullable SharedPlans plans;
+    private Listener listener = new Listener() {
+        @Override
+        public void changed(List<Change> changes) {}
+
+        @Override
+        public void cleared(String cache) {}
+
+        @Override
+        public void lost() {}
+    };
+
+    private long id;
+    private long polls;
+    private long reportsReceived;
+    private long cellBytes;
+    private long subscribedNanos;
+    private long lastPollNanos;
+    private boolean isOpen;
+    private boolean isResubscribing;
+    private boolean isTicking;
+
+    /**
+     * Creates an idle tracker.
+     *
+     * @param rings supplies this node's newest ring, or null if it has none yet
+     * @param isDown tests whether a node is known to be down, so that its reply is not awaited
+     * @param isForChangeFeed true for change feeds, which read at QUORUM and need expiry notifications; false for
+     *     client-side caches, which read at the cache's level and know each TTL
+     */
+    public ChangeTracker(
+            NodeId self,
+            Clock clock,
+            Timers timers,
+            Network network,
+            RandomGenerator random,
+            Supplier<@Nullable Ring> rings,
+            Predicate<NodeId> isDown,
+            Caches settings,
+            boolean isForChangeFeed) {
+        this.self = self;
+        this.clock = clock;
+        this.timers = timers;
+        this.network = network;
+        this.random = random;
+        this.rings = rings;
+        this.isDown = isDown;
+        this.settings = settings;
+        this.isForChangeFeed = isForChangeFeed;
+        this.reads = new ReportedReads(clock, timers, rings, streams, reports);
+    }
+
+    public void setListener(Listener newListener) {
+        listener = newListener;
+    }
+
+    /**
+     * Tracks a cache until {@link #stop}.
+     *
+     * @param callback runs once all later changes are certain to be reported
+     */
+    public void track(String cache, Runnable callback) {
+        if (isOpen && caches.contains(cache)) {
+            callback.run();
+            return;
+        }
+        waiting.add(callback);
+        if (caches.add(cache)) {
+            subscribe();
+        }
+    }
+
+    /** Stops tracking all caches, and runs any pending callbacks. */
+    public void stop() {
+        caches.clear();
+        streams.clear();
+        clearReports();
+        cleared.clear();
+        isOpen = false;
+        isResubscribing = false;
+        runWaiting();
+    }
+
+    /** Starts a new subscription, because the cache list of an existing one cannot change. */
+    private void subscribe() {
+        isResubscribing |= isOpen;
+        isOpen = false;
+        id = random.nextLong();
+        streams.clear();
+        subscribedNanos = clock.monotonicNanos();
+        poll();
+        if (!isTicking) {
+            isTicking = true;
+            scheduleTick();
+        }
+    }
+
+    private void poll() {
+        lastPollNanos = clock.monotonicNanos();
+        polls++;
+        Ring ring = rings.get();
+        if (ring != null) {
+            Purpose purpose = isForChangeFeed ? Purpose.CHANGE_FEED : Purpose.CLIENT_TRACKING;
+            TrackingMessage.Track request =
+                    new TrackingMessage.Track(id, List.copyOf(caches), purpose, polls, List.of());
+            ring.participants().forEach(member -> network.send(member.id(), request));
+        }
+    }
+
+    /** Returns the number of shards, on all nodes, that reply to a poll. */
+    int reportingShards() {
+        return streams.size();
+    }
+
+    /** Reads all recently changed keys at QUORUM, with a single poll of the replicas. */
+    void read(Consumer<ReportedReads.Values> callback) {
+        reads.await(polls + 1, callback);
+        poll();
+    }
+
+    // ---- reports from replicas
+
+    /** Processes a replica's change report. */
+    public void receive(NodeId from, TrackingMessage.Changes report) {
+        if (report.id() != id || caches.isEmpty()) {
+            return;
+        }
+        ReportStreams.Order order = streams.accept(from, report, clock.monotonicNanos());
+        if (order == ReportStreams.Order.STALE) {
+            return;
+        }
+        if (order == ReportStreams.Order.AFTER_GAP || (order == ReportStreams.Order.FIRST && isOpen)) {
+            invalidateAll();
+        }
+        reportsReceived++;
+        recordChanges(from, report.changes());
+        if (!report.expired().isEmpty()) {
+            listener.expired(report.expired());
+        }
+        if (!isOpen && haveAllReplied()) {
+            onSubscribed();
+        }
+        reads.onReport(report.asOf(), reportsReceived);
+    }
+
+    /** Returns whether every live node is sending change reports to this tracker. */
+    boolean areAllReporting() {
+        return isOpen && haveAllReplied();
+    }
+
+    /**
+     * Returns whether at most half of the nodes are sending change reports, in which case this tracker may miss writes
+     * that the others accept.
+     */
+    boolean isIsolated() {
+        Ring ring = rings.get();
+        return isOpen
+                && ring != null
+                && 2
+                                * ring.participants().stream()
+                                        .filter(member -> streams.areAllShardsReporting(member.id()))
+                                        .count()
+                        <= ring.participants().size();
+    }
+
+    private boolean haveAllReplied() {
+        Ring ring = rings.get();
+        return ring != null
+                && ring.participants().stream()
+                        .map(Member::id)
+                        .allMatch(node -> isDown.test(node) || streams.areAllShardsReporting(node));
+    }
+
+    private void onSubscribed() {
+        isOpen = true;
+        if (isResubscribing) {
+            isResubscribing = false;
+            invalidateAll();
+        }
+        runWaiting();
+    }
+
+    private void runWaiting() {
+        List<Runnable> all = List.copyOf(waiting);
+        waiting.clear();
+        all.forEach(Runnable::run);
+    }
+
+    /** Discards all reports and notifies the listener that changes may have been missed. */
+    private void invalidateAll() {
+        clearReports();
+        listener.lost();
+    }
+
+    private void clearReports() {
+        reports.clear();
+        cellBytes = 0;
+    }
+
+    private void recordChanges(NodeId from, List<Change> changes) {
+        List<Change> notifications = new ArrayList<>();
+        long now = clock.monotonicNanos();
+        for (Change change : changes) {
+            KeyReports keyReports = reportsOf(change.key(), now);
+            if (keyReports == null) {
+                continue;
+            }
+            // Until the subscription is established, a replica's stream may restart unnoticed.
+            boolean retainsCell = isOpen && cellBytes < MAX_CELL_BYTES;
+            cellBytes -= keyReports.cellBytes();
+            keyReports.add(from, change.version(), retainsCell ? change.stored() : null, reportsReceived);
+            cellBytes += keyReports.cellBytes();
+            Version versionToNotify =
+                    keyReports.newestPending() == null ? null : versionToNotify(change.key(), keyReports);
+            if (versionToNotify != null) {
+                keyReports.markNotified(versionToNotify);
+                notifications.add(new Change(change.key(), versionToNotify));
+            }
+        }
+        notifyListener(notifications);
+    }
+
+    /** Returns the reports of a key, creating the entry if needed. May return null while this node has no ring. */
+    private @Nullable KeyReports reportsOf(Key key, long nowNanos) {
+        KeyReports keyReports = reports.get(key);
+        Ring ring = rings.get();
+        if (ring == null || (keyReports != null && keyReports.isPlannedFor(ring))) {
+            return keyReports;
+        }
+        CacheSettings cache = settings.getIncludingClosed(RangeTombstone.cacheOf(key.cache()));
+        ReplicaPlan plan = plan(ring, key, cache == null ? ring.replicas() : cache.replicas());
+        if (keyReports == null) {
+            keyReports = new KeyReports(nowNanos, plan);
+            reports.put(key, keyReports);
+        }
+        keyReports.replan(plan);
+        return keyReports;
+    }
+
+    private void notifyListener(List<Change> all) {
+        List<Change> keyChanges = new ArrayList<>(all.size());
+        for (Change change : all) {
+            if (RangeTombstone.isKey(change.key())) {
+                cleared.add(RangeTombstone.cacheOf(change.key().cache()));
+            } else {
+                keyChanges.add(change);
+            }
+        }
+        if (!keyChanges.isEmpty()) {
+            listener.changed(keyChanges);
+        }
+    }
+
+    /** Returns the newest version that no read can miss, or null if the listener already knows it. */
+    private @Nullable Version versionToNotify(Key key, KeyReports keyReports) {
+        CacheSettings cache = settings.getIncludingClosed(RangeTombstone.cacheOf(key.cache()));
+        if (cache == null) {
+            return null;
+        }
+        ReplicaPlan plan = keyReports.plan();
+        QuorumRule read = plan.rule(isForChangeFeed ? Consistency.QUORUM : cache.readLevel());
+        Version versionToNotify = null;
+        for (int i = 0; i < keyReports.size(); i++) {
+            Version version = keyReports.version(i);
+            if (keyReports.needsNotification(version)
+                    && (versionToNotify == null || version.isAfter(versionToNotify))
+                    && !read.isMetBy(replicasWithout(keyReports, version, plan), plan)) {
+                versionToNotify = version;
+            }
+        }
+        return versionToNotify;
+    }
+
+    /** Returns a bit mask of the reachable replicas that may not store the version yet. */
+    private int replicasWithout(KeyReports keyReports, Version version, ReplicaPlan plan) {
+        int mask = 0;
+        for (int index = 0; index < plan.size(); index++) {
+            NodeId replica = plan.node(index);
+            if (!keyReports.hasReported(replica, version) && (!isOpen || streams.isAnyShardReporting(replica))) {
+                mask |= 1 << index;
+            }
+        }
+        return mask;
+    }
+
+    private ReplicaPlan plan(Ring ring, Key key, int replicas) {
+        if (plans == null || !plans.isFor(ring)) {
+            plans = new SharedPlans(ring, self);
+        }
+        return plans.of(key.slot(), ring.replication(RangeTombstone.cacheOf(key.cache()), replicas));
+    }
+
+    /**
+     * A write that this node has coordinated.
+     *
+     * @param replicas number of replicas known to store it
+     */
+    public record Written(Key key, Version version, int replicas) {}
+
+    /** Records completed writes, so that this node's clients can be notified before the writer gets its reply. */
+    public void written(List<Written> writes) {
+        if (!isOpen) {
+            return;
+        }
+        List<Change> notifications = new ArrayList<>();
+        for (Written write : writes) {
+            if (RangeTombstone.isKey(write.key())) {
+                // Replicas report the per-partition range tombstones later, which causes a second notification.
+                listener.cleared(RangeTombstone.cacheOf(write.key().cache()));
+                continue;
+            }
+            KeyReports keyReports = reportsOf(write.key(), clock.monotonicNanos());
+            if (keyReports != null && keyReports.needsNotification(write.version()) && !mayBeMissed(write)) {
+                keyReports.markNotified(write.version());
+                notifications.add(new Change(write.key(), write.version()));
+            }
+        }
+        notifyListener(notifications);
+    }
+
+    /** Returns whether a read at the cache's level could miss the write. */
+    private boolean mayBeMissed(Written write) {
+        CacheSettings cache = settings.get(write.key().cache());
+        Ring ring = rings.get();
+        if (cache == null || ring == null || !caches.contains(cache.name())) {
+            return true;
+        }
+        ReplicaPlan plan = plan(ring, write.key(), cache.replicas());
+        return plan.isJoint()
+                || plan.size() - write.replicas()
+                        >= plan.rule(cache.readLevel()).requiredInCurrentList();
+    }
+
+    // ---- periodic work
+
+    private void scheduleTick() {
+        timers.after(TICK_INTERVAL, this::tick);
+    }
+
+    private void tick() {
+        if (caches.isEmpty()) {
+            isTicking = false;
+            return;
+        }
+        scheduleTick();
+        long now = clock.monotonicNanos();
+        if (!isOpen && now - subscribedNanos > SUBSCRIBE_TIMEOUT.toNanos()) {
+            onSubscribed();
+        }
+        if (streams.removeSilent(now - SILENCE_TIMEOUT.toNanos()) && isOpen) {
+            invalidateAll();
+        }
+        expireReports(now);
+        List.copyOf(cleared).forEach(cache -> {
+            cleared.remove(cache);
+            listener.cleared(cache);
+        });
+        if (!isOpen || now - lastPollNanos >= POLL_INTERVAL.toNanos()) {
+            poll();
+        }
+    }
+
+    /**
+     * Discards reports older than {@link #REPORT_RETENTION}, and notifies the listener of any changes still pending in
+     * them.
+     */
+    private void expireReports(long now) {
+        List<Change> overdue = new ArrayList<>();
+        Iterator<Map.Entry<Key, KeyReports>> eldest = reports.entrySet().iterator();
+        while (eldest.hasNext()) {
+            Map.Entry<Key, KeyReports> entry = eldest.next();
+            KeyReports keyReports = entry.getValue();
+            if (keyReports.ageNanos(now) < REPORT_RETENTION.toNanos()) {
+                break;
+            }
+            eldest.remove();
+            cellBytes -= keyReports.cellBytes();
+            Version newest = keyReports.newestPending();
+            if (newest != null) {
+                overdue.add(new Change(entry.getKey(), newest));
+            }
+        }
+        notifyListener(overdue);
+    }
+}

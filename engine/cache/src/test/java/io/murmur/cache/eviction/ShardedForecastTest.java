@@ -1,0 +1,73 @@
+package io.murmur.cache.eviction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.cache.CacheBench;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.CacheSizeLimit;
+import io.murmur.model.Consistency;
+import io.murmur.model.Key;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.quorum.Layouts;
+import io.murmur.quorum.ShardTestBench;
+import io.murmur.quorum.common.QuorumSettings;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests the hit forecast of a node with four shards, 800 values and a limit of 1,000 entries. */
+class ShardedForecastTest {
+
+    private static final int SHARDS = 4;
+    private static final int STORED_VALUES = 800;
+    private static final CacheSettings CACHE = CacheSettings.named("cache")
+            .withSizeLimit(new CacheSizeLimit(Long.MAX_VALUE, 1_000, CacheSizeLimit.Eviction.LFU));
+
+    private final Ring ring = Layouts.ring(1);
+    private final SizeLimitShares shares = new SizeLimitShares();
+    private final List<CacheBench> shards = IntStream.range(0, SHARDS)
+            .mapToObj(shard -> new CacheBench(
+                    ring,
+                    settings -> QuorumSettings.of(Map.of("cache", CACHE), shard).withShards(SHARDS),
+                    1,
+                    0,
+                    shares))
+            .toList();
+
+    private CacheBench shardOf(Key key) {
+        return shards.get(ring.partitionOf(key.slot()) % SHARDS);
+    }
+
+    /**
+     * Keys read in a cycle all hit if they fit within the limit, and all miss otherwise. Half the limit is 500 entries.
+     */
+    @ParameterizedTest
+    @CsvSource({"key-, 400, 400", "key-, 600, 0", "{tag}, 490, 490", "{tag}, 510, 0"})
+    void shardsShareOneLimitForAnyKeyDistribution(String prefix, int read, int hitsOfHalf) {
+        List<Key> keys = IntStream.range(0, STORED_VALUES)
+                .mapToObj(number -> Key.of("cache", prefix + number))
+                .toList();
+        keys.forEach(key -> shardOf(key).storage.held.put(key, ShardTestBench.live(1, "value")));
+        shards.forEach(shard -> shard.adopt(ring));
+        // By its second sample, each shard knows the usage of the others.
+        for (int sample = 0; sample < 2; sample++) {
+            shards.forEach(shard -> shard.advance(Duration.ofMillis(1_100)));
+        }
+
+        for (int round = 0; round < 2; round++) {
+            for (Key key : keys.subList(0, read)) {
+                CacheBench shard = shardOf(key);
+                shard.submit(new ClientRequest.Get(1, 1, shard.inFiveSeconds(), key, Consistency.ONE));
+            }
+        }
+
+        CacheUsage total = shards.stream()
+                .flatMap(shard -> shard.cache.usageByCache().values().stream())
+                .reduce(CacheUsage.NONE, CacheUsage::plus);
+        assertThat(total.forecast()).isEqualTo(new CacheUsage.Forecast(2L * read, hitsOfHalf, read));
+    }
+}

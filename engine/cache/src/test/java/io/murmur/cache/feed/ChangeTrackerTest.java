@@ -1,0 +1,257 @@
+package io.murmur.cache.feed;
+
+import static io.murmur.quorum.ShardTestBench.KEY;
+import static io.murmur.quorum.ShardTestBench.SECOND;
+import static io.murmur.quorum.ShardTestBench.SELF;
+import static io.murmur.quorum.ShardTestBench.THIRD;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.cluster.message.TrackingMessage.Change;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.RangeTombstone;
+import io.murmur.model.Version;
+import io.murmur.model.ring.Caches;
+import io.murmur.quorum.Layouts;
+import io.murmur.quorum.ManualShardTime;
+import io.murmur.quorum.ShardTestBench;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests the change notifications of node 1 for keys replicated on nodes 1, 2 and 3, each with one shard. */
+class ChangeTrackerTest {
+
+    private static final Version FIRST = ShardTestBench.version(1, SECOND);
+    private static final Version NEXT = ShardTestBench.version(2, SECOND);
+
+    private final ManualShardTime time = new ManualShardTime();
+    private final List<String> events = new ArrayList<>();
+    private final Map<NodeId, Long> reports = new HashMap<>();
+    private final Set<NodeId> downNodes = new HashSet<>();
+    private final Map<NodeId, TrackingMessage.Track> polls = new HashMap<>();
+    private final ChangeTracker tracker = new ChangeTracker(
+            SELF,
+            time.clock(0),
+            time,
+            (to, message) -> polls.put(to, (TrackingMessage.Track) message),
+            new Random(1),
+            () -> Layouts.ring(3),
+            downNodes::contains,
+            Caches.of(Map.of("cache", ShardTestBench.CACHE)),
+            false);
+
+    @BeforeEach
+    void track() {
+        tracker.setListener(new ChangeTracker.Listener() {
+            @Override
+            public void changed(List<Change> changes) {
+                changes.forEach(
+                        change -> events.add("changed " + change.version().wallMillis()));
+            }
+
+            @Override
+            public void cleared(String cache) {
+                events.add("cleared " + cache);
+            }
+
+            @Override
+            public void lost() {
+                events.add("lost");
+            }
+        });
+        tracker.track("cache", () -> events.add("open"));
+        assertThat(events).isEmpty();
+        List.of(SELF, SECOND, THIRD).forEach(this::reply);
+        assertThat(events).containsExactly("open");
+        events.clear();
+    }
+
+    private void reply(NodeId replica, Change... changes) {
+        long number = reports.merge(replica, 1L, Long::sum) - 1;
+        tracker.receive(
+                replica,
+                new TrackingMessage.Changes(
+                        Objects.requireNonNull(polls.get(replica)).id(),
+                        replica.low(),
+                        0,
+                        1,
+                        number,
+                        List.of(changes),
+                        List.of(),
+                        new TrackingMessage.AsOf(0, 0, List.of())));
+    }
+
+    private void report(NodeId replica, Key key, Version version) {
+        reply(replica, new Change(key, version));
+    }
+
+    /** Advances time while the given replicas reply to polls twice per second. */
+    private void pass(Duration duration, NodeId... replying) {
+        for (long left = duration.toMillis(); left > 0; left -= 500) {
+            time.advance(Duration.ofMillis(500));
+            List.of(replying).forEach(this::reply);
+        }
+    }
+
+    @Test
+    void notifiesWhenEveryQuorumReadSeesChange() {
+        report(SECOND, KEY, FIRST);
+        assertThat(events).isEmpty();
+
+        report(THIRD, KEY, FIRST);
+        assertThat(events).containsExactly("changed 1");
+
+        report(SELF, KEY, FIRST);
+        pass(Duration.ofSeconds(2), SELF, SECOND, THIRD);
+        assertThat(events).hasSize(1);
+    }
+
+    @Test
+    void notifiesNewestVersionReachedByMajority() {
+        report(SECOND, KEY, FIRST);
+        report(THIRD, KEY, NEXT);
+        assertThat(events).containsExactly("changed 1");
+
+        report(SELF, KEY, NEXT);
+        assertThat(events).containsExactly("changed 1", "changed 2");
+    }
+
+    /** This happens when the other replicas receive the write as a hint. */
+    @Test
+    void notifiesMinorityChangeAfterTimeoutAndAgainPerReplica() {
+        report(SECOND, KEY, FIRST);
+        pass(Duration.ofMillis(1500), SELF, SECOND, THIRD);
+        assertThat(events).containsExactly("changed 1");
+
+        report(THIRD, KEY, FIRST);
+        pass(Duration.ofMillis(1500), SELF, SECOND, THIRD);
+        assertThat(events).containsExactly("changed 1", "changed 1");
+    }
+
+    @Test
+    void missingReportInvalidatesAllKeys() {
+        reports.merge(SECOND, 1L, Long::sum);
+        report(SECOND, KEY, FIRST);
+
+        assertThat(events).containsExactly("lost");
+    }
+
+    @Test
+    void isIsolatedWithoutReportsFromMajority() {
+        assertThat(tracker.areAllReporting()).isTrue();
+        pass(Duration.ofSeconds(5), SELF, SECOND);
+        assertThat(tracker.areAllReporting()).isFalse();
+        assertThat(tracker.isIsolated()).isFalse();
+
+        pass(Duration.ofSeconds(5), SELF);
+        assertThat(tracker.isIsolated()).isTrue();
+    }
+
+    @Test
+    void ignoresDuplicateReport() {
+        report(SECOND, KEY, FIRST);
+        reports.merge(SECOND, -1L, Long::sum);
+        report(SECOND, KEY, NEXT);
+
+        pass(Duration.ofMillis(1500), SELF, THIRD);
+        assertThat(events).containsExactly("changed 1");
+    }
+
+    @Test
+    void silentOrReturningReplicaInvalidatesAllKeys() {
+        pass(ChangeTracker.SILENCE_TIMEOUT, SELF, SECOND);
+        assertThat(events).isEmpty();
+        pass(Duration.ofSeconds(1), SELF, SECOND);
+        assertThat(events).containsExactly("lost");
+        pass(Duration.ofSeconds(5), SELF, SECOND);
+        assertThat(events).hasSize(1);
+
+        reply(THIRD);
+        assertThat(events).containsExactly("lost", "lost");
+    }
+
+    /** A quorum read must then include both remaining replicas. */
+    @Test
+    void oneReportSufficesWhenThirdReplicaIsDown() {
+        pass(ChangeTracker.SILENCE_TIMEOUT.plusSeconds(1), SELF, SECOND);
+        events.clear();
+
+        report(SECOND, KEY, FIRST);
+
+        assertThat(events).containsExactly("changed 1");
+    }
+
+    @Test
+    void notifiesLocalQuorumWriteImmediatelyAndOnce() {
+        tracker.written(List.of(new ChangeTracker.Written(KEY, FIRST, 2)));
+        assertThat(events).containsExactly("changed 1");
+
+        report(SECOND, KEY, FIRST);
+        report(THIRD, KEY, FIRST);
+        assertThat(events).hasSize(1);
+    }
+
+    @Test
+    void localWriteToOneReplicaWaitsForReports() {
+        tracker.written(List.of(new ChangeTracker.Written(KEY, FIRST, 1)));
+        assertThat(events).isEmpty();
+
+        report(SECOND, KEY, FIRST);
+        report(THIRD, KEY, FIRST);
+        assertThat(events).containsExactly("changed 1");
+    }
+
+    @Test
+    void notifiesClearOnceForAllPartitions() {
+        for (int slot : new int[] {0, 1}) {
+            report(SECOND, RangeTombstone.key("cache", slot, slot), FIRST);
+            report(THIRD, RangeTombstone.key("cache", slot, slot), FIRST);
+        }
+        pass(Duration.ofMillis(500), SELF, SECOND, THIRD);
+
+        assertThat(events).containsExactly("cleared cache");
+    }
+
+    @Test
+    void notifiesLocalClearImmediately() {
+        tracker.written(List.of(new ChangeTracker.Written(RangeTombstone.key("cache", 0, 1), FIRST, 2)));
+
+        assertThat(events).containsExactly("cleared cache");
+    }
+
+    @Test
+    void subscribingSkipsDownNodesAndCompletesOnStop() {
+        tracker.stop();
+        tracker.track("cache", () -> events.add("open"));
+        tracker.stop();
+        assertThat(events).containsExactly("open");
+
+        downNodes.add(THIRD);
+        reports.clear();
+        tracker.track("cache", () -> events.add("open"));
+        reply(SELF);
+        reply(SECOND);
+        assertThat(events).containsExactly("open", "open");
+    }
+
+    @Test
+    void neitherPollsNorNotifiesAfterStop() {
+        tracker.stop();
+        polls.clear();
+        time.advance(Duration.ofSeconds(10));
+
+        assertThat(events).isEmpty();
+        assertThat(polls).isEmpty();
+        assertThat(time.pendingTimers()).isZero();
+    }
+}

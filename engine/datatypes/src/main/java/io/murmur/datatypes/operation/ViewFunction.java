@@ -1,0 +1,95 @@
+package io.murmur.datatypes.operation;
+
+import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.datatypes.collection.ExpiringValue;
+import io.murmur.datatypes.collection.HashFields;
+import io.murmur.datatypes.collection.MemberSet;
+import io.murmur.datatypes.collection.ScoredMembers;
+import io.murmur.datatypes.collection.StoredCollection;
+import io.murmur.datatypes.collection.WrongTypeException;
+import io.murmur.datatypes.stream.EntryStream;
+import io.murmur.datatypes.tree.PageContext;
+import io.murmur.model.Cell;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientReply.Elements;
+import io.murmur.protocol.ClientReply.Elements.KeyEffect;
+import io.murmur.protocol.ClientReply.Result;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.ViewElement;
+import io.murmur.protocol.ViewOperation;
+import io.murmur.protocol.wire.ViewCodec;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies an operation to the cell of its key. Pure, and may throw {@link io.murmur.datatypes.tree.MissingPages}. A
+ * rejection is a result too, so that all attempts of an operation agree on it.
+ *
+ * @param arrivalMillis the time at which the request arrived
+ * @param initialExpiry maps the current time to the expiry time of a new collection
+ */
+record ViewFunction(Arguments arguments, PageContext pages, long arrivalMillis, LongUnaryOperator initialExpiry)
+        implements UpdateFunction<Result> {
+    @Override
+    public Update<Result> apply(Cell.@Nullable Live current, long nowMillis) {
+        try {
+            return switch (arguments.type().structure()) {
+                case MAP -> run(current, nowMillis, HashFields::of, MapOperations::apply);
+                case SET -> run(current, nowMillis, MemberSet::of, SetOperations::apply);
+                case SORTED_SET -> run(current, nowMillis, ScoredMembers::of, SortedSetOperations::apply);
+                case QUEUE ->
+                    run(
+                            current,
+                            nowMillis,
+                            EntryStream::of,
+                            (stream, given) -> new QueueOperations(stream, given, arrivalMillis, nowMillis).apply());
+            };
+        } catch (WrongTypeException e) {
+            return rejected(
+                    "the key holds another type than this view needs; use the matching view, or delete the key");
+        } catch (InvalidOperationException e) {
+            return rejected(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private <C extends StoredCollection> Update<Result> run(
+            Cell.@Nullable Live current,
+            long nowMillis,
+            StoredCollection.Decoder<C> decoder,
+            BiFunction<C, Arguments, Elements> operation) {
+        C collection = decoder.of(current, nowMillis, pages);
+        Elements result = operation.apply(collection, arguments);
+        if (ViewElement.totalBytes(result.elements()) > ViewOperation.MAX_BYTES) {
+            return rejected("the result exceeds " + ViewOperation.MAX_BYTES + " bytes; request fewer elements");
+        }
+        if (!arguments.type().isWrite() || !collection.isChanged()) {
+            return new Update.Keep<>(result);
+        }
+        if (!collection.exists()) {
+            return new Update.Remove<>(result.withEffect(KeyEffect.DELETED));
+        }
+        ExpiringValue next = ExpiringValue.of(
+                collection.encode(),
+                current == null ? initialExpiry.applyAsLong(nowMillis) : ExpiringValue.keyExpiresAtMillis(current));
+        return new Update.Put<>(
+                next.bytes(),
+                next.expiresAtMillis(),
+                result.withEffect(current == null ? KeyEffect.CREATED : KeyEffect.UPDATED));
+    }
+
+    private static Update<Result> rejected(String detail) {
+        return new Update.Keep<>(new ClientReply.Failed(new Failure.BadRequest(detail)));
+    }
+
+    @Override
+    public byte[] encodeResult(Result result) {
+        return ViewCodec.encodeResult(result);
+    }
+
+    @Override
+    public Result decodeResult(byte @Nullable [] encoded) {
+        return ViewCodec.decodeResult(Objects.requireNonNull(encoded));
+    }
+}

@@ -1,0 +1,55 @@
+package io.murmur.datatypes.page;
+
+import io.murmur.cluster.Loop;
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.model.Consistency;
+import io.murmur.model.Key;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.IdempotencyKey;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The cluster operations that a {@link PageStore} uses. Thread-safe. Times are on the monotonic clock. */
+public interface AtomicBackend {
+    /** Returns the cluster version of the current ring. */
+    int version();
+
+    /** Returns the event loop of a key's shard. */
+    Loop loopOf(Key key);
+
+    /** Returns whether the key's cache rejects growth. */
+    boolean isFull(Key key);
+
+    /** Runs an internal request whose keys are all in the slot of {@code key}. The callback runs on any event loop. */
+    void call(Key key, ClientRequest request, Consumer<ClientReply> callback);
+
+    /** Runs an internal atomic operation. The callback runs on any event loop. */
+    <R> void step(
+            Key key, Consistency level, long deadlineNanos, UpdateFunction<R> step, Consumer<CasOutcome<R>> callback);
+
+    /** Runs a client's atomic operation, at most once per {@code origin} if that is not null. */
+    <R> void update(
+            Key key,
+            Consistency level,
+            long sinceNanos,
+            long deadlineNanos,
+            @Nullable IdempotencyKey origin,
+            UpdateFunction<R> function,
+            Executor callerLoop,
+            Consumer<CasOutcome<R>> callback);
+
+    /** Runs a client's transaction on sorted and distinct keys. */
+    <R> void transact(
+            List<Key> keys,
+            Consistency level,
+            long sinceNanos,
+            long deadlineNanos,
+            TransactionFunction<R> function,
+            Executor callerLoop,
+            Consumer<CasOutcome<R>> callback);
+}

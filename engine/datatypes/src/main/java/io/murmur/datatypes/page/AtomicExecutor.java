@@ -1,0 +1,315 @@
+package io.murmur.datatypes.page;
+
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.datatypes.tree.CollectionId;
+import io.murmur.datatypes.tree.DamagedCollectionException;
+import io.murmur.datatypes.tree.MissingPages;
+import io.murmur.datatypes.tree.Page;
+import io.murmur.datatypes.tree.PageContext;
+import io.murmur.datatypes.tree.PageName;
+import io.murmur.datatypes.tree.TreeShape;
+import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
+import io.murmur.model.Key;
+import io.murmur.model.Limits;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.IdempotencyKey;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives one command access to large collections. Its functions are synchronous, and let {@link MissingPages} propagate.
+ * The operation then changes nothing, fetches the pages and runs the function again.
+ *
+ * <p>Not thread-safe: start one request at a time, on the caller's event loop. Callbacks run there too. Times are on the
+ * monotonic clock. A missing or damaged page is reported as {@link Failure.StorageFailed}.
+ *
+ * <p>The pages in use count against a budget of the node, and {@link Failure.Overloaded} reports that it is exhausted.
+ * {@link #update}, {@link #transact} and {@link #read} release them. A caller that runs a function itself must call
+ * {@link #unpin} afterwards.
+ */
+public final class AtomicExecutor implements PageSource {
+    /** Maximum size of the pages that one command reads, and of those that it adds to a collection. */
+    public static final int MAX_BYTES = 64 << 20;
+
+    private static final long CLIENT_CHECK_NANOS = Duration.ofMillis(100).toNanos();
+
+    private final PageStore store;
+    private final Executor loop;
+    private Caller caller = () -> false;
+    private @Nullable PinnedPages pinned;
+    private @Nullable FreshIds ids;
+
+    /** The command that uses an operation. */
+    public interface Caller {
+        /** Returns whether the client is still waiting for the reply. */
+        boolean isClientWaiting();
+    }
+
+    AtomicExecutor(PageStore store, Executor loop) {
+        this.store = store;
+        this.loop = loop;
+    }
+
+    /**
+     * Lets reruns start until the deadline, as long as the client is waiting. By default, a change without an
+     * {@link IdempotencyKey} must start its last run soon after its arrival, because its client may have retried it elsewhere.
+     */
+    public void extendFor(Caller command) {
+        caller = command;
+    }
+
+    /** Returns the context in which this operation's functions decode or create the collection at a key. */
+    @Override
+    public PageContext pages(Key key) {
+        return new PageContext() {
+            @Override
+            public TreeShape shape() {
+                return store.cluster().version() >= ClusterVersion.V3
+                        ? store.settings().shape()
+                        : store.settings().shape().withoutPaging();
+            }
+
+            @Override
+            public byte @Nullable [] page(PageName name) {
+                return pinned().get(key, name);
+            }
+
+            @Override
+            public CollectionId newId() {
+                if (ids == null) {
+                    ids = new FreshIds(store);
+                }
+                return ids.next(key);
+            }
+        };
+    }
+
+    /**
+     * Changes a key atomically. The function may store the key's changed root, a new root, or an uploaded one.
+     *
+     * @param origin the identity of the operation if its client may retry it, otherwise null
+     */
+    public <R> void update(
+            Key key,
+            Consistency level,
+            long sinceNanos,
+            long deadlineNanos,
+            @Nullable IdempotencyKey origin,
+            UpdateFunction<R> function,
+            Consumer<CasOutcome<R>> callback) {
+        new AtomicAttempt.SingleKey<R>(this, key, level, deadlineNanos, function, callback) {
+            @Override
+            void submit(long startNanos) {
+                store.cluster().update(key, level, startNanos, deadlineNanos, origin, this, loop, this);
+            }
+        }.start(sinceNanos);
+    }
+
+    /**
+     * Runs a transaction. In addition to what {@link #update} allows, it may move a root to another key of its cache.
+     *
+     * @param keys the keys, sorted and distinct
+     */
+    public <R> void transact(
+            List<Key> keys,
+            Consistency level,
+            long sinceNanos,
+            long deadlineNanos,
+            TransactionFunction<R> function,
+            Consumer<CasOutcome<R>> callback) {
+        new AtomicAttempt<R>(this, level, deadlineNanos, callback) {
+            @Override
+            void submit(long startNanos) {
+                store.cluster().transact(keys, level, startNanos, deadlineNanos, wrap(keys, function), loop, this);
+            }
+        }.start(sinceNanos);
+    }
+
+    /**
+     * Applies a pure function to a cell that the caller has read. Completes synchronously if no page must be fetched. If
+     * the cell is so old that a page has been deleted, the function receives the key's current value instead.
+     */
+    public <R> void read(
+            Key key,
+            Cell.@Nullable Live cell,
+            long deadlineNanos,
+            Function<Cell.@Nullable Live, R> reader,
+            Consumer<CasOutcome<R>> callback) {
+        CasOutcome<R> outcome;
+        try {
+            outcome = new CasOutcome.Done<>(reader.apply(cell), cell == null ? null : cell.version(), 0);
+        } catch (DamagedCollectionException e) {
+            outcome = new CasOutcome.Failed<>(PageException.failureOf(e));
+        } catch (MissingPages missing) {
+            PageRequests requests = requests(deadlineNanos);
+            requests.whenDone(
+                    pinned().fetch(missing, requests)
+                            .thenCompose(areFound -> areFound
+                                    ? CompletableFuture.completedFuture(Optional.ofNullable(cell))
+                                    : requests.step(key, Consistency.EACH_QUORUM, new RootSteps.Read(false))),
+                    current -> read(key, current.orElse(null), deadlineNanos, reader, callback),
+                    failure -> {
+                        unpin();
+                        callback.accept(new CasOutcome.Failed<>(failure));
+                    });
+            return;
+        } catch (RuntimeException e) {
+            unpin();
+            throw e;
+        }
+        unpin();
+        callback.accept(outcome);
+    }
+
+    /**
+     * Fetches pages for a caller that reruns its own function. A page that no replica has fails the second fetch.
+     *
+     * @param callback receives null if the function should run again
+     */
+    public void fetch(MissingPages missing, long deadlineNanos, Consumer<@Nullable Failure> callback) {
+        PageRequests requests = requests(deadlineNanos);
+        report(requests, pinned().fetch(missing, requests), callback);
+    }
+
+    /** Releases the pages used so far, which then no longer count towards {@link #MAX_BYTES} or the node's budget. */
+    public void unpin() {
+        if (pinned != null) {
+            pinned.close();
+            pinned = null;
+        }
+    }
+
+    /**
+     * Starts uploading a collection of any size, and returns its id. Continue on any node with {@link #writePages}, and
+     * store the root with {@link #update}. An upload expires after a pause of {@link PageSettings#uploadLease}.
+     */
+    public void beginUpload(
+            Key key, Consistency serial, long deadlineNanos, Consumer<CasOutcome<CollectionId>> callback) {
+        PageRequests requests = requests(deadlineNanos);
+        CollectionId id = store.newId(key);
+        OwnerRecord.Create create = new OwnerRecord.Create(key, store.settings().uploadLease());
+        reportResult(requests, requests.updateOwner(key, id, serial, create).thenApply(done -> id), callback);
+    }
+
+    /**
+     * Writes one or more pages of an upload. Idempotent.
+     *
+     * @param callback receives null on success
+     */
+    public void writePages(
+            Key key, Consistency serial, List<Page> pages, long deadlineNanos, Consumer<@Nullable Failure> callback) {
+        PageRequests requests = requests(deadlineNanos);
+        if (store.cluster().isFull(key)) {
+            callback.accept(new Failure.CacheFull(key.cache()));
+            return;
+        }
+        CollectionId id = pages.getFirst().name().collection();
+        report(
+                requests,
+                requests.renewUpload(key, id, serial, store.settings().uploadLease())
+                        .thenCompose(done -> requests.write(key.cache(), serial, pages)),
+                callback);
+    }
+
+    /**
+     * Reads pages of one collection in the given order, without caching them, and fails if one is missing. Returns only
+     * the first pages if they exceed about 8 MiB.
+     */
+    public void readPages(
+            Key key, List<PageName> names, long deadlineNanos, Consumer<CasOutcome<List<Page>>> callback) {
+        PageRequests requests = requests(deadlineNanos);
+        reportResult(requests, requests.readFirst(key, names, Limits.VALUE_CEILING_BYTES), callback);
+    }
+
+    /**
+     * Like {@link #readPages}, but omits missing pages, keeps no order, and never exceeds {@code maxBytes}.
+     */
+    public void readSomePages(
+            Key key,
+            List<PageName> names,
+            int maxBytes,
+            long deadlineNanos,
+            Consumer<CasOutcome<List<Page>>> callback) {
+        PageRequests requests = requests(deadlineNanos);
+        List<Page> pages = new ArrayList<>();
+        long[] bytes = {0};
+        CompletableFuture<Void> read = requests.read(
+                key.cache(),
+                names,
+                page -> {
+                    bytes[0] += page.content().length;
+                    if (bytes[0] <= maxBytes) {
+                        pages.add(page);
+                    }
+                },
+                () -> bytes[0] > maxBytes);
+        reportResult(requests, read.thenApply(done -> pages), callback);
+    }
+
+    /**
+     * Keeps the pages of a root that was read less than {@link PageSettings#grace} ago, even if the key is deleted.
+     *
+     * @param callback receives null on success
+     */
+    public void retain(
+            Key key,
+            Consistency serial,
+            CollectionId id,
+            Duration duration,
+            long deadlineNanos,
+            Consumer<@Nullable Failure> callback) {
+        PageRequests requests = requests(deadlineNanos);
+        report(requests, requests.updateOwner(key, id, serial, new OwnerRecord.Retain(duration)), callback);
+    }
+
+    private static void report(
+            PageRequests requests, CompletableFuture<?> future, Consumer<@Nullable Failure> callback) {
+        requests.whenDone(future, done -> callback.accept(null), failure -> callback.accept(failure));
+    }
+
+    private static <R> void reportResult(
+            PageRequests requests, CompletableFuture<R> future, Consumer<CasOutcome<R>> callback) {
+        requests.whenDone(
+                future,
+                result -> callback.accept(new CasOutcome.Done<>(result, null, 0)),
+                failure -> callback.accept(new CasOutcome.Failed<>(failure)));
+    }
+
+    /** Returns the arrival time for a rerun, given that of the previous run. */
+    long rerunNanos(long sinceNanos) {
+        long now = store.clock().monotonicNanos();
+        return now - sinceNanos > CLIENT_CHECK_NANOS && caller.isClientWaiting() ? now : sinceNanos;
+    }
+
+    PageRequests requests(long deadlineNanos) {
+        return new PageRequests(store, loop, deadlineNanos);
+    }
+
+    PinnedPages pinned() {
+        if (pinned == null) {
+            pinned = new PinnedPages(store);
+        }
+        return pinned;
+    }
+
+    void startRun(boolean isRerun) {
+        if (ids != null) {
+            ids.startRun(isRerun);
+        }
+    }
+
+    boolean hasCreated(CollectionId id) {
+        return ids != null && ids.contains(id);
+    }
+}

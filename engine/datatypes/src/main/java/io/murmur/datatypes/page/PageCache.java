@@ -1,0 +1,73 @@
+package io.murmur.datatypes.page;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import io.murmur.cluster.CellObserver;
+import io.murmur.datatypes.tree.CollectionId;
+import io.murmur.datatypes.tree.Page;
+import io.murmur.datatypes.tree.PageName;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Caches pages, which are immutable and so need no invalidation. Once a collection is in use, the cache also takes its new
+ * pages from the local replica's writes, so that a command does not keep missing those of other coordinators. Thread-safe.
+ */
+final class PageCache implements CellObserver {
+    private static final int ENTRY_OVERHEAD_BYTES = 160;
+    private static final int MAX_DURABLE_NAMES = 16_384;
+    private static final int MAX_COLLECTIONS_IN_USE = 1_024;
+
+    private final Cache<PageName, byte[]> contents;
+    private final Cache<PageName, Boolean> durable =
+            CacheBuilder.newBuilder().maximumSize(MAX_DURABLE_NAMES).build();
+    private final Cache<CollectionId, Boolean> inUse =
+            CacheBuilder.newBuilder().maximumSize(MAX_COLLECTIONS_IN_USE).build();
+
+    PageCache(long maxBytes) {
+        contents = CacheBuilder.newBuilder()
+                .maximumWeight(maxBytes)
+                .weigher((PageName name, byte[] content) -> ENTRY_OVERHEAD_BYTES + content.length)
+                .build();
+    }
+
+    byte @Nullable [] get(PageName name) {
+        return contents.getIfPresent(name);
+    }
+
+    void put(PageName name, byte[] content) {
+        contents.put(name, content);
+        inUse.put(name.collection(), true);
+    }
+
+    /** Adds a page that a majority of its replicas has acknowledged. */
+    void putDurable(Page page) {
+        put(page.name(), page.content());
+        durable.put(page.name(), true);
+    }
+
+    /** Returns whether this node has recently written the page to a majority, so that its inline copy can be dropped. */
+    boolean isDurable(PageName name) {
+        return durable.getIfPresent(name) != null;
+    }
+
+    @Override
+    public void changed(Key key, @Nullable Cell previous, Cell current) {
+        overwritten(key, current, true);
+    }
+
+    @Override
+    public void overwritten(Key key, Cell written, boolean isVisible) {
+        PageName name = PageKeys.nameOf(key);
+        if (name != null
+                && written instanceof Cell.Live page
+                && inUse.asMap().containsKey(name.collection())
+                && name.matches(page.value())) {
+            contents.put(name, page.value());
+        }
+    }
+
+    @Override
+    public void changed(int firstSlot, int lastSlot) {}
+}

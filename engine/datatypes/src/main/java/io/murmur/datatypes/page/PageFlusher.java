@@ -1,0 +1,113 @@
+package io.murmur.datatypes.page;
+
+import io.murmur.cluster.Loop;
+import io.murmur.datatypes.tree.CollectionId;
+import io.murmur.datatypes.tree.Page;
+import io.murmur.datatypes.tree.PageName;
+import io.murmur.model.Consistency;
+import io.murmur.model.Key;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes the inline pages of committed roots as cells. The next change through this node then drops the inline copies,
+ * or else a rewrite does. A failed flush loses nothing, and the next change or sweep repeats it. Thread-safe.
+ */
+final class PageFlusher {
+    private static final Logger LOG = LoggerFactory.getLogger(PageFlusher.class);
+
+    /** The time without a flush after which a root is rewritten. Rewriting a hot root would abort transactions. */
+    private static final Duration IDLE_TIME = Duration.ofMillis(500);
+
+    private final PageStore store;
+    private final Map<Target, Flush> flushes = new ConcurrentHashMap<>();
+
+    private record Target(Key key, CollectionId id, Consistency serial) {}
+
+    PageFlusher(PageStore store) {
+        this.store = store;
+    }
+
+    /** Starts writing the inline pages of a committed root. */
+    void start(Key key, Consistency serial, List<Page> pages) {
+        var unused = flush(key, serial, pages);
+    }
+
+    /** Writes pages of a collection that has a committed root. The future completes on the key's event loop. */
+    CompletableFuture<Void> flush(Key key, Consistency serial, List<Page> pages) {
+        if (pages.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        Target target = new Target(key, pages.getFirst().name().collection(), serial);
+        return CompletableFuture.completedFuture(pages)
+                .thenComposeAsync(
+                        all -> flushes.computeIfAbsent(target, Flush::new).add(all),
+                        store.cluster().loopOf(key)::run);
+    }
+
+    /** The recent flushes of one collection. Confined to its key's event loop. */
+    private final class Flush {
+        private final Target target;
+        private final Loop loop;
+        private final Map<PageName, CompletableFuture<Void>> inFlight = new HashMap<>();
+        private @Nullable CompletableFuture<Boolean> owner;
+        private long lastUseNanos;
+
+        Flush(Target target) {
+            this.target = target;
+            this.loop = store.cluster().loopOf(target.key);
+            loop.timers().after(IDLE_TIME, this::endIfIdle);
+        }
+
+        CompletableFuture<Void> add(List<Page> pages) {
+            lastUseNanos = store.clock().monotonicNanos();
+            inFlight.values().removeIf(CompletableFuture::isDone);
+            List<Page> unwritten = pages.stream()
+                    .filter(page ->
+                            !inFlight.containsKey(page.name()) && !store.cache().isDurable(page.name()))
+                    .toList();
+            if (!unwritten.isEmpty()) {
+                CompletableFuture<Void> written = write(unwritten);
+                unwritten.forEach(page -> inFlight.put(page.name(), written));
+            }
+            return CompletableFuture.allOf(pages.stream()
+                    .map(page -> inFlight.get(page.name()))
+                    .filter(Objects::nonNull)
+                    .distinct()
+                    .toArray(CompletableFuture<?>[]::new));
+        }
+
+        private CompletableFuture<Void> write(List<Page> pages) {
+            PageRequests requests = PageRequests.inBackground(store, loop);
+            if (owner == null || owner.isCompletedExceptionally()) {
+                owner = requests.updateOwner(
+                        target.key, target.id, target.serial, new OwnerRecord.Create(target.key, Duration.ZERO));
+            }
+            return owner.thenCompose(exists -> requests.write(target.key.cache(), target.serial, pages));
+        }
+
+        private void endIfIdle() {
+            inFlight.values().removeIf(CompletableFuture::isDone);
+            if (!inFlight.isEmpty() || store.clock().monotonicNanos() - lastUseNanos < IDLE_TIME.toNanos() / 2) {
+                loop.timers().after(IDLE_TIME, this::endIfIdle);
+                return;
+            }
+            flushes.remove(target);
+            PageRequests requests = PageRequests.inBackground(store, loop);
+            // A rewrite within one region could undo another region's change.
+            requests.whenDone(
+                    requests.step(
+                            target.key, Consistency.EACH_QUORUM, new RootSteps.DropInline(store.cache()::isDurable)),
+                    isRewritten -> {},
+                    failure -> LOG.debug("cannot drop the inline pages of {}: {}", target.key, failure.message()));
+        }
+    }
+}

@@ -1,0 +1,262 @@
+package io.murmur.datatypes.page;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.google.common.collect.Lists;
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.datatypes.tree.CollectionId;
+import io.murmur.datatypes.tree.Page;
+import io.murmur.datatypes.tree.PageName;
+import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
+import io.murmur.model.Key;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Reads and writes pages and owner records with a common deadline. Futures complete on the given event loop, and fail
+ * with a {@link PageException}. The pages of one call must belong to one collection.
+ */
+record PageRequests(PageStore store, Executor loop, long deadlineNanos) {
+    /** Maximum number of pages in one request. */
+    static final int MAX_BATCH = 256;
+
+    /** Maximum number of pages in a fetch that bypasses the {@link FetchQueue}. */
+    private static final int MAX_SMALL_FETCH = 4;
+
+    private static final int MAX_BATCH_BYTES = 1 << 20;
+    private static final Duration BACKGROUND_TIMEOUT = Duration.ofSeconds(4);
+
+    /** Any copy with the right checksum is correct. Only the last level intersects every kind of majority. */
+    private static final List<Consistency> READ_LEVELS =
+            List.of(Consistency.LOCAL_ONE, Consistency.LOCAL_QUORUM, Consistency.QUORUM, Consistency.EACH_QUORUM);
+
+    /** Returns requests for which no client waits. */
+    static PageRequests inBackground(PageStore store, Executor loop) {
+        return new PageRequests(store, loop, store.clock().monotonicNanos() + BACKGROUND_TIMEOUT.toNanos());
+    }
+
+    Duration remainingTime() {
+        return Duration.ofNanos(deadlineNanos - store.clock().monotonicNanos());
+    }
+
+    /** Reads pages in the given order until they exceed {@code maxBytes}, and fails if one is missing. */
+    CompletableFuture<List<Page>> readFirst(Key key, List<PageName> names, long maxBytes) {
+        Map<PageName, Page> found = new HashMap<>();
+        BooleanSupplier isEnough = () -> bytesOf(found.values()) > maxBytes && found.containsKey(names.getFirst());
+        return read(key.cache(), names, page -> found.put(page.name(), page), isEnough)
+                .thenApply(done -> {
+                    List<Page> first = names.stream()
+                            .map(found::get)
+                            .takeWhile(Objects::nonNull)
+                            .toList();
+                    if (first.size() < names.size() && !isEnough.getAsBoolean()) {
+                        throw PageException.missing(key, names.get(first.size()));
+                    }
+                    return first;
+                });
+    }
+
+    static long bytesOf(Collection<Page> pages) {
+        return pages.stream().mapToLong(page -> page.content().length).sum();
+    }
+
+    /** Passes each intact page to {@code onPage} until there are enough, and omits missing and damaged ones. */
+    CompletableFuture<Void> read(String cache, List<PageName> names, Consumer<Page> onPage, BooleanSupplier isEnough) {
+        return inSequence(Lists.partition(names, MAX_BATCH), batch -> read(cache, batch, 0, onPage, isEnough));
+    }
+
+    private CompletableFuture<Void> read(
+            String cache, List<PageName> names, int attempt, Consumer<Page> onPage, BooleanSupplier isEnough) {
+        if (names.isEmpty() || attempt == READ_LEVELS.size() || isEnough.getAsBoolean()) {
+            return completedFuture(null);
+        }
+        return get(keys(cache, names), READ_LEVELS.get(attempt)).thenCompose(results -> {
+            List<PageName> omitted = new ArrayList<>();
+            List<PageName> notFound = new ArrayList<>();
+            for (int index = 0; index < names.size(); index++) {
+                PageName name = names.get(index);
+                ClientReply.Result result = results.get(index);
+                if (result instanceof ClientReply.Value value
+                        && value.cell() != null
+                        && name.matches(value.cell().value())) {
+                    store.add(PageCounter.FETCHED, 1);
+                    onPage.accept(new Page(name, value.cell().value()));
+                } else if (result.equals(ClientReply.Failed.REPLY_FULL)) {
+                    omitted.add(name);
+                } else if (attempt < READ_LEVELS.size() - 1) {
+                    notFound.add(name);
+                } else {
+                    requireSuccess(result);
+                }
+            }
+            // Replicas read even the values that do not fit, so request only as many as did.
+            int fitted = Math.max(1, names.size() - omitted.size());
+            return inSequence(Lists.partition(omitted, fitted), batch -> read(cache, batch, attempt, onPage, isEnough))
+                    .thenCompose(done -> read(cache, notFound, attempt + 1, onPage, isEnough));
+        });
+    }
+
+    /** Reads a key at LOCAL_QUORUM, which does not count as a use for eviction. */
+    CompletableFuture<Optional<Cell.Live>> get(Key key) {
+        return get(List.of(key), Consistency.LOCAL_QUORUM).thenApply(results -> {
+            requireSuccess(results.getFirst());
+            return Optional.ofNullable(((ClientReply.Value) results.getFirst()).cell());
+        });
+    }
+
+    private CompletableFuture<List<ClientReply.Result>> get(List<Key> keys, Consistency level) {
+        ClientRequest request = new ClientRequest.GetAll(0, 0, deadlineNanos, keys, level, false);
+        if (keys.size() <= MAX_SMALL_FETCH) {
+            return call(keys.getFirst(), request);
+        }
+        CompletableFuture<List<ClientReply.Result>> results = new CompletableFuture<>();
+        Consumer<ClientReply> onReply = reply -> loop.execute(() -> {
+            store.largeFetches().onFinished();
+            results.complete(((ClientReply.Many) reply).results());
+        });
+        store.largeFetches().submit(() -> store.cluster().call(keys.getFirst(), request, onReply));
+        return results;
+    }
+
+    /** Writes pages to at least the majority of a serial level. Their owner record must exist. */
+    CompletableFuture<Void> write(String cache, Consistency serial, List<Page> pages) {
+        Consistency majority = serial.equals(Consistency.LOCAL_SERIAL) ? Consistency.LOCAL_QUORUM : Consistency.QUORUM;
+        return inSequence(
+                batches(pages),
+                batch -> inAllRegionsOr(majority, (requests, level) -> requests.put(cache, level, batch)));
+    }
+
+    private static List<List<Page>> batches(List<Page> pages) {
+        List<List<Page>> batches = new ArrayList<>();
+        long bytes = MAX_BATCH_BYTES;
+        for (Page page : pages) {
+            if (bytes >= MAX_BATCH_BYTES || batches.getLast().size() == MAX_BATCH) {
+                batches.add(new ArrayList<>());
+                bytes = 0;
+            }
+            batches.getLast().add(page);
+            bytes += page.content().length;
+        }
+        return batches;
+    }
+
+    private CompletableFuture<Void> put(String cache, Consistency level, List<Page> pages) {
+        List<ClientRequest.PutEntry> entries = pages.stream()
+                .map(page -> new ClientRequest.PutEntry(PageKeys.of(cache, page.name()), page.content()))
+                .toList();
+        return call(
+                        entries.getFirst().key(),
+                        new ClientRequest.PutAll(0, 0, deadlineNanos, entries, ClientRequest.TTL_NONE, level))
+                .thenAccept(results -> {
+                    results.forEach(PageRequests::requireSuccess);
+                    pages.forEach(store.cache()::putDurable);
+                    store.add(PageCounter.WRITTEN, pages.size());
+                });
+    }
+
+    /** Deletes up to {@link #MAX_BATCH} pages. */
+    CompletableFuture<Void> delete(String cache, List<PageName> names) {
+        if (names.isEmpty()) {
+            return completedFuture(null);
+        }
+        List<Key> keys = keys(cache, names);
+        return call(
+                        keys.getFirst(),
+                        new ClientRequest.DeleteAll(0, 0, deadlineNanos, keys, Consistency.QUORUM, false, null))
+                .thenAccept(results -> {
+                    results.forEach(PageRequests::requireSuccess);
+                    store.add(PageCounter.DELETED, names.size());
+                });
+    }
+
+    /** Applies an idempotent operation to the owner record of the collection at {@code key}. */
+    CompletableFuture<Boolean> updateOwner(
+            Key key, CollectionId id, Consistency serial, UpdateFunction<Boolean> change) {
+        return inAllRegionsOr(
+                serial, (requests, level) -> requests.step(PageKeys.owner(key.cache(), id), level, change));
+    }
+
+    /** Replaces the lease of an upload, or fails if its pages may have been deleted. */
+    CompletableFuture<Void> renewUpload(Key key, CollectionId id, Consistency serial, Duration lease) {
+        return updateOwner(key, id, serial, new OwnerRecord.Renew(key, lease)).thenAccept(isRenewed -> {
+            if (!isRenewed) {
+                throw new PageException(new Failure.BadRequest("the upload of the collection '" + key
+                        + "' has expired or was started for another key; start it again"));
+            }
+        });
+    }
+
+    <R> CompletableFuture<R> step(Key key, Consistency level, UpdateFunction<R> step) {
+        CompletableFuture<CasOutcome<R>> reply = new CompletableFuture<>();
+        store.cluster().step(key, level, deadlineNanos, step, outcome -> loop.execute(() -> reply.complete(outcome)));
+        return reply.thenApply(outcome -> switch (outcome) {
+            case CasOutcome.Done<R> done -> done.result();
+            case CasOutcome.Failed<R> failed -> throw new PageException(failed.failure());
+        });
+    }
+
+    /** Tries a write in every region first, so that a region that receives a root already has its pages. */
+    private <T> CompletableFuture<T> inAllRegionsOr(
+            Consistency fallback, BiFunction<PageRequests, Consistency, CompletableFuture<T>> write) {
+        PageRequests first =
+                new PageRequests(store, loop, deadlineNanos - remainingTime().toNanos() / 2);
+        return write.apply(first, Consistency.EACH_QUORUM).exceptionallyCompose(failure -> write.apply(this, fallback));
+    }
+
+    private CompletableFuture<List<ClientReply.Result>> call(Key key, ClientRequest request) {
+        CompletableFuture<List<ClientReply.Result>> results = new CompletableFuture<>();
+        store.cluster()
+                .call(
+                        key,
+                        request,
+                        reply -> loop.execute(() -> results.complete(((ClientReply.Many) reply).results())));
+        return results;
+    }
+
+    private static List<Key> keys(String cache, List<PageName> names) {
+        return names.stream().map(name -> PageKeys.of(cache, name)).toList();
+    }
+
+    private static void requireSuccess(ClientReply.Result result) {
+        if (result instanceof ClientReply.Failed failed) {
+            throw new PageException(failed.failure());
+        }
+    }
+
+    /** Runs an action on one item after another, and stops at the first failure. */
+    static <T> CompletableFuture<Void> inSequence(Collection<T> items, Function<T, CompletableFuture<Void>> action) {
+        CompletableFuture<Void> last = completedFuture(null);
+        for (T item : items) {
+            last = last.thenCompose(done -> action.apply(item));
+        }
+        return last;
+    }
+
+    /** Runs one of two callbacks in a new task, where the future cannot swallow its exceptions. */
+    <T> void whenDone(CompletableFuture<T> future, Consumer<T> onSuccess, Consumer<Failure> onFailure) {
+        var unused = future.whenComplete((result, thrown) -> loop.execute(() -> {
+            if (thrown == null) {
+                onSuccess.accept(result);
+            } else {
+                onFailure.accept(PageException.failureOf(thrown));
+            }
+        }));
+    }
+}

@@ -1,0 +1,45 @@
+package io.murmur.datatypes.page;
+
+import io.murmur.datatypes.tree.TreeShape;
+import io.murmur.model.Limits;
+import java.time.Duration;
+
+/**
+ * Settings of a {@link PageStore}.
+ *
+ * @param cacheBytes the memory for cached pages on this node
+ * @param maxInlineBytes the size of new pages above which a change stores them before it commits
+ * @param grace the minimum time for which an unreachable page remains readable
+ * @param uploadLease the maximum time between two steps of an upload
+ */
+public record PageSettings(TreeShape shape, long cacheBytes, int maxInlineBytes, Duration grace, Duration uploadLease) {
+    /** Returns the production settings for a page shape and a cache size. */
+    public static PageSettings of(TreeShape shape, long cacheBytes) {
+        return new PageSettings(shape, cacheBytes, 1 << 20, Duration.ofSeconds(30), Duration.ofMinutes(10));
+    }
+
+    /** Returns how many elements one command may read. Once decoded, small elements need far more heap than their pages. */
+    long maxElementsRead() {
+        return Math.max(1 << 20, cacheBytes / 64);
+    }
+
+    /** Returns the memory for the pages that all running commands hold. */
+    long budgetBytes() {
+        return Math.max(AtomicExecutor.MAX_BYTES, cacheBytes);
+    }
+
+    /** Returns how many large fetches may be in flight. Their replies need at most about {@link #budgetBytes}. */
+    int maxLargeFetches() {
+        return (int) (budgetBytes() / Limits.VALUE_CEILING_BYTES);
+    }
+
+    /** Returns the limit on inline pages for a change that did not reproduce the pages that it had stored ahead. */
+    int maxRerunInlineBytes() {
+        return 7 * maxInlineBytes;
+    }
+
+    /** Returns the size of a root's inline pages above which changes that add pages wait for a flush. */
+    int maxBacklogBytes() {
+        return maxInlineBytes / 4;
+    }
+}

@@ -1,0 +1,113 @@
+package io.murmur.datatypes.page;
+
+import com.google.common.hash.Hashing;
+import com.google.common.util.concurrent.AtomicLongMap;
+import io.murmur.cluster.CellObserver;
+import io.murmur.datatypes.tree.CollectionId;
+import io.murmur.datatypes.tree.PageName;
+import io.murmur.model.Clock;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Stores the pages of large collections in the cluster. Each node has one. Thread-safe. */
+public final class PageStore {
+    private final PageSettings settings;
+    private final AtomicBackend cluster;
+    private final Clock clock;
+    private final PageCache cache;
+    private final PageBudget budget;
+    private final FetchQueue largeFetches;
+    private final PageFlusher flusher = new PageFlusher(this);
+    private final long processId;
+    private final AtomicLong lastId = new AtomicLong();
+    private final AtomicLongMap<PageCounter> counters = AtomicLongMap.create();
+    private final Set<PageName> readingAhead = ConcurrentHashMap.newKeySet();
+
+    /** Creates the store of the node {@code self}. */
+    public PageStore(PageSettings settings, AtomicBackend cluster, Clock clock, NodeId self) {
+        this.settings = settings;
+        this.cluster = cluster;
+        this.clock = clock;
+        this.cache = new PageCache(settings.cacheBytes());
+        this.budget = new PageBudget(settings.budgetBytes());
+        this.largeFetches = new FetchQueue(settings.maxLargeFetches());
+        this.processId = Hashing.sha256()
+                .newHasher()
+                .putLong(self.high())
+                .putLong(self.low())
+                .putLong(clock.wallMillis())
+                .putLong(clock.monotonicNanos())
+                .hash()
+                .asLong();
+    }
+
+    /** Creates the page access of one command, whose callbacks run on {@code callerLoop}. */
+    public AtomicExecutor newOperation(Executor callerLoop) {
+        return new AtomicExecutor(this, callerLoop);
+    }
+
+    /** Returns the observer through which the storage of each shard fills the page cache. */
+    public CellObserver cacheFiller() {
+        return cache;
+    }
+
+    /** Returns the number of events since this node started. */
+    public long count(PageCounter counter) {
+        return counters.get(counter);
+    }
+
+    /** Returns how many bytes of the budget for pages the running commands hold. */
+    public long reservedBytes() {
+        return budget.reservedBytes();
+    }
+
+    void add(PageCounter counter, int events) {
+        counters.addAndGet(counter, events);
+    }
+
+    /** Starts caching pages of one collection, unless that is already in progress. Ignores failures. */
+    void readAhead(String cacheName, List<PageName> names, PageRequests requests) {
+        List<PageName> claimed = names.stream()
+                .filter(name -> cache.get(name) == null && readingAhead.add(name))
+                .toList();
+        var unused = requests.read(cacheName, claimed, page -> cache.put(page.name(), page.content()), () -> false)
+                .whenComplete((done, thrown) -> claimed.forEach(readingAhead::remove));
+    }
+
+    CollectionId newId(Key key) {
+        return new CollectionId(key.slot(), processId, lastId.incrementAndGet());
+    }
+
+    PageSettings settings() {
+        return settings;
+    }
+
+    AtomicBackend cluster() {
+        return cluster;
+    }
+
+    Clock clock() {
+        return clock;
+    }
+
+    PageCache cache() {
+        return cache;
+    }
+
+    PageBudget budget() {
+        return budget;
+    }
+
+    FetchQueue largeFetches() {
+        return largeFetches;
+    }
+
+    PageFlusher flusher() {
+        return flusher;
+    }
+}

@@ -1,0 +1,118 @@
+package io.murmur.datatypes.page;
+
+import io.murmur.datatypes.tree.CollectionId;
+import io.murmur.datatypes.tree.MissingPages;
+import io.murmur.datatypes.tree.Page;
+import io.murmur.datatypes.tree.PageName;
+import io.murmur.model.Key;
+import io.murmur.protocol.Failure;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The pages that one command has used. They stay in memory, so that every rerun gets further. Not thread-safe. */
+final class PinnedPages {
+    private final PageStore store;
+    private final Map<PageName, byte[]> contents = new HashMap<>();
+    private final Map<CollectionId, Key> keys = new HashMap<>();
+    private final Set<PageName> notFound = new HashSet<>();
+    private final PageBudget.Reservation reservation;
+    private long bytes;
+    private long elements;
+
+    PinnedPages(PageStore store) {
+        this.store = store;
+        this.reservation = store.budget().newReservation();
+    }
+
+    /** Returns a page of the collection at {@code key}, or null if it must be fetched. */
+    byte @Nullable [] get(Key key, PageName name) {
+        byte[] content = contents.get(name);
+        if (content != null) {
+            return content;
+        }
+        content = store.cache().get(name);
+        if (content != null && isWithinLimits(content) && tryPin(name, content)) {
+            return content;
+        }
+        keys.put(name.collection(), key);
+        return null;
+    }
+
+    /** Reserves memory for new pages that the command holds while it writes them, or throws {@link PageException}. */
+    void reserveForWrite(long newBytes) {
+        if (!reservation.tryGrowTo(bytes + newBytes)) {
+            throw new PageException(PageBudget.EXHAUSTED);
+        }
+    }
+
+    /** Returns the memory to the node's budget. No page can be pinned afterwards. */
+    void close() {
+        reservation.close();
+    }
+
+    private boolean isWithinLimits(byte[] content) {
+        return bytes + content.length <= AtomicExecutor.MAX_BYTES
+                && elements + Page.elementCount(content) <= store.settings().maxElementsRead();
+    }
+
+    private boolean tryPin(PageName name, byte[] content) {
+        if (!reservation.tryGrowTo(bytes + content.length)) {
+            return false;
+        }
+        elements += Page.elementCount(content);
+        bytes += content.length;
+        contents.put(name, content);
+        return true;
+    }
+
+    /**
+     * Fetches and pins pages, and returns whether all were found. A page that is not found fails only the next fetch,
+     * because the root may have been stale.
+     */
+    CompletableFuture<Boolean> fetch(MissingPages missing, PageRequests requests) {
+        List<PageName> names = missing.names();
+        if (notFound.containsAll(names)) {
+            store.add(PageCounter.MISSING, 1);
+            return CompletableFuture.failedFuture(PageException.missing(keyOf(names.getFirst()), names.getFirst()));
+        }
+        if (!missing.upcoming().isEmpty()) {
+            store.readAhead(keyOf(missing.upcoming().getFirst()).cache(), missing.upcoming(), requests);
+        }
+        Map<CollectionId, List<PageName>> byCollection = names.stream()
+                .distinct()
+                .collect(Collectors.groupingBy(PageName::collection, LinkedHashMap::new, Collectors.toList()));
+        return PageRequests.inSequence(
+                        byCollection.values(),
+                        group -> requests.read(keyOf(group.getFirst()).cache(), group, this::add, () -> false))
+                .thenApply(done -> !notFound.addAll(names.stream()
+                        .filter(name -> !contents.containsKey(name))
+                        .toList()));
+    }
+
+    private void add(Page page) {
+        if (!isWithinLimits(page.content())) {
+            throw new PageException(new Failure.BadRequest(
+                    "the command reads more than " + (AtomicExecutor.MAX_BYTES >> 20) + " MiB or "
+                            + store.settings().maxElementsRead() + " elements of '" + keyOf(page.name())
+                            + "'; use a scan or smaller ranges"));
+        }
+        if (!tryPin(page.name(), page.content())) {
+            // Release the memory now, or the competing commands would all fail too.
+            close();
+            throw new PageException(PageBudget.EXHAUSTED);
+        }
+        store.cache().put(page.name(), page.content());
+    }
+
+    private Key keyOf(PageName name) {
+        return Objects.requireNonNull(keys.get(name.collection()), "the page was requested through another operation");
+    }
+}

@@ -1,0 +1,5 @@
+package io.murmur.datatypes.tree;
+
+/** An entry of a {@link PagedTree}. The arrays must not be modified. */
+@SuppressWarnings("ArrayRecordComponent")
+public record TreeEntry(byte[] key, byte[] value) {}

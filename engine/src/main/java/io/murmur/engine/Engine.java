@@ -1,0 +1,744 @@
+package io.murmur.engine;
+
+import io.murmur.antientropy.BootstrapTask;
+import io.murmur.cache.eviction.SizeLimitShares;
+import io.murmur.cache.feed.ChangeJournals;
+import io.murmur.cache.feed.ChangeTracker;
+import io.murmur.cache.feed.InvalidationFeeds;
+import io.murmur.cluster.ClockStatus;
+import io.murmur.cluster.Disk;
+import io.murmur.cluster.Fatal;
+import io.murmur.cluster.Loop;
+import io.murmur.cluster.RingSource;
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.message.ClockMessage;
+import io.murmur.cluster.message.CompareDigests;
+import io.murmur.cluster.message.DigestsCompared;
+import io.murmur.cluster.message.EndpointAttributes;
+import io.murmur.cluster.message.GossipMessage;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.PubSubMessage;
+import io.murmur.cluster.message.RingMessage;
+import io.murmur.cluster.message.StoreWrites;
+import io.murmur.cluster.message.SyncReply;
+import io.murmur.cluster.message.SyncRequest;
+import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.cluster.message.TransactionMessage;
+import io.murmur.cluster.message.VersionMessage;
+import io.murmur.cluster.message.WritesStored;
+import io.murmur.datatypes.page.PageStore;
+import io.murmur.engine.EngineEnvironment.ControlEnvironment;
+import io.murmur.engine.clock.ClockMonitor;
+import io.murmur.membership.DiskRingStore;
+import io.murmur.membership.PartitionSyncs;
+import io.murmur.membership.RingConsensus;
+import io.murmur.membership.RingRecovery;
+import io.murmur.model.Clock;
+import io.murmur.model.Consistency;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.CacheChange;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingChange;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Handshake;
+import io.murmur.protocol.Message;
+import io.murmur.quorum.QuorumShard;
+import io.murmur.quorum.read.KeysCall;
+import io.murmur.quorum.read.KeysOutcome;
+import io.murmur.storage.ReplicaStore;
+import io.murmur.storage.runtime.StoreThreads;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Assembles a complete node: storage, coordinators, replicas, hinted handoff, anti-entropy, gossip and the ring. All
+ * sockets, threads, files and clocks come from an {@link EngineEnvironment}, so the server and the simulator run the
+ * same code.
+ *
+ * <p>Thread-safe unless a method says otherwise.
+ */
+public final class Engine implements Receiver {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
+
+    /** How often shutdown checks whether the requests in flight have completed. */
+    private static final Duration DRAIN_POLL_INTERVAL = Duration.ofMillis(5);
+
+    /** How long an expired value stays on disk, beyond the clock drift, for requests in flight and expiry events. */
+    private static final Duration EXPIRED_VALUE_RETENTION = Duration.ofSeconds(30);
+
+    private final EngineSettings settings;
+    private final Loop control;
+    private final Fatal fatal;
+    private final MembershipListener listener;
+    private final ClockMonitor clocks;
+    private final Clock clock;
+    private final ReplicaStore store;
+    private final List<EngineShard> shards = new ArrayList<>();
+    private final ShardRouter router;
+    private final KeyCountEstimator keyCountEstimator;
+    private final Cleanup cleanup;
+    private final PageStore pages;
+    private final @Nullable Membership membership;
+    private final RingSource rings;
+    private final ChangeTracker changes;
+    private final ChangeJournals journals;
+    private final InvalidationFeeds invalidations;
+    private final SilentPeers silentPeers = new SilentPeers(this::ring);
+    private volatile @Nullable Ring ring;
+    private volatile BiConsumer<NodeId, PubSubMessage> pubSubListener = (from, message) -> {};
+
+    private Engine(
+            EngineSettings settings,
+            EngineEnvironment environment,
+            EngineTestHooks testHooks,
+            MembershipListener listener)
+            throws IOException {
+        this.settings = settings;
+        this.listener = listener;
+        this.fatal = environment.fatal();
+        this.control = environment.control().loop();
+        DiskRingStore ringStore = new DiskRingStore(environment.disk(), environment.reads(), control, fatal);
+        Ring storedRing = environment.control().ring() == null
+                ? RingConsensus.storedRing(ringStore, settings.membership().versions())
+                : null;
+
+        if (storedRing != null) {
+            RingRecovery.requireNotFenced(ringStore);
+        }
+        checkSettings(storedRing);
+        this.clocks = clockMonitor(environment);
+        this.clock = testHooks.clock(clocks.clock());
+        List<Executor> loops = environment.shards().stream()
+                .map(shard -> (Executor) shard.loop())
+                .toList();
+        this.store = ReplicaStore.open(
+                settings.store(),
+                environment.disk(),
+                environment.clock(),
+                new StoreThreads(
+                        environment.log(),
+                        environment.reads(),
+                        environment.background(),
+                        loops,
+                        environment.shards().get(0).loop().timers()),
+                environment.fatal());
+        this.rings = environment.control().ring() == null ? new AgreedRing() : suppliedRing(environment.control());
+        this.router = new ShardRouter(shards, settings.store().shardOfSlot(), this::ring);
+        this.changes = tracker(environment, false);
+        this.journals = new ChangeJournals(
+                clock,
+                control.timers(),
+                environment.control().random(),
+                settings.membership().caches(),
+                () -> tracker(environment, true),
+                settings.minKeysPerReport());
+        this.invalidations = new InvalidationFeeds(
+                clock,
+                control.timers(),
+                environment.control().network(),
+                environment.control().random(),
+                this::ring,
+                settings.membership().caches());
+        this.keyCountEstimator = new KeyCountEstimator(settings.self().id(), clock, shards, this::ring);
+        this.cleanup = new Cleanup(settings, control, testHooks.cleanup(new ShardCleanupSteps(shards, store)));
+        this.pages = new PageStore(
+                settings.pages(),
+                testHooks.pageCluster(new ShardAtomicBackend(router, rings)),
+                clock,
+                settings.self().id());
+        SizeLimitShares shares = new SizeLimitShares();
+        for (int index = 0; index < environment.shards().size(); index++) {
+            shards.add(new EngineShard(index, settings, environment, testHooks, rings, clocks, shares, store, pages));
+        }
+        for (EngineShard shard : shards) {
+            shard.quorum().setRouter(testHooks.tagRouter(router.from(shard)));
+            shard.quorum().setTransactionRouter(testHooks.transactionRouter(router.transactionsFrom(shard)));
+        }
+        this.membership = environment.control().ring() == null ? membership(environment, testHooks, ringStore) : null;
+
+        if (storedRing != null) {
+            settings.membership().caches().adopt(storedRing);
+        }
+        this.ring = storedRing;
+        store.setExpiryCutoff(this::expiryCutoffMillis);
+    }
+
+    /** Returns the time before which compaction may drop expired values, or 0 if some node may not understand stubs. */
+    private long expiryCutoffMillis() {
+        Ring current = ring();
+        Duration retention =
+                EXPIRED_VALUE_RETENTION.plus(settings.quorum().apply(0).maxClockDrift());
+        return current == null || current.version() < ClusterVersion.V2
+                ? 0
+                : clocks.retentionClock().wallMillis() - retention.toMillis();
+    }
+
+    private ClockMonitor clockMonitor(EngineEnvironment environment) {
+        return new ClockMonitor(
+                new ClockMonitor.Environment(
+                        settings.self().id(),
+                        environment.clock(),
+                        control,
+                        environment.control().network(),
+                        environment.control().connected(),
+                        this::collectHighWater,
+                        status -> shards.forEach(shard -> shard.loop().execute(() -> shard.clockChanged(status)))),
+                settings.quorum().apply(0).maxClockDrift());
+    }
+
+    private void collectHighWater() {
+        for (EngineShard shard : shards) {
+            shard.loop().execute(() -> clocks.raiseHighWater(shard.quorum().highWaterMillis()));
+        }
+    }
+
+    private ChangeTracker tracker(EngineEnvironment environment, boolean isForChangeFeed) {
+        return new ChangeTracker(
+                settings.self().id(),
+                clock,
+                control.timers(),
+                environment.control().network(),
+                environment.control().random(),
+                this::ring,
+                this::isDown,
+                settings.membership().caches(),
+                isForChangeFeed);
+    }
+
+    /**
+     * Verifies that this build supports a data directory, without changing it. Call it before opening any other file,
+     * whose format may be newer and would then appear to be damaged. Blocks.
+     *
+     * @throws IOException if the directory's cluster version is unsupported, or its ring is corrupt
+     */
+    public static void checkVersion(Disk disk, Fatal fatal) throws IOException {
+        RingConsensus.storedRing(
+                new DiskRingStore(disk, Runnable::run, Runnable::run, fatal), ClusterVersion.SUPPORTED);
+    }
+
+    /** Refuses to start if the settings conflict with the stored ring. */
+    private void checkSettings(@Nullable Ring storedRing) throws IOException {
+        String conflict = storedRing == null ? null : settings.membership().conflictWith(storedRing);
+        if (conflict != null) {
+            throw new IOException(conflict);
+        }
+    }
+
+    /**
+     * Opens a node and recovers its data from disk. Blocks. The engine needs exclusive use of the disk.
+     *
+     * @param testHooks {@link EngineTestHooks#NONE}, except in tests
+     * @param listener called on the control thread
+     * @throws IOException if the disk is inaccessible, or the stored ring is corrupt or conflicts with the settings
+     */
+    public static Engine open(
+            EngineSettings settings,
+            EngineEnvironment environment,
+            EngineTestHooks testHooks,
+            MembershipListener listener)
+            throws IOException {
+        return new Engine(settings, environment, testHooks, listener);
+    }
+
+    private Membership membership(EngineEnvironment environment, EngineTestHooks testHooks, DiskRingStore ringStore)
+            throws IOException {
+        ControlEnvironment controlEnvironment = environment.control();
+        return new Membership(
+                new Membership.Environment(
+                        environment.clock(),
+                        control.timers(),
+                        controlEnvironment.network(),
+                        controlEnvironment.random(),
+                        ringStore,
+                        testHooks.syncs(this::catchUp),
+                        controlEnvironment.seeds(),
+                        controlEnvironment.connected(),
+                        fatal),
+                settings.membership(),
+                new RingDistributor());
+    }
+
+    // ---- lifecycle
+
+    /**
+     * Starts participating in the cluster. Must be called on the control thread.
+     *
+     * @param attributes creates the attributes that this node publishes through gossip
+     * @throws IOException if the membership state of a previous run cannot be read
+     */
+    public void start(Function<Member, EndpointAttributes> attributes) throws IOException {
+        if (membership == null) {
+            notifyShards();
+        } else {
+            membership.start(attributes);
+        }
+    }
+
+    /**
+     * Shuts down gracefully: notifies the other nodes, waits for requests in flight, and stores hints for writes that
+     * replicas have not acknowledged.
+     *
+     * @param callback called when all disk writes have finished
+     */
+    public void stop(Runnable callback) {
+        control.run(() -> {
+            if (membership != null) {
+                membership.announceShutdown();
+            }
+            drain(callback);
+        });
+    }
+
+    private void drain(Runnable callback) {
+        EngineShard.queryAll(shards, shard -> {
+                    shard.sweeper().stop();
+                    return shard.quorum().pendingCalls();
+                })
+                .thenAcceptAsync(
+                        pending -> {
+                            if (pending.stream().allMatch(calls -> calls == 0)) {
+                                stopShards()
+                                        .thenRunAsync(
+                                                () -> {
+                                                    if (membership != null) {
+                                                        membership.stop();
+                                                    }
+                                                    callback.run();
+                                                },
+                                                control);
+                            } else {
+                                control.timers().after(DRAIN_POLL_INTERVAL, () -> drain(callback));
+                            }
+                        },
+                        control);
+    }
+
+    /** Stops the shards and stores hints for unacknowledged writes. The future completes when the hints are durable. */
+    public CompletableFuture<Void> stopShards() {
+        clocks.stop();
+        return CompletableFuture.allOf(shards.stream()
+                .map(shard -> {
+                    CompletableFuture<Void> stopped = new CompletableFuture<>();
+                    shard.loop().execute(() -> shard.stopHints(() -> stopped.complete(null)));
+                    return stopped;
+                })
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    // ---- the ring
+
+    /** Returns the current ring, or null if there is none yet. */
+    public @Nullable Ring ring() {
+        return membership == null ? rings.current() : ring;
+    }
+
+    /** Supplies the ring that the nodes have agreed on through consensus. */
+    private final class AgreedRing implements RingSource {
+        @Override
+        public Ring current() {
+            Ring current = ring;
+            if (current == null) {
+                throw new IllegalStateException("no ring yet");
+            }
+            return current;
+        }
+
+        @Override
+        public void fetchNewerFrom(NodeId node) {
+            control.execute(() -> membership().fetchNewerRingFrom(node));
+        }
+    }
+
+    private static RingSource suppliedRing(ControlEnvironment controlEnvironment) {
+        return new RingSource() {
+            @Override
+            public Ring current() {
+                return Objects.requireNonNull(controlEnvironment.ring()).get();
+            }
+
+            @Override
+            public void fetchNewerFrom(NodeId node) {}
+        };
+    }
+
+    /** Passes each new ring first to the listener and then to the shards. */
+    private final class RingDistributor implements MembershipListener {
+        @Override
+        public void adopted(Ring next) {
+            String conflict = settings.membership().conflictWith(next);
+            if (conflict != null) {
+                membership().stop();
+                onJoinRejected(conflict);
+                fatal.stop(conflict, new SettingsConflictException());
+                return;
+            }
+            cleanup.beforeAdopting(next);
+            settings.membership().caches().adopt(next);
+            ring = next;
+            listener.adopted(next);
+            notifyShards();
+        }
+
+        @Override
+        public void addressesChanged() {
+            listener.addressesChanged();
+        }
+
+        @Override
+        public void onWaiting(String status) {
+            listener.onWaiting(status);
+        }
+
+        @Override
+        public void onDuplicateIdentity(String reason) {
+            listener.onDuplicateIdentity(reason);
+        }
+
+        @Override
+        public void onJoinRejected(String reason) {
+            listener.onJoinRejected(reason);
+        }
+
+        @Override
+        public void generationRaised(long generation) {
+            listener.generationRaised(generation);
+        }
+    }
+
+    /**
+     * Signals that this node's settings conflict with the cluster's. Has no stack trace, because it is a configuration
+     * error.
+     */
+    private static final class SettingsConflictException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        SettingsConflictException() {
+            super("see 'Cluster-wide settings' in docs/guides/operations.md", null, false, false);
+        }
+    }
+
+    private void notifyShards() {
+        for (EngineShard shard : shards) {
+            shard.loop().run(shard::ringChanged);
+        }
+        clocks.ringChanged(rings.current());
+    }
+
+    /** Bootstraps a partition on its shard, and runs the callback on the control thread. */
+    private PartitionSyncs.Handle catchUp(int partition, Consumer<@Nullable String> callback) {
+        EngineShard shard = shards.get(partition % shards.size());
+        ShardBootstrap handle = new ShardBootstrap(shard.loop());
+        shard.loop()
+                .execute(() -> handle.start(shard.sync().catchUp(partition, outcome -> {
+                    String failure = ShardBootstrap.failure(outcome);
+                    control.execute(() -> callback.accept(failure));
+                })));
+        return handle;
+    }
+
+    private boolean isDown(NodeId node) {
+        return membership != null && membership.isConvicted(node);
+    }
+
+    /** Returns the membership state. Use it only on the control thread. */
+    public Membership membership() {
+        if (membership == null) {
+            throw new IllegalStateException("membership is disabled because this engine's ring is supplied externally");
+        }
+        return membership;
+    }
+
+    /**
+     * Applies a function to the current cluster view. The function runs, and the future completes, on the control
+     * thread.
+     */
+    public <T> CompletableFuture<T> queryCluster(Function<ClusterView, T> query) {
+        return CompletableFuture.supplyAsync(() -> query.apply(membership().view()), control::run);
+    }
+
+    /**
+     * Proposes a ring change. The callback runs on the control thread, and receives either the ring in which the change
+     * has started or the reason for the failure.
+     */
+    public void change(RingChange change, BiConsumer<@Nullable Ring, @Nullable String> callback) {
+        control.run(() -> membership().change(change, callback));
+    }
+
+    /**
+     * Proposes a change to the cache definitions. The callback runs on the control thread, and receives either a ring
+     * that includes the change or the reason for the failure.
+     */
+    public void change(CacheChange change, BiConsumer<@Nullable Ring, @Nullable String> callback) {
+        control.run(() -> membership().change(change, callback));
+    }
+
+    /**
+     * Finalizes a rolling upgrade. The callback runs on the control thread, and receives either a ring with the new
+     * cluster version or the reason for the failure.
+     */
+    public void finalizeUpgrade(BiConsumer<@Nullable Ring, @Nullable String> callback) {
+        control.run(() -> membership().finalizeUpgrade(callback));
+    }
+
+    /** Fences and removes lost nodes; see {@link Membership#recover}. The callback runs on the control thread. */
+    public void recover(Set<NodeId> lost, boolean isConfirmed, BiConsumer<@Nullable Ring, @Nullable String> callback) {
+        control.run(() -> membership().recover(lost, isConfirmed, callback));
+    }
+
+    // ---- incoming messages
+
+    /**
+     * Sets the listener for pub/sub messages of other nodes. It is called on the thread that calls {@link #receive}.
+     */
+    public void onPubSub(BiConsumer<NodeId, PubSubMessage> listener) {
+        pubSubListener = listener;
+    }
+
+    /** Reports that a connection to a node has been opened. Call it on the control thread. */
+    public void connected(NodeId node) {
+        clocks.connected(node);
+        if (membership != null) {
+            membership.connected(node);
+        }
+    }
+
+    @Override
+    public void receive(NodeId from, Message message) {
+        Ring current = ring;
+        if (current != null && current.isFenced(from)) {
+            if (message instanceof GossipMessage.Syn || message instanceof RingMessage.FetchRing) {
+                control.run(() -> membership().notifyFenced(from, current));
+            }
+            return;
+        }
+        silentPeers.receivedFrom(from, message);
+        switch (message) {
+            case PeerRequest request -> {
+                if (ring() != null) {
+                    EngineShard shard = router.shardOf(request.key());
+                    shard.loop().run(() -> shard.quorum().receive(from, request));
+                }
+            }
+            case PeerReply reply -> routeReply(from, reply);
+            case StoreWrites request -> {
+                if (ring() != null) {
+                    router.store(from, request);
+                }
+            }
+            case WritesStored reply -> routeReply(from, reply);
+            case CompareDigests request -> {
+                if (ring() != null) {
+                    router.compare(from, request);
+                }
+            }
+            case DigestsCompared reply -> routeReply(from, reply);
+            case TransactionMessage.Join join -> {
+                if (ring() != null) {
+                    EngineShard shard = join.isCrossSlot()
+                            ? router.crossSlotShard()
+                            : router.shardOf(join.keys().getFirst());
+                    shard.loop().run(() -> shard.quorum().receive(from, join));
+                }
+            }
+            case TransactionMessage reply -> routeReply(from, (Message.Reply) reply);
+            case SyncRequest request -> {
+                if (ring() != null) {
+                    EngineShard shard = shards.get(request.partition() % shards.size());
+                    shard.loop().run(() -> shard.sync().receive(from, request));
+                }
+            }
+            case SyncReply reply -> routeReply(from, reply);
+            case TrackingMessage.Track track -> {
+                if (ring() != null) {
+                    List<Long> silences = silentPeers.periodsOf(track.silent());
+                    shards.forEach(shard -> shard.loop().run(() -> shard.cache().track(from, track, silences)));
+                }
+            }
+            case TrackingMessage.Changes report ->
+                control.run(() -> {
+                    changes.receive(from, report);
+                    journals.receive(from, report);
+                    invalidations.receive(from, report);
+                });
+            case GossipMessage gossip -> control.run(() -> membership().receive(from, gossip));
+            case VersionMessage version -> control.run(() -> membership().receive(from, version));
+            case ClockMessage time -> control.run(() -> clocks.receive(from, time));
+            case RingMessage ringMessage -> control.run(() -> membership().receive(from, ringMessage));
+            case ClientRequest ignored -> LOG.error("ignoring a client request sent by a node: {}", message);
+            case PubSubMessage pubSub -> pubSubListener.accept(from, pubSub);
+            case ClientReply ignored -> LOG.error("ignoring a client reply sent by a node: {}", message);
+            case Handshake ignored -> LOG.error("ignoring a repeated handshake: {}", message);
+            default -> throw new IllegalStateException("unexpected message: " + message);
+        }
+    }
+
+    /** Routes a reply to the shard that sent the request, whose index is in the low 8 bits of the request id. */
+    private void routeReply(NodeId from, Message.Reply reply) {
+        int index = (int) (reply.id() & 0xFF);
+        if (index < shards.size()) {
+            EngineShard shard = shards.get(index);
+            shard.loop().run(() -> shard.receive(from, reply));
+        }
+    }
+
+    @Override
+    public void call(ClientRequest request, long sinceNanos, Executor callerLoop, Consumer<ClientReply> reply) {
+        if (request instanceof ClientRequest.GetChanges getChanges) {
+            control.run(() -> journals.poll(getChanges, replyTo(request, callerLoop, reply)));
+        } else if (request instanceof ClientRequest.GetInvalidations getInvalidations) {
+            control.run(() -> invalidations.poll(getInvalidations, replyTo(request, callerLoop, reply)));
+        } else if (request instanceof ClientRequest.View view) {
+            EngineShard shard = router.shardOf(view.key());
+            shard.loop().run(() -> shard.views().coordinate(view, sinceNanos, replyTo(request, callerLoop, reply)));
+        } else {
+            router.call(request, sinceNanos, callerLoop, reply);
+        }
+    }
+
+    private Consumer<ClientReply.Result> replyTo(
+            ClientRequest request, Executor callerLoop, Consumer<ClientReply> reply) {
+        return result -> {
+            Ring now = ring();
+            ClientReply response = new ClientReply.One(request.id(), now == null ? 0 : now.epoch(), result);
+            callerLoop.execute(() -> reply.accept(response));
+        };
+    }
+
+    @Override
+    public void prefetch(List<Key> keys) {
+        router.prefetch(keys);
+    }
+
+    /** Changes a key atomically; see {@link QuorumShard#update}. The callback runs on the caller's event loop. */
+    public <R> void update(
+            Key key,
+            Consistency level,
+            long sinceNanos,
+            long deadlineNanos,
+            UpdateFunction<R> change,
+            Executor callerLoop,
+            Consumer<CasOutcome<R>> callback) {
+        router.shardOf(key).update(key, level, sinceNanos, deadlineNanos, change, callerLoop, callback);
+    }
+
+    /**
+     * Lists the keys in a range of slots that belong to one shard; see {@link QuorumShard#keys}.
+     *
+     * @param callerLoop the caller's event loop, which runs the callback
+     */
+    public void keys(KeysCall call, Executor callerLoop, Consumer<KeysOutcome> callback) {
+        router.keys(call, callerLoop, callback);
+    }
+
+    /** Runs an action on the control thread with the tracker that produces invalidations for client-side caches. */
+    public void withChangeTracker(Consumer<ChangeTracker> action) {
+        control.run(() -> action.accept(changes));
+    }
+
+    /** Reads a key from each of its replicas, for diagnostics. The callback runs on the thread of the key's shard. */
+    public void inspectReplicas(Key key, int replicas, Consumer<ReplicaInspector.Result> callback) {
+        router.inspectReplicas(key, replicas, callback);
+    }
+
+    // ---- accessors and monitoring
+
+    /** Returns the cluster time, which versions and expiry times refer to. */
+    public Clock clock() {
+        return clock;
+    }
+
+    /** Returns how this node's system clock compares with those of its peers. */
+    public ClockStatus clockStatus() {
+        return clocks.status();
+    }
+
+    /** Estimates the number of keys that this node stores for each cache. The future may complete on any thread. */
+    public CompletableFuture<Map<String, KeyCount>> keyCounts() {
+        return keyCountEstimator.counts();
+    }
+
+    /** Returns the shard that a key belongs to. */
+    public EngineShard shardOf(Key key) {
+        return router.shardOf(key);
+    }
+
+    /** Returns all shards, ordered by index. */
+    public List<EngineShard> shards() {
+        return List.copyOf(shards);
+    }
+
+    /** Returns the cleanup of data that this node no longer owns. */
+    public Cleanup cleanup() {
+        return cleanup;
+    }
+
+    /** Returns the store for the pages of large collections. */
+    public PageStore pages() {
+        return pages;
+    }
+
+    /** Returns the storage of all shards. */
+    public ReplicaStore store() {
+        return store;
+    }
+
+    /**
+     * Lets the control thread cancel the catch-up of one partition. Only {@link #cancel} runs outside the shard's
+     * thread.
+     */
+    private static final class ShardBootstrap implements PartitionSyncs.Handle {
+
+        private final Loop shard;
+        private boolean isCancelled;
+        private @Nullable BootstrapTask task;
+
+        ShardBootstrap(Loop shard) {
+            this.shard = shard;
+        }
+
+        void start(BootstrapTask catchUp) {
+            task = catchUp;
+            if (isCancelled) {
+                catchUp.cancel();
+            }
+        }
+
+        @Override
+        public void cancel() {
+            shard.execute(() -> {
+                isCancelled = true;
+                if (task != null) {
+                    task.cancel();
+                }
+            });
+        }
+
+        /** Returns the reason why a bootstrap failed, or null if it succeeded. */
+        static @Nullable String failure(BootstrapTask.BootstrapResult outcome) {
+            return switch (outcome) {
+                case BootstrapTask.CaughtUp ignored -> null;
+                case BootstrapTask.Failed failed -> failed.reason();
+            };
+        }
+    }
+}

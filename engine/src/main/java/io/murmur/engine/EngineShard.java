@@ -1,0 +1,434 @@
+package io.murmur.engine;
+
+import io.murmur.antientropy.RepairStorage;
+import io.murmur.antientropy.SyncEnvironment;
+import io.murmur.antientropy.SyncShard;
+import io.murmur.cache.CacheShard;
+import io.murmur.cache.eviction.CacheUsage;
+import io.murmur.cache.eviction.SizeLimitShares;
+import io.murmur.cluster.ClockStatus;
+import io.murmur.cluster.Hints;
+import io.murmur.cluster.Liveness;
+import io.murmur.cluster.Loop;
+import io.murmur.cluster.RingSource;
+import io.murmur.cluster.Storage;
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.message.PeerCalls;
+import io.murmur.datatypes.operation.ViewCoordinator;
+import io.murmur.datatypes.page.PageStore;
+import io.murmur.datatypes.page.PageSweeper;
+import io.murmur.engine.EngineEnvironment.ShardEnvironment;
+import io.murmur.engine.Latencies.Operation;
+import io.murmur.engine.clock.ClockMonitor;
+import io.murmur.handoff.HintEnvironment;
+import io.murmur.model.Clock;
+import io.murmur.model.Consistency;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Slots;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.IdempotencyKey;
+import io.murmur.protocol.Message;
+import io.murmur.quorum.QuorumShard;
+import io.murmur.quorum.common.QuorumEnvironment;
+import io.murmur.quorum.common.QuorumSettings;
+import io.murmur.quorum.read.CountCall;
+import io.murmur.quorum.read.CountOutcome;
+import io.murmur.quorum.read.KeysCall;
+import io.murmur.quorum.read.KeysOutcome;
+import io.murmur.storage.ReplicaStore;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/**
+ * The part of a node that one event loop runs: coordinators, replica, hints and anti-entropy for each partition
+ * {@code p} with {@code p % shards == index}.
+ *
+ * <p>Use it only on its event loop, unless a method is documented as thread-safe.
+ */
+public final class EngineShard {
+
+    private static final int LATENCY_SAMPLE_INTERVAL = 16;
+
+    private final int index;
+    private final Loop loop;
+    private final Liveness liveness;
+    private final Clock clock;
+    private final Storage storage;
+    private final Latencies latencies = new Latencies();
+    private final PeerCalls calls;
+    private final QuorumShard quorum;
+    private final CacheShard cache;
+    private final PageSweeper sweeper;
+    private final ViewCoordinator views;
+    private final SyncShard sync;
+    private final ShardHints hints;
+    private final ReplicaInspector replicaInspector;
+    private final boolean isAntiEntropyEnabled;
+    private final boolean isSweepingEnabled;
+    private boolean hasRing;
+    private int requestCount;
+    private long synchronousLatencyNanos;
+
+    /** Assembles the storage, quorum, cache policies, hints and repair of the shard with this index. */
+    EngineShard(
+            int index,
+            EngineSettings settings,
+            EngineEnvironment environment,
+            EngineTestHooks testHooks,
+            RingSource rings,
+            ClockMonitor clocks,
+            SizeLimitShares shares,
+            ReplicaStore store,
+            PageStore pages) {
+        ShardEnvironment shardEnvironment = environment.shards().get(index);
+        NodeId self = settings.self().id();
+        this.index = index;
+        this.loop = shardEnvironment.loop();
+        this.liveness = shardEnvironment.liveness();
+        this.clock = testHooks.clock(clocks.clock());
+        Clock retentionClock = testHooks.clock(clocks.retentionClock());
+        this.storage = testHooks.storage(store.shard(index));
+        this.calls = new PeerCalls(index, rings, shardEnvironment.random());
+        this.hints = new ShardHints(
+                new HintEnvironment(
+                        self,
+                        retentionClock,
+                        shardEnvironment.loop().timers(),
+                        shardEnvironment.network(),
+                        calls,
+                        shardEnvironment.liveness(),
+                        shardEnvironment.random(),
+                        rings,
+                        environment.disk(),
+                        environment.hints(),
+                        shardEnvironment.loop(),
+                        environment.fatal()),
+                settings.hints().apply(index));
+        QuorumEnvironment quorumEnvironment = new QuorumEnvironment(
+                self,
+                clock,
+                shardEnvironment.loop().timers(),
+                shardEnvironment.network(),
+                calls,
+                storage,
+                shardEnvironment.liveness(),
+                shardEnvironment.random(),
+                testHooks.rings(rings),
+                testHooks.hints(settings.hintsEnabled() ? hints : Hints.NONE));
+        QuorumSettings quorumSettings = settings.quorum().apply(index);
+        this.quorum =
+                new QuorumShard(quorumEnvironment, quorumSettings, store.greatestTimestamp(), store.greatestPromise());
+        quorum.clockGate().update(clocks.status());
+        clocks.raiseHighWater(quorum.highWaterMillis());
+        clocks.raiseHighWater(IntStream.range(0, Slots.COUNT)
+                .mapToLong(store.purgeBoundaries(index)::of)
+                .max()
+                .orElseThrow());
+        this.cache = new CacheShard(quorumEnvironment, quorumSettings, quorum, shares);
+        this.sweeper = new PageSweeper(pages, quorumEnvironment, quorumSettings, loop);
+        this.sync = new SyncShard(
+                new SyncEnvironment(
+                        self,
+                        retentionClock,
+                        shardEnvironment.loop().timers(),
+                        shardEnvironment.network(),
+                        calls,
+                        new RepairStorage(
+                                storage,
+                                store.purgeBoundaries(index),
+                                store.rebuild(index),
+                                quorum.promises(),
+                                observer -> store.observe(
+                                        index,
+                                        testHooks
+                                                .observer(observer)
+                                                .and(cache.expiries())
+                                                .and(cache.largeRoots())
+                                                .and(pages.cacheFiller())
+                                                .and(testHooks.sweepObserver(sweeper))
+                                                .and(quorum.decisionPause())
+                                                .and(cache.changeReporter()))),
+                        shardEnvironment.liveness(),
+                        shardEnvironment.random(),
+                        rings),
+                settings.sync().apply(index),
+                hints);
+        this.replicaInspector = new ReplicaInspector(
+                new ReplicaInspector.Environment(
+                        environment.clock(),
+                        shardEnvironment.loop().timers(),
+                        shardEnvironment.network(),
+                        calls,
+                        shardEnvironment.liveness(),
+                        rings),
+                settings.inspectionTimeout());
+        this.isAntiEntropyEnabled = testHooks.isAntiEntropyEnabled();
+        this.views = new ViewCoordinator(loop, clock, rings, quorumSettings, pages, this::coordinate);
+        this.isSweepingEnabled = testHooks.isSweepingEnabled();
+    }
+
+    /** Returns this shard's zero-based index. Thread-safe. */
+    public int index() {
+        return index;
+    }
+
+    /**
+     * Runs a transaction whose first key belongs to this shard; see {@link QuorumShard#transact}. Thread-safe.
+     *
+     * @param callerLoop the caller's event loop, which runs the callback
+     */
+    public <R> void transact(
+            List<Key> keys,
+            Consistency level,
+            long sinceNanos,
+            long deadlineNanos,
+            TransactionFunction<R> change,
+            Executor callerLoop,
+            Consumer<CasOutcome<R>> callback) {
+        run(
+                Operation.CHANGE_ALL,
+                sinceNanos,
+                callerLoop,
+                callback,
+                done -> quorum.transact(keys, level, sinceNanos, deadlineNanos, change, done));
+    }
+
+    /** Changes a key of this shard atomically; see {@link QuorumShard#update}. Thread-safe. */
+    <R> void update(
+            Key key,
+            Consistency level,
+            long sinceNanos,
+            long deadlineNanos,
+            UpdateFunction<R> change,
+            Executor callerLoop,
+            Consumer<CasOutcome<R>> callback) {
+        run(
+                Operation.CHANGE,
+                sinceNanos,
+                callerLoop,
+                callback,
+                done -> quorum.update(key, level, sinceNanos, deadlineNanos, change, done));
+    }
+
+    /** Changes a key of this shard at most once; see {@link QuorumShard#updateOnce}. Thread-safe. */
+    <R> void updateOnce(
+            Key key,
+            Consistency level,
+            long sinceNanos,
+            long deadlineNanos,
+            IdempotencyKey origin,
+            UpdateFunction<R> change,
+            Executor callerLoop,
+            Consumer<CasOutcome<R>> callback) {
+        run(
+                Operation.CHANGE,
+                sinceNanos,
+                callerLoop,
+                callback,
+                done -> quorum.updateOnce(key, level, deadlineNanos, change, origin, done));
+    }
+
+    /** Lists keys of this shard; see {@link QuorumShard#keys}. Thread-safe. */
+    void keys(KeysCall call, Executor callerLoop, Consumer<KeysOutcome> callback) {
+        run(Operation.LIST_KEYS, clock.monotonicNanos(), callerLoop, callback, done -> quorum.keys(call, done));
+    }
+
+    /** Counts keys of this shard; see {@link QuorumShard#countKeys}. Thread-safe. */
+    public void countKeys(CountCall call, Executor callerLoop, Consumer<CountOutcome> callback) {
+        run(Operation.LIST_KEYS, clock.monotonicNanos(), callerLoop, callback, done -> quorum.countKeys(call, done));
+    }
+
+    /**
+     * Starts a request on this shard's thread, records its latency, and runs {@code callback} on {@code callerLoop}.
+     */
+    private <T> void run(
+            Operation operation,
+            long sinceNanos,
+            Executor callerLoop,
+            Consumer<T> callback,
+            Consumer<Consumer<T>> request) {
+        Executor caller = loop.isCurrent() ? Runnable::run : callerLoop;
+        loop.run(() -> request.accept(outcome -> {
+            latencies.record(operation, clock.monotonicNanos() - sinceNanos);
+            if (outcome instanceof CasOutcome.Failed<?> failed) {
+                latencies.recordFailure(failed.failure());
+            } else if (outcome instanceof CountOutcome.Failed failed) {
+                latencies.recordFailure(failed.failure());
+            } else if (outcome instanceof KeysOutcome.Failed failed) {
+                latencies.recordFailure(failed.failure());
+            }
+            caller.execute(() -> callback.accept(outcome));
+        }));
+    }
+
+    /** Returns this shard's event loop. Thread-safe. */
+    public Loop loop() {
+        return loop;
+    }
+
+    /** Returns the latencies of the requests that this shard has coordinated. */
+    public Latencies latencies() {
+        return latencies;
+    }
+
+    /** Returns whether a node is reachable from this shard. */
+    public boolean isAlive(NodeId node) {
+        return liveness.isAlive(node);
+    }
+
+    /** Runs a query on this shard's event loop, where the future also completes. Thread-safe. */
+    public <T> CompletableFuture<T> query(Function<EngineShard, T> query) {
+        return CompletableFuture.supplyAsync(() -> query.apply(this), loop);
+    }
+
+    /**
+     * Runs a query on each shard's event loop, and returns the results in shard order. The future completes on the
+     * event loop that finishes last. Thread-safe.
+     */
+    public static <T> CompletableFuture<List<T>> queryAll(List<EngineShard> shards, Function<EngineShard, T> query) {
+        List<CompletableFuture<T>> results =
+                shards.stream().map(shard -> shard.query(query)).toList();
+        return CompletableFuture.allOf(results.toArray(new CompletableFuture<?>[0]))
+                .thenApply(
+                        ignored -> results.stream().map(CompletableFuture::join).toList());
+    }
+
+    /** Returns the usage statistics of each cache, summed over all shards using {@link #queryAll}. Thread-safe. */
+    public static CompletableFuture<Map<String, CacheUsage>> cacheUsage(List<EngineShard> shards) {
+        return queryAll(shards, shard -> shard.cache().usageByCache()).thenApply(all -> {
+            Map<String, CacheUsage> uses = new TreeMap<>();
+            all.forEach(shardUsage -> shardUsage.forEach((name, use) -> uses.merge(name, use, CacheUsage::plus)));
+            return uses;
+        });
+    }
+
+    ViewCoordinator views() {
+        return views;
+    }
+
+    PageSweeper sweeper() {
+        return sweeper;
+    }
+
+    Storage storage() {
+        return storage;
+    }
+
+    public SyncShard sync() {
+        return sync;
+    }
+
+    public ShardHints hints() {
+        return hints;
+    }
+
+    public ReplicaInspector replicaInspector() {
+        return replicaInspector;
+    }
+
+    /** Handles a reply to one of this shard's requests. */
+    void receive(NodeId from, Message.Reply reply) {
+        calls.receive(from, reply);
+    }
+
+    /** Switches to the current ring. The first call also starts anti-entropy and hinted handoff. */
+    void ringChanged() {
+        quorum.ringChanged();
+        if (!quorum.clockGate().isStarting()) {
+            cache.ringChanged();
+        }
+        if (hasRing) {
+            sync.ringChanged();
+            hints.ringChanged();
+        } else {
+            hasRing = true;
+            if (isAntiEntropyEnabled) {
+                sync.start();
+            }
+            if (isSweepingEnabled) {
+                sweeper.start();
+            }
+            hints.open(sync::markForRepair);
+        }
+    }
+
+    /**
+     * Applies the result of comparing this node's clock with its peers' clocks. The first result also starts expiry
+     * notifications and eviction.
+     */
+    void clockChanged(ClockStatus status) {
+        if (quorum.clockGate().isStarting()) {
+            cache.ringChanged();
+        }
+        quorum.clockGate().update(status);
+    }
+
+    /**
+     * Stores hints for all unacknowledged writes, then stops hinted handoff. Runs the callback when the hints are
+     * durable.
+     */
+    void stopHints(Runnable callback) {
+        sweeper.stop();
+        quorum.hintLateReplicas();
+        hints.stop(callback);
+    }
+
+    public QuorumShard quorum() {
+        return quorum;
+    }
+
+    public CacheShard cache() {
+        return cache;
+    }
+
+    /**
+     * Coordinates a request and records its latency.
+     *
+     * @param sinceNanos the arrival time of the request, on the monotonic clock
+     */
+    public void coordinate(ClientRequest request, long sinceNanos, Consumer<ClientReply> reply) {
+        LatencyRecorder timed = new LatencyRecorder(request, sinceNanos, reply);
+        quorum.coordinate(request, sinceNanos, timed);
+        timed.isSynchronous = false;
+    }
+
+    /**
+     * Records the latency of a request when its reply is ready. Requests that complete synchronously (mostly reads from
+     * memory) are sampled: one in {@link #LATENCY_SAMPLE_INTERVAL} is timed, and the others reuse that measurement.
+     * Reading the clock twice per request accounted for 10% of their cost and stalled the CPU pipeline.
+     */
+    private final class LatencyRecorder implements Consumer<ClientReply> {
+        private final ClientRequest request;
+        private final long sinceNanos;
+        private final Consumer<ClientReply> reply;
+        private final boolean isSample = ++requestCount % LATENCY_SAMPLE_INTERVAL == 0;
+        private final long startNanos = isSample ? clock.monotonicNanos() : 0;
+        private boolean isSynchronous = true;
+
+        LatencyRecorder(ClientRequest request, long sinceNanos, Consumer<ClientReply> reply) {
+            this.request = request;
+            this.sinceNanos = sinceNanos;
+            this.reply = reply;
+        }
+
+        @Override
+        public void accept(ClientReply response) {
+            if (isSynchronous && isSample) {
+                synchronousLatencyNanos = clock.monotonicNanos() - startNanos;
+            }
+            latencies.recordRequest(
+                    request, response, isSynchronous ? synchronousLatencyNanos : clock.monotonicNanos() - sinceNanos);
+            reply.accept(response);
+        }
+    }
+}

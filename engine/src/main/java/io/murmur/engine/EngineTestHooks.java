@@ -1,0 +1,86 @@
+package io.murmur.engine;
+
+import io.murmur.cluster.CellObserver;
+import io.murmur.cluster.Hints;
+import io.murmur.cluster.RingSource;
+import io.murmur.cluster.Storage;
+import io.murmur.datatypes.page.AtomicBackend;
+import io.murmur.membership.PartitionSyncs;
+import io.murmur.model.Clock;
+import io.murmur.quorum.call.RequestRouter;
+import io.murmur.quorum.transaction.TransactionRouter;
+
+/**
+ * Test hooks that wrap the components of an {@link Engine}, to observe them or to inject mutants. The default methods
+ * change nothing.
+ */
+public interface EngineTestHooks {
+
+    /** The no-op hooks used in production. */
+    EngineTestHooks NONE = new EngineTestHooks() {};
+
+    /** Returns the clock that the node uses instead of {@code clock}. */
+    default Clock clock(Clock clock) {
+        return clock;
+    }
+
+    /** Wraps a shard's storage. */
+    default Storage storage(Storage storage) {
+        return storage;
+    }
+
+    /** Wraps the ring source of coordinators and replicas. */
+    default RingSource rings(RingSource rings) {
+        return rings;
+    }
+
+    /** Wraps the router through which a shard reads and extends tag records. */
+    default RequestRouter tagRouter(RequestRouter router) {
+        return router;
+    }
+
+    /** Wraps the router through which a shard runs the steps of transactions. */
+    default TransactionRouter transactionRouter(TransactionRouter router) {
+        return router;
+    }
+
+    /** Wraps the steps that remove unowned data. */
+    default CleanupSteps cleanup(CleanupSteps steps) {
+        return steps;
+    }
+
+    /** Wraps the hint store. */
+    default Hints hints(Hints hints) {
+        return hints;
+    }
+
+    /** Wraps the observer that is notified of each cell change. */
+    default CellObserver observer(CellObserver observer) {
+        return observer;
+    }
+
+    /** Returns whether anti-entropy rounds run automatically. */
+    default boolean isAntiEntropyEnabled() {
+        return true;
+    }
+
+    /** Wraps the component that bootstraps partitions. */
+    default PartitionSyncs syncs(PartitionSyncs syncs) {
+        return syncs;
+    }
+
+    /** Wraps the cluster operations of the page store. */
+    default AtomicBackend pageCluster(AtomicBackend cluster) {
+        return cluster;
+    }
+
+    /** Wraps the observer through which the page sweeper learns of writes. */
+    default CellObserver sweepObserver(CellObserver observer) {
+        return observer;
+    }
+
+    /** Returns whether unreachable pages are deleted. */
+    default boolean isSweepingEnabled() {
+        return true;
+    }
+}

@@ -1,0 +1,351 @@
+package io.murmur.engine;
+
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.message.CompareDigests;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.StoreWrites;
+import io.murmur.model.Consistency;
+import io.murmur.model.Glob;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Slots;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientReply.Result;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.wire.MessageCodec;
+import io.murmur.quorum.call.RequestRouter;
+import io.murmur.quorum.read.KeysCall;
+import io.murmur.quorum.read.KeysOutcome;
+import io.murmur.quorum.transaction.TransactionRouter;
+import io.murmur.quorum.write.ClearResult;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.IntUnaryOperator;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Routes requests to the shards that own their keys. A request runs directly if the caller is already on the shard's
+ * event loop, and is queued there otherwise. Replies are delivered on the caller's event loop.
+ */
+final class ShardRouter {
+
+    /** Maximum total size of the values in one reply. The rest of the frame is reserved for metadata. */
+    private static final long MAX_VALUE_BYTES = MessageCodec.MAX_BODY_BYTES / 2;
+
+    private final List<EngineShard> shards;
+    private final IntUnaryOperator shardOfSlot;
+    private final Supplier<@Nullable Ring> ring;
+
+    /**
+     * Creates a router for the given shards.
+     *
+     * @param ring supplies the current ring, or null if there is none yet
+     */
+    ShardRouter(List<EngineShard> shards, IntUnaryOperator shardOfSlot, Supplier<@Nullable Ring> ring) {
+        this.shards = shards;
+        this.shardOfSlot = shardOfSlot;
+        this.ring = ring;
+    }
+
+    EngineShard shardOf(Key key) {
+        return shards.get(shardOfSlot.applyAsInt(key.slot()));
+    }
+
+    /** Routes a client request; see {@link Receiver#call}. */
+    void call(ClientRequest request, long sinceNanos, Executor callerLoop, Consumer<ClientReply> reply) {
+        switch (request) {
+            case ClientRequest.Get get -> toShard(shardOf(get.key()), get, sinceNanos, callerLoop, reply);
+            case ClientRequest.Put put -> toShard(shardOf(put.key()), put, sinceNanos, callerLoop, reply);
+            case ClientRequest.Delete delete -> toShard(shardOf(delete.key()), delete, sinceNanos, callerLoop, reply);
+            case ClientRequest.AtomicUpdate change ->
+                toShard(shardOf(change.key()), change, sinceNanos, callerLoop, reply);
+            case ClientRequest.AcquireTag tag -> toShard(shardOf(tag.key()), tag, sinceNanos, callerLoop, reply);
+            case ClientRequest.Clear clear -> clear(clear, sinceNanos, callerLoop, reply);
+            case ClientRequest.ManageCache manage ->
+                throw new IllegalStateException("request cannot be routed to a shard: " + manage);
+            case ClientRequest.GetKeys keys -> keys(keys, callerLoop, reply);
+            case ClientRequest.GetChanges changes ->
+                throw new IllegalStateException("request cannot be routed to a shard: " + changes);
+            case ClientRequest.GetInvalidations poll ->
+                throw new IllegalStateException("request cannot be routed to a shard: " + poll);
+            case ClientRequest.View view ->
+                throw new IllegalStateException("request needs a view coordinator: " + view);
+            case ClientRequest.GetRing getRing -> toShard(shards.get(0), getRing, sinceNanos, callerLoop, reply);
+            case ClientRequest.GetAll all -> split(all, all.keys(), sinceNanos, callerLoop, reply, all::subset);
+            case ClientRequest.DeleteAll all -> split(all, all.keys(), sinceNanos, callerLoop, reply, all::subset);
+            case ClientRequest.PutAll all -> split(all, all.keys(), sinceNanos, callerLoop, reply, all::subset);
+        }
+    }
+
+    /** Returns the router for a shard's internal requests, which are excluded from the latency metrics. */
+    RequestRouter from(EngineShard caller) {
+        return (key, request, callback) -> {
+            EngineShard shard = shardOf(key);
+            shard.loop()
+                    .run(() -> shard.quorum()
+                            .coordinate(request, reply -> caller.loop().run(() -> callback.accept(reply))));
+        };
+    }
+
+    /** Returns the shard that coordinates cross-slot transactions, so that all overlapping requests meet in one queue. */
+    EngineShard crossSlotShard() {
+        return shards.getFirst();
+    }
+
+    /** Returns the router for a shard's transactions. */
+    TransactionRouter transactionsFrom(EngineShard caller) {
+        return new TransactionRouter() {
+            @Override
+            public <R> void update(
+                    Key key,
+                    Consistency level,
+                    long deadlineNanos,
+                    UpdateFunction<R> step,
+                    Consumer<CasOutcome<R>> callback) {
+                EngineShard shard = shardOf(key);
+                shard.loop()
+                        .run(() -> shard.quorum()
+                                .localRouter()
+                                .update(key, level, deadlineNanos, step, onCaller(callback)));
+            }
+
+            @Override
+            public <R> void transactAcrossSlots(
+                    List<Key> keys,
+                    Consistency level,
+                    long deadlineNanos,
+                    TransactionFunction<R> change,
+                    Consumer<CasOutcome<R>> callback) {
+                EngineShard shard = crossSlotShard();
+                shard.loop()
+                        .run(() -> shard.quorum()
+                                .localRouter()
+                                .transactAcrossSlots(keys, level, deadlineNanos, change, onCaller(callback)));
+            }
+
+            private <T> Consumer<T> onCaller(Consumer<T> callback) {
+                return outcome -> caller.loop().run(() -> callback.accept(outcome));
+            }
+        };
+    }
+
+    /** Sends a clear request to every shard that has partitions, and combines the results. */
+    private void clear(ClientRequest.Clear clear, long sinceNanos, Executor callerLoop, Consumer<ClientReply> reply) {
+        Ring currentRing = ring.get();
+        // If there are more shards than partitions, the last shards have no partitions.
+        List<EngineShard> clearing =
+                currentRing == null ? shards : shards.subList(0, Math.min(shards.size(), currentRing.partitions()));
+        long[] epoch = {0};
+        ClearResult whole = new ClearResult(
+                clearing.size(), result -> reply.accept(new ClientReply.One(clear.id(), epoch[0], result)));
+        for (EngineShard shard : clearing) {
+            toShard(shard, clear, sinceNanos, callerLoop, part -> {
+                epoch[0] = Math.max(epoch[0], part.epoch());
+                whole.add(((ClientReply.One) part).result());
+            });
+        }
+    }
+
+    /** Splits a peer's write batch by shard, and passes each part to its shard. */
+    void store(NodeId from, StoreWrites request) {
+        BitSet targetShards = new BitSet();
+        request.writes()
+                .forEach(write ->
+                        targetShards.set(shardOfSlot.applyAsInt(write.key().slot())));
+        for (int index = targetShards.nextSetBit(0); index >= 0; index = targetShards.nextSetBit(index + 1)) {
+            EngineShard shard = shards.get(index);
+            StoreWrites shardWrites = targetShards.cardinality() == 1 ? request : filterByShard(shard, request);
+            shard.loop().run(() -> shard.quorum().receive(from, shardWrites));
+        }
+    }
+
+    private StoreWrites filterByShard(EngineShard shard, StoreWrites all) {
+        List<PeerRequest.Write> shardWrites = all.writes().stream()
+                .filter(write -> shardOf(write.key()).equals(shard))
+                .toList();
+        return new StoreWrites(all.id(), all.epoch(), all.deadlineNanos(), shardWrites);
+    }
+
+    /** Passes a peer's read batch to each shard that owns at least one of its keys. */
+    void compare(NodeId from, CompareDigests request) {
+        BitSet targetShards = new BitSet();
+        request.reads()
+                .forEach(read ->
+                        targetShards.set(shardOfSlot.applyAsInt(read.key().slot())));
+        for (int index = targetShards.nextSetBit(0); index >= 0; index = targetShards.nextSetBit(index + 1)) {
+            EngineShard shard = shards.get(index);
+            shard.loop().run(() -> shard.quorum().receive(from, request));
+        }
+    }
+
+    /** Prefetches the keys of the caller's shard into the CPU cache. Skips other keys, which other cores will read. */
+    void prefetch(List<Key> keys) {
+        for (EngineShard shard : shards) {
+            if (shard.loop().isCurrent()) {
+                shard.quorum().prefetch(filterByShard(shard, keys));
+            }
+        }
+    }
+
+    private List<Key> filterByShard(EngineShard shard, List<Key> keys) {
+        return shards.size() == 1
+                ? keys
+                : keys.stream().filter(key -> shardOf(key).equals(shard)).toList();
+    }
+
+    /**
+     * Lists keys on the shard that owns the requested slots.
+     *
+     * @param callerLoop the caller's event loop, which runs the callback
+     */
+    void keys(KeysCall call, Executor callerLoop, Consumer<KeysOutcome> callback) {
+        shards.get(shardOfSlot.applyAsInt(call.firstSlot())).keys(call, callerLoop, callback);
+    }
+
+    /**
+     * Lists one page of keys for a client. A page covers at most one partition, so all its keys share the same
+     * replicas.
+     */
+    private void keys(ClientRequest.GetKeys request, Executor callerLoop, Consumer<ClientReply> reply) {
+        Ring currentRing = ring.get();
+        if (currentRing == null || request.slot() >= Slots.COUNT) {
+            Failure failure = currentRing == null
+                    ? new Failure.Unavailable(0, 1)
+                    : new Failure.BadRequest("slot must be less than " + Slots.COUNT + ", but was " + request.slot());
+            reply.accept(new ClientReply.One(request.id(), 0, new ClientReply.Failed(failure)));
+            return;
+        }
+        int first = currentRing.firstSlot(currentRing.partitionOf(request.slot()));
+        int next = first + currentRing.slotsPerPartition();
+        KeysCall call = new KeysCall(
+                request.cache(),
+                first,
+                next - 1,
+                request.after(),
+                request.limit(),
+                request.level(),
+                request.deadlineNanos(),
+                request.changedSinceMillis(),
+                request.prefix() == null ? null : Glob.prefixPattern(request.prefix()));
+        keys(call, callerLoop, outcome -> {
+            ClientReply.Result result = switch (outcome) {
+                case KeysOutcome.ListedKeys page -> {
+                    List<Key> keys = request.prefix() == null ? page.live() : page.startingWith(request.prefix());
+                    yield page.last() != null
+                            ? new ClientReply.Keys(keys, first, page.last())
+                            : new ClientReply.Keys(keys, next < Slots.COUNT ? next : ClientReply.Keys.NO_SLOT, null);
+                }
+                case KeysOutcome.Failed failed -> new ClientReply.Failed(failed.failure());
+            };
+            reply.accept(new ClientReply.One(request.id(), currentRing.epoch(), result));
+        });
+    }
+
+    /** Reads a key from each of its replicas. The callback runs on the thread of the key's shard. */
+    void inspectReplicas(Key key, int replicas, Consumer<ReplicaInspector.Result> callback) {
+        EngineShard shard = shardOf(key);
+        shard.loop().run(() -> shard.replicaInspector().inspect(key, replicas, callback));
+    }
+
+    private static void toShard(
+            EngineShard shard,
+            ClientRequest request,
+            long sinceNanos,
+            Executor callerLoop,
+            Consumer<ClientReply> reply) {
+        if (shard.loop().isCurrent()) {
+            shard.coordinate(request, sinceNanos, reply);
+        } else {
+            shard.loop()
+                    .execute(() -> shard.coordinate(
+                            request, sinceNanos, response -> callerLoop.execute(() -> reply.accept(response))));
+        }
+    }
+
+    private interface SubrequestFactory {
+        ClientRequest of(List<Integer> positions);
+    }
+
+    /** Splits a multi-key request by shard, and merges the results in the original key order. */
+    private void split(
+            ClientRequest whole,
+            List<Key> keys,
+            long sinceNanos,
+            Executor callerLoop,
+            Consumer<ClientReply> reply,
+            SubrequestFactory part) {
+        if (shards.size() == 1) {
+            toShard(shards.get(0), whole, sinceNanos, callerLoop, reply);
+            return;
+        }
+        List<List<Integer>> byShard = new ArrayList<>();
+        shards.forEach(shard -> byShard.add(new ArrayList<>()));
+        for (int position = 0; position < keys.size(); position++) {
+            byShard.get(shardOf(keys.get(position)).index()).add(position);
+        }
+        ReplyMerger merge = new ReplyMerger(whole.id(), keys.size(), reply);
+        for (int index = 0; index < byShard.size(); index++) {
+            List<Integer> positions = byShard.get(index);
+            if (!positions.isEmpty() || (keys.isEmpty() && index == 0)) {
+                merge.pendingShards++;
+            }
+        }
+        for (int index = 0; index < byShard.size(); index++) {
+            List<Integer> positions = byShard.get(index);
+            if (!positions.isEmpty() || (keys.isEmpty() && index == 0)) {
+                toShard(
+                        shards.get(index),
+                        part.of(positions),
+                        sinceNanos,
+                        callerLoop,
+                        response -> merge.add(positions, response));
+            }
+        }
+    }
+
+    /** Collects the shards' replies to a multi-key request. Runs on the event loop of the client's connection. */
+    private static final class ReplyMerger {
+        private final long id;
+        private final Result[] results;
+        private final Consumer<ClientReply> reply;
+        private long bytesLeft = MAX_VALUE_BYTES;
+        private int pendingShards;
+
+        ReplyMerger(long id, int size, Consumer<ClientReply> reply) {
+            this.id = id;
+            this.results = new Result[size];
+            this.reply = reply;
+        }
+
+        void add(List<Integer> positions, ClientReply response) {
+            if (response instanceof ClientReply.Many many) {
+                for (int i = 0; i < positions.size(); i++) {
+                    results[positions.get(i)] = bounded(many.results().get(i));
+                }
+            }
+            if (--pendingShards == 0) {
+                reply.accept(new ClientReply.Many(id, response.epoch(), Arrays.asList(results)));
+            }
+        }
+
+        /** Enforces the reply size limit across all shards. Each shard enforces it only for its own part. */
+        private Result bounded(Result result) {
+            if (result instanceof ClientReply.Value value && value.cell() != null) {
+                bytesLeft -= value.cell().value().length;
+                if (bytesLeft < 0) {
+                    return ClientReply.Failed.REPLY_FULL;
+                }
+            }
+            return result;
+        }
+    }
+}

@@ -1,0 +1,145 @@
+package io.murmur.jcache;
+
+import io.murmur.jcache.StoredEntries.EntrySnapshot;
+import java.time.Duration;
+import java.util.function.Function;
+import javax.cache.CacheException;
+import javax.cache.event.EventType;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Updates entries in a compare-and-set loop: reads the entry, chooses an {@link EntryStep}, applies it if the entry is
+ * unchanged, and otherwise retries. All changes to a key are therefore totally ordered across processes. The cache
+ * writer is called afterwards, without that ordering. Thread-safe.
+ */
+@SuppressWarnings("NullAway") // PUT and LOAD steps always have a value, and the other steps do not use it.
+final class EntryUpdates<K, V> {
+
+    private final StoredEntries<K, V> entries;
+    private final ExpiryRules expiry;
+    private final LoaderAndWriter<K, V> integration;
+    private final EntryListeners<K, V> listeners;
+    private final CacheCounters counters;
+
+    EntryUpdates(
+            StoredEntries<K, V> entries,
+            ExpiryRules expiry,
+            LoaderAndWriter<K, V> integration,
+            EntryListeners<K, V> listeners,
+            CacheCounters counters) {
+        this.entries = entries;
+        this.expiry = expiry;
+        this.integration = integration;
+        this.listeners = listeners;
+        this.counters = counters;
+    }
+
+    /**
+     * Updates an entry atomically.
+     *
+     * @param writesThrough whether to call the cache writer once the change has been applied
+     * @param decide chooses the step; called again after a concurrent change
+     */
+    <R> R update(K key, boolean writesThrough, Function<@Nullable EntrySnapshot<V>, EntryStep<V, R>> decide) {
+        while (true) {
+            EntrySnapshot<V> current = entries.get(key);
+            EntryStep<V, R> step = decide.apply(current);
+            if (tryApply(key, current, step, writesThrough)) {
+                return step.result();
+            }
+        }
+    }
+
+    private boolean tryApply(K key, @Nullable EntrySnapshot<V> current, EntryStep<V, ?> step, boolean writesThrough) {
+        switch (step.action()) {
+            case KEEP -> {
+                return true;
+            }
+            case READ -> {
+                onAccess(key, current);
+                return true;
+            }
+            case PUT, LOAD -> {
+                boolean isNew = current == null;
+                Duration timeToLive = isNew ? expiry.forCreation() : expiry.forUpdate();
+                boolean isExpired = timeToLive != null && timeToLive.isZero();
+                boolean isNoOp = isNew && isExpired;
+                byte[] stored = isExpired ? null : entries.bytes(step.value());
+                if (!swap(
+                        key,
+                        isNew ? null : current.bytes(),
+                        stored,
+                        timeToLive == null ? StoredEntries.remainingTtl(current) : timeToLive)) {
+                    return false;
+                }
+                if (writesThrough && step.action() == EntryStep.Action.PUT) {
+                    writeOrUndo(key, current, stored, () -> integration.write(key, step.value()));
+                }
+                if (!isNoOp) {
+                    counters.recordPut();
+                    listeners.dispatch(
+                            isNew ? EventType.CREATED : EventType.UPDATED,
+                            key,
+                            step.value(),
+                            isNew ? null : current.value());
+                }
+                return true;
+            }
+            case REMOVE -> {
+                if (!(current == null ? entries.cancelLoad(key) : entries.remove(key, current.bytes()))) {
+                    return false;
+                }
+                if (writesThrough) {
+                    writeOrUndo(key, current, null, () -> integration.delete(key));
+                }
+                if (current != null) {
+                    counters.recordRemoval();
+                    listeners.dispatch(EventType.REMOVED, key, null, current.value());
+                }
+                return true;
+            }
+        }
+        throw new IllegalStateException("unknown step type: " + step);
+    }
+
+    /** Changes an entry if it holds the expected bytes, and returns whether it did. Null stands for no value. */
+    private boolean swap(K key, byte @Nullable [] expected, byte @Nullable [] bytes, Duration timeToLive) {
+        if (expected == null) {
+            return bytes == null || entries.create(key, bytes, timeToLive);
+        }
+        return bytes == null ? entries.remove(key, expected) : entries.replace(key, expected, bytes, timeToLive);
+    }
+
+    /**
+     * Calls the cache writer for an applied change. If it fails, restores the previous entry unless that key has
+     * changed again.
+     *
+     * @param stored the bytes that the change stored; null if it left no value
+     */
+    private void writeOrUndo(K key, @Nullable EntrySnapshot<V> previous, byte @Nullable [] stored, Runnable writing) {
+        try {
+            writing.run();
+        } catch (RuntimeException e) {
+            try {
+                if (previous == null) {
+                    swap(key, stored, null, ExpiryRules.NEVER);
+                } else {
+                    swap(key, stored, previous.bytes(), StoredEntries.remainingTtl(previous));
+                }
+            } catch (CacheException undoFailure) {
+                e.addSuppressed(undoFailure);
+            }
+            throw e;
+        }
+    }
+
+    /** Applies the expiry policy to an entry that has been accessed. */
+    void onAccess(K key, EntrySnapshot<V> current) {
+        Duration timeToLive = expiry.forAccess();
+        if (timeToLive != null && timeToLive.isZero()) {
+            entries.remove(key, current.bytes());
+        } else if (timeToLive != null) {
+            entries.touch(key, current, timeToLive);
+        }
+    }
+}

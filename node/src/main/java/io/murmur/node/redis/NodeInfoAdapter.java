@@ -1,0 +1,97 @@
+package io.murmur.node.redis;
+
+import io.murmur.engine.Engine;
+import io.murmur.engine.EngineShard;
+import io.murmur.model.Clock;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Caches;
+import io.murmur.node.config.NodeConfiguration;
+import io.murmur.node.config.Release;
+import io.murmur.redis.backend.CacheCounts;
+import io.murmur.redis.backend.NodeInfo;
+import io.murmur.storage.runtime.StoreCounters;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
+
+/** Gives the Redis server this node's configuration and statistics. */
+public record NodeInfoAdapter(
+        Profile profile, Clock clock, Caches caches, Engine engine, BooleanSupplier readiness, IntSupplier port)
+        implements NodeInfo {
+
+    /** Returns the properties of a node that do not change while it runs. */
+    public static Profile profile(NodeId self, NodeConfiguration configuration) {
+        return new Profile(
+                self,
+                configuration.name(),
+                configuration.cluster(),
+                Release.VERSION,
+                configuration.host(),
+                configuration.data(),
+                configuration.shards(),
+                configuration.limits(),
+                configuration.readTimeout(),
+                configuration.writeTimeout(),
+                configuration.slowRequestThreshold());
+    }
+
+    @Override
+    public int respPort() {
+        return port.getAsInt();
+    }
+
+    @Override
+    public boolean isReady() {
+        return readiness.getAsBoolean();
+    }
+
+    @Override
+    public long storedBytes() {
+        StoreCounters stored = engine.store().counters();
+        return stored.tableBytes() + stored.memtableBytes();
+    }
+
+    @Override
+    public long memoryHits() {
+        StoreCounters stored = engine.store().counters();
+        return stored.rowCacheHits() + stored.memtableHits();
+    }
+
+    @Override
+    public long memoryMisses() {
+        return engine.store().counters().sstableReads();
+    }
+
+    @Override
+    public CompletableFuture<Map<String, StoredKeys>> keys() {
+        return mapValues(
+                engine.keyCounts(),
+                count -> new StoredKeys(count.keys(), count.bytes(), count.expiring(), count.meanTtlMillis()));
+    }
+
+    @Override
+    public CompletableFuture<Map<String, Usage>> cacheUsage() {
+        return mapValues(
+                EngineShard.cacheUsage(engine.shards()),
+                use -> new Usage(new CacheCounts(use.hits(), use.misses(), use.expired(), use.evicted()), use.bytes()));
+    }
+
+    private static <A, B> CompletableFuture<Map<String, B>> mapValues(
+            CompletableFuture<Map<String, A>> byCache, Function<A, B> convert) {
+        return byCache.thenApply(all -> {
+            Map<String, B> converted = new HashMap<>();
+            all.forEach((cache, value) -> converted.put(cache, convert.apply(value)));
+            return converted;
+        });
+    }
+
+    @Override
+    public CompletableFuture<Long> pendingRequests() {
+        return EngineShard.queryAll(
+                        engine.shards(), shard -> (long) shard.quorum().pendingCalls())
+                .thenApply(counts -> counts.stream().mapToLong(Long::longValue).sum());
+    }
+}

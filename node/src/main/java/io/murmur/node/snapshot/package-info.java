@@ -1,0 +1,5 @@
+/** Creates the snapshots of a node's SSTables, which {@code murmur backup} downloads. */
+@NullMarked
+package io.murmur.node.snapshot;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.murmur.node.cli.shell;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,13 @@
+package io.murmur.quorum.lock;
+
+/**
+ * The time at which a coordinator applies an operation to a record. It must be read after the record.
+ *
+ * @param clock identifies the monotonic clock. Readings of different clocks are never compared
+ * @param nanos the reading of that clock
+ * @param wallMillis the cluster time, which only sets the minimum fencing token and the expiry of unused records
+ */
+record CoordinatorTime(long clock, long nanos, long wallMillis) {
+    /** Maximum number of clocks that measure one lease or bucket. The oldest reading is dropped. */
+    static final int MAX_CLOCKS = 16;
+}

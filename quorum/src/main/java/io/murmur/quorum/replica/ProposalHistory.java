@@ -1,0 +1,207 @@
+package io.murmur.quorum.replica;
+
+import io.murmur.cluster.message.PeerReply.AppliedOperation;
+import io.murmur.cluster.message.PeerReply.ProposalRecord;
+import io.murmur.model.Key;
+import io.murmur.model.KeyHash;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores the recent proposals of a shard, in limited memory. The oldest proposals are discarded first. A retry of their
+ * operations then has an unknown outcome. Not thread-safe.
+ *
+ * <p>Proposals are numbered in order of arrival, and packed into a ring buffer, because objects would live just long
+ * enough for the garbage collector to copy them. The proposals of a hash bucket form a chain, latest first.
+ */
+final class ProposalHistory {
+
+    /** The capacity while no proposal has operation ids. Only their own coordinators then ask about proposals. */
+    static final int CAPACITY_WITHOUT_IDS = 1 << 13;
+
+    /** The capacity for proposals whose operations a client may retry. */
+    static final int MAX_CAPACITY = 1 << 16;
+
+    /** Maximum estimated heap usage of the recorded operations, in bytes. */
+    static final int MAX_BYTES = 24 << 20;
+
+    private static final int MIN_CAPACITY = 1 << 6;
+    private static final int OPERATION_OVERHEAD_BYTES = 128;
+
+    /** The number of no proposal. */
+    private static final long NONE = 0;
+
+    // The fields of a record. A version takes three.
+    private static final int KEY_HASH = 0;
+    private static final int PREVIOUS = 1;
+    /** The highest timestamp in the rest of the chain, including this record. Lets a search stop early. */
+    private static final int MAX_TIMESTAMP = 2;
+
+    private static final int FLAGS = 3;
+    private static final int VERSION = 4;
+    private static final int BASIS = 7;
+    private static final int FIELDS = 10;
+
+    private static final long IS_ACCEPTED = 1;
+    private static final long HAS_BASIS = 2;
+
+    private long[] records = new long[MIN_CAPACITY * FIELDS];
+    private List<List<AppliedOperation>> operations = new ArrayList<>(Collections.nCopies(MIN_CAPACITY, List.of()));
+    /** The number of the latest proposal in each hash bucket. There are as many buckets as records. */
+    private long[] latest = new long[MIN_CAPACITY];
+
+    private long oldest = NONE + 1;
+    private long next = oldest;
+    private long bytes;
+
+    /** Returns the proposal with this version, or null if it is unknown. */
+    @Nullable
+    ProposalRecord get(Key key, Version version) {
+        long number = find(KeyHash.of(key), version);
+        return number == NONE ? null : link(number);
+    }
+
+    /** Returns whether the proposal with this version is known, and this replica accepted it. */
+    boolean isAccepted(Key key, Version version) {
+        long number = find(KeyHash.of(key), version);
+        return number != NONE && (field(number, FLAGS) & IS_ACCEPTED) != 0;
+    }
+
+    /** Returns a key's newest {@code limit} proposals with at least the given timestamp, newest first. */
+    NavigableMap<Version, ProposalRecord> since(Key key, long minTimestamp, int limit) {
+        NavigableMap<Version, ProposalRecord> found = new TreeMap<>(Comparator.reverseOrder());
+        long hash = KeyHash.of(key);
+        long lowest = minTimestamp;
+        for (long number = latest[index(hash)]; reaches(number, lowest); number = field(number, PREVIOUS)) {
+            if (field(number, KEY_HASH) == hash && field(number, VERSION) >= lowest) {
+                ProposalRecord link = link(number);
+                found.put(link.version(), link);
+                if (found.size() > limit) {
+                    lowest = found.pollLastEntry().getKey().timestamp();
+                }
+            }
+        }
+        return found;
+    }
+
+    /** Records a proposal. A proposal that was accepted earlier remains accepted. */
+    void add(Key key, ProposalRecord link, boolean isAccepted) {
+        long hash = KeyHash.of(key);
+        long number = find(hash, link.version());
+        if (number == NONE) {
+            number = append(hash, link);
+        }
+        records[index(number) * FIELDS + FLAGS] |= isAccepted ? IS_ACCEPTED : 0;
+        setOperations(number, link.operations());
+        while (bytes > MAX_BYTES) {
+            discardOldest();
+        }
+    }
+
+    private long find(long hash, Version version) {
+        long timestamp = version.timestamp();
+        for (long number = latest[index(hash)]; reaches(number, timestamp); number = field(number, PREVIOUS)) {
+            if (field(number, VERSION) == timestamp
+                    && field(number, KEY_HASH) == hash
+                    && version(number, VERSION).equals(version)) {
+                return number;
+            }
+        }
+        return NONE;
+    }
+
+    /** Returns whether the chain that starts at a proposal may contain this timestamp or a higher one. */
+    private boolean reaches(long number, long timestamp) {
+        return number >= oldest && field(number, MAX_TIMESTAMP) >= timestamp;
+    }
+
+    private long append(long hash, ProposalRecord link) {
+        if (next - oldest == latest.length) {
+            if (latest.length < (bytes == 0 ? CAPACITY_WITHOUT_IDS : MAX_CAPACITY)) {
+                grow();
+            } else {
+                discardOldest();
+            }
+        }
+        int at = index(next) * FIELDS;
+        records[at + KEY_HASH] = hash;
+        records[at + FLAGS] = link.basis() == null ? 0 : HAS_BASIS;
+        write(at + VERSION, link.version());
+        write(at + BASIS, link.basis() == null ? Version.ZERO : link.basis());
+        chain(next);
+        return next++;
+    }
+
+    private void chain(long number) {
+        int at = index(number) * FIELDS;
+        int bucket = index(records[at + KEY_HASH]);
+        long previous = latest[bucket];
+        long timestamp = records[at + VERSION];
+        records[at + PREVIOUS] = previous;
+        records[at + MAX_TIMESTAMP] = reaches(previous, timestamp) ? field(previous, MAX_TIMESTAMP) : timestamp;
+        latest[bucket] = number;
+    }
+
+    private void grow() {
+        long[] oldRecords = records;
+        List<List<AppliedOperation>> oldOperations = operations;
+        latest = new long[2 * latest.length];
+        records = new long[latest.length * FIELDS];
+        operations = new ArrayList<>(Collections.nCopies(latest.length, List.of()));
+        for (long number = oldest; number < next; number++) {
+            int oldIndex = index(number) % oldOperations.size();
+            System.arraycopy(oldRecords, oldIndex * FIELDS, records, index(number) * FIELDS, FIELDS);
+            operations.set(index(number), oldOperations.get(oldIndex));
+            chain(number);
+        }
+    }
+
+    private void discardOldest() {
+        setOperations(oldest++, List.of());
+    }
+
+    private void setOperations(long number, List<AppliedOperation> applied) {
+        if (bytes > 0 || !applied.isEmpty()) {
+            bytes += weightBytes(applied) - weightBytes(operations.set(index(number), applied));
+        }
+    }
+
+    private static long weightBytes(List<AppliedOperation> applied) {
+        long weight = 0;
+        for (AppliedOperation operation : applied) {
+            weight += OPERATION_OVERHEAD_BYTES + operation.resultBytes();
+        }
+        return weight;
+    }
+
+    private ProposalRecord link(long number) {
+        Version basis = (field(number, FLAGS) & HAS_BASIS) == 0 ? null : version(number, BASIS);
+        return new ProposalRecord(version(number, VERSION), basis, operations.get(index(number)));
+    }
+
+    private Version version(long number, int field) {
+        return new Version(field(number, field), new NodeId(field(number, field + 1), field(number, field + 2)));
+    }
+
+    private void write(int at, Version version) {
+        records[at] = version.timestamp();
+        records[at + 1] = version.node().high();
+        records[at + 2] = version.node().low();
+    }
+
+    private long field(long number, int field) {
+        return records[index(number) * FIELDS + field];
+    }
+
+    /** Maps a proposal's number to its record, or a key's hash to its bucket. */
+    private int index(long numberOrHash) {
+        return (int) numberOrHash & (latest.length - 1);
+    }
+}

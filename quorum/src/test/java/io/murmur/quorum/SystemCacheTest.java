@@ -1,0 +1,109 @@
+package io.murmur.quorum;
+
+import static io.murmur.quorum.ShardTestBench.SECOND;
+import static io.murmur.quorum.ShardTestBench.WALL_MILLIS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Consistency;
+import io.murmur.model.Durability;
+import io.murmur.model.Key;
+import io.murmur.model.SystemCache;
+import io.murmur.model.ring.Caches;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.wire.MalformedException;
+import io.murmur.protocol.wire.MessageCodec;
+import io.murmur.protocol.wire.WireWriter;
+import io.murmur.quorum.common.QuorumSettings;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class SystemCacheTest {
+
+    private static final CacheSettings PARENT =
+            new CacheSettings("made", 3, Consistency.ONE, Consistency.ONE, Durability.INTERVAL, Duration.ofMinutes(1));
+    private static final String NAME = SystemCache.of("made");
+
+    private final Caches caches = Caches.of(Map.of());
+    private final ShardTestBench bench =
+            new ShardTestBench(Layouts.ring(3), settings -> QuorumSettings.of(caches, ShardTestBench.SHARD));
+
+    private void adopt(int version, String... closed) {
+        caches.adopt(bench.ring.withCaches(List.of(PARENT), List.of(closed)).withVersion(version));
+    }
+
+    private boolean isAccepted(String cache) {
+        Key key = Key.of(cache, "key");
+        bench.receive(
+                SECOND,
+                new PeerRequest.Write(256, 1, bench.inFiveSeconds(), key, ShardTestBench.live(WALL_MILLIS, "")));
+        return bench.sent.getLast().message() instanceof PeerReply.WriteReply;
+    }
+
+    @Test
+    void inheritsOnlyTheReplicationFactor() {
+        adopt(ClusterVersion.V3);
+
+        assertThat(caches.get(NAME))
+                .isEqualTo(new CacheSettings(NAME, 3, Consistency.QUORUM, Consistency.QUORUM, Durability.FSYNC, null));
+        assertThat(caches.names()).containsExactly("made");
+    }
+
+    @Test
+    void nodeWithOlderRingAcceptsWritesButDoesNotCoordinateThem() {
+        adopt(ClusterVersion.V2);
+
+        assertThat(caches.get(NAME)).isNull();
+        assertThat(caches.getIncludingClosed(NAME)).isNull();
+        assertThat(isAccepted(NAME)).isTrue();
+        assertThat(isAccepted(SystemCache.of("made.db1"))).isTrue();
+        assertThat(bench.storage.lastDurability).isEqualTo(Durability.FSYNC);
+        assertThat(isAccepted(SystemCache.of("unknown"))).isFalse();
+    }
+
+    @Test
+    void backupPauseDelaysItsWrites() {
+        adopt(ClusterVersion.V3);
+        bench.shard.decisionPause().start(Duration.ofSeconds(5), () -> {});
+        assertThat(isAccepted("made")).isTrue();
+        bench.sent.clear();
+
+        bench.receive(
+                SECOND,
+                new PeerRequest.Write(
+                        256, 1, bench.inFiveSeconds(), Key.of(NAME, "page"), ShardTestBench.live(WALL_MILLIS, "")));
+        assertThat(bench.sent).isEmpty();
+
+        assertThat(bench.shard.decisionPause().end()).isTrue();
+        assertThat(bench.sent.getLast().message()).isInstanceOf(PeerReply.WriteReply.class);
+    }
+
+    @Test
+    void closesWithItsParent() {
+        adopt(ClusterVersion.V3, "made");
+
+        assertThat(caches.get(NAME)).isNull();
+        assertThat(isAccepted(NAME)).isFalse();
+    }
+
+    @Test
+    void clientRequestsCannotNameIt() {
+        MessageCodec codec = MessageCodec.forClient(bench.clock());
+        for (ClientRequest request : List.of(
+                new ClientRequest.Get(1, 1, bench.inFiveSeconds(), Key.of(NAME, "key"), null),
+                new ClientRequest.Clear(1, 1, bench.inFiveSeconds(), NAME, null, null))) {
+            WireWriter out = new WireWriter();
+            codec.write(request, out);
+
+            assertThatThrownBy(() -> codec.read(out.toByteArray()))
+                    .isInstanceOf(MalformedException.class)
+                    .hasMessageContaining("invalid cache name");
+        }
+    }
+}

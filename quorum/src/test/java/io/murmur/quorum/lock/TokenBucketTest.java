@@ -1,0 +1,95 @@
+package io.murmur.quorum.lock;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.cluster.atomic.UpdateFunction.Update;
+import io.murmur.protocol.AtomicOperation.TakePermits;
+import io.murmur.protocol.lock.PermitResult;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class TokenBucketTest {
+    private static final long SECOND = 1_000_000_000;
+
+    private byte @Nullable [] stored;
+    private long expiresAtMillis;
+    private long nanos;
+
+    @Test
+    void rejectionReportsTheTimeUntilTheRefillAndWritesNothing() {
+        assertThat(take(1, 10, 0)).isEqualTo(new PermitResult(true, 0));
+        byte[] empty = stored;
+        nanos += SECOND / 10;
+
+        assertThat(take(1, 3, 0)).isEqualTo(new PermitResult(false, SECOND / 5));
+        assertThat(stored).isSameAs(empty);
+        nanos += SECOND / 5;
+        assertThat(take(1, 3, 0).isGranted()).isTrue();
+    }
+
+    @Test
+    void waitersReservePermitsInOrderAndDelayTheExpiry() {
+        take(1, 10, 0);
+
+        assertThat(take(1, 10, SECOND)).isEqualTo(new PermitResult(true, SECOND));
+        assertThat(take(1, 5, SECOND)).isEqualTo(new PermitResult(false, 3 * SECOND / 2));
+        assertThat(expiresAtMillis)
+                .isEqualTo(TokenBucket.RETENTION.plusSeconds(2).toMillis());
+    }
+
+    @Test
+    void alternatingCoordinatorsGrantNearlyTheFullRateButNeverMore() {
+        SplittableRandom random = new SplittableRandom(1);
+        double ideal = 10;
+        int granted = 0;
+        double reference = 10;
+        int referenceGranted = 0;
+        for (int i = 0; i < 10_000; i++) {
+            long elapsed = random.nextLong(i % 100 == 0 ? 3 * SECOND : SECOND / 10);
+            nanos += elapsed;
+            ideal = Math.min(10, ideal + 10.0 * elapsed / SECOND);
+            if (take(random.nextInt(3), 1, 0).isGranted()) {
+                granted++;
+                ideal--;
+                assertThat(ideal).isGreaterThan(-1e-6);
+            }
+            reference = Math.min(10, reference + 10.0 * elapsed / SECOND);
+            if (reference >= 1) {
+                reference--;
+                referenceGranted++;
+            }
+        }
+        assertThat(granted).isBetween(referenceGranted * 95 / 100, referenceGranted);
+    }
+
+    @Test
+    void rateChangesOnlyWhenTheBucketIsFull() {
+        TakePermits faster = new TakePermits(20, 20, SECOND, 0);
+        take(1, 1, 0);
+
+        PermitOutcome conflict = commit(bucket(2).take(faster));
+        nanos += SECOND;
+
+        assertThat(conflict.conflict()).contains("10 permits per 1000 ms, not 20 permits");
+        assertThat(PermitOutcome.decode(conflict.encode())).isEqualTo(conflict);
+        assertThat(commit(bucket(2).take(faster)).result().isGranted()).isTrue();
+    }
+
+    private PermitResult take(int clock, int permits, long maxWaitNanos) {
+        return commit(bucket(clock).take(new TakePermits(permits, 10, SECOND, maxWaitNanos)))
+                .result();
+    }
+
+    private TokenBucket bucket(int clock) {
+        return new TokenBucket(stored, new CoordinatorTime(clock, nanos + clock * 1000L * SECOND, 0));
+    }
+
+    private PermitOutcome commit(Update<PermitOutcome> step) {
+        if (step instanceof Update.Put<PermitOutcome> put) {
+            stored = put.value();
+            expiresAtMillis = put.expiresAtMillis();
+        }
+        return step.result();
+    }
+}

@@ -1,0 +1,92 @@
+package io.murmur.redis.backend;
+
+import io.murmur.model.Clock;
+import io.murmur.model.Limits;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Caches;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The configuration and statistics of this node, mostly for {@code INFO} and {@code CONFIG}. All methods are
+ * thread-safe and do not block. Futures complete on any event loop.
+ */
+public interface NodeInfo {
+
+    /** Returns the node's identity and the settings that do not change while it runs. */
+    Profile profile();
+
+    Clock clock();
+
+    /** Returns the cache definitions, which change while the node runs. */
+    Caches caches();
+
+    /** Returns the port on which the Redis server listens. */
+    int respPort();
+
+    /** Returns whether the node reports itself ready for clients. */
+    boolean isReady();
+
+    /** Returns the size of the keys and values on disk and in memtables. */
+    long storedBytes();
+
+    /** Returns how many reads of this node's storage were answered from memory. */
+    long memoryHits();
+
+    /** Returns how many reads of this node's storage went to a file. */
+    long memoryMisses();
+
+    /** Returns the estimated number and size of the keys stored on this node, by cache name. */
+    CompletableFuture<Map<String, StoredKeys>> keys();
+
+    /** Returns this node's hit, miss, expiry and eviction counts and cache sizes, by cache name. */
+    CompletableFuture<Map<String, Usage>> cacheUsage();
+
+    /** Returns the number of requests in flight that this node coordinates. */
+    CompletableFuture<Long> pendingRequests();
+
+    /**
+     * The fixed nodeInfo about a node.
+     *
+     * @param release the version of Murmur
+     * @param host the address that the node listens on
+     * @param data the data directory
+     * @param slowThreshold the initial threshold of the slow log
+     */
+    record Profile(
+            NodeId id,
+            String name,
+            String cluster,
+            String release,
+            String host,
+            Path data,
+            int shards,
+            Limits limits,
+            Duration readTimeout,
+            Duration writeTimeout,
+            Duration slowThreshold) {}
+
+    /**
+     * An estimate of the keys of one cache.
+     *
+     * @param bytes the size of the keys and their values
+     * @param expiring how many of the keys have a TTL
+     * @param meanTtlMillis the mean remaining TTL of those keys
+     */
+    record StoredKeys(long keys, long bytes, long expiring, long meanTtlMillis) {
+
+        public static final StoredKeys NONE = new StoredKeys(0, 0, 0, 0);
+    }
+
+    /**
+     * The usage statistics of one cache since the node started.
+     *
+     * @param bytes the size that eviction compares with the cache's limit; 0 for a cache without a limit
+     */
+    record Usage(CacheCounts counts, long bytes) {
+
+        public static final Usage NONE = new Usage(CacheCounts.NONE, 0);
+    }
+}

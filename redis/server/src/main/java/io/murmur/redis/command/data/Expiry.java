@@ -1,0 +1,60 @@
+package io.murmur.redis.command.data;
+
+import io.murmur.datatypes.collection.ExpiringValue;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Cell;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** Determines when a written value expires. */
+sealed interface Expiry {
+
+    /**
+     * Returns the expiry time in milliseconds since the Unix epoch, or {@link Cell#NEVER}.
+     *
+     * @param current the key's current cell, or null if absent
+     * @param nowMillis the current time, in milliseconds since the Unix epoch
+     */
+    long expiresAtMillis(Cell.@Nullable Live current, long nowMillis);
+
+    /** Returns the cache's default TTL, for writes that specify no expiry. */
+    static Expiry of(CacheSettings cache) {
+        Duration timeToLive = cache.timeToLive();
+        return timeToLive == null ? new At(Cell.NEVER) : new In(timeToLive.toMillis());
+    }
+
+    /**
+     * Returns a lifetime that ends at a Unix time given by a client, in milliseconds.
+     *
+     * @param leadMillis how far the cluster's clock is ahead of Unix time
+     */
+    static Expiry atUnixTime(long millis, long leadMillis) {
+        return new At(Math.min(millis, Cell.NEVER - 1 - leadMillis) + leadMillis);
+    }
+
+    /** Expires at a fixed time, or never if the time is {@link Cell#NEVER}. */
+    record At(long millis) implements Expiry {
+        @Override
+        public long expiresAtMillis(Cell.@Nullable Live current, long nowMillis) {
+            return millis;
+        }
+    }
+
+    /** Expires a fixed duration after the write. */
+    record In(long millis) implements Expiry {
+        @Override
+        public long expiresAtMillis(Cell.@Nullable Live current, long nowMillis) {
+            return millis > Cell.NEVER - nowMillis ? Cell.NEVER : nowMillis + millis;
+        }
+    }
+
+    /** Keeps the key's current expiry time, or uses {@code otherwise} if the key is absent. */
+    record KeepTtl(Expiry otherwise) implements Expiry {
+        @Override
+        public long expiresAtMillis(Cell.@Nullable Live current, long nowMillis) {
+            return current == null
+                    ? otherwise.expiresAtMillis(null, nowMillis)
+                    : ExpiringValue.keyExpiresAtMillis(current);
+        }
+    }
+}

@@ -1,0 +1,299 @@
+package io.murmur.simulation;
+
+import io.murmur.model.Consistency;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.TagGeneration;
+import io.murmur.model.TagRecord;
+import io.murmur.model.Version;
+import io.murmur.protocol.AtomicOperation;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientReply.Result;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.IdempotencyKey;
+import io.murmur.simulation.TagHistory.Interval;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A workload of tagged writes, tag invalidations, reads, key listings and atomic operations, through random
+ * coordinators and with retries. {@link TagHistory} checks the results.
+ */
+final class TagWorkload implements Workload {
+
+    private static final String CACHE = ClusterScenario.CACHE.name();
+    private static final List<Key> KEYS =
+            IntStream.range(0, 6).mapToObj(i -> Key.of(CACHE, "tagged-" + i)).toList();
+    private static final List<String> TAGS = List.of("red", "green", "blue");
+    private static final int CLIENTS = 4;
+    private static final int OPERATIONS_PER_CLIENT = 70;
+    private static final int MAX_ATTEMPTS = 3;
+    private static final Duration ATTEMPT_TIMEOUT = ClusterScenario.CLIENT_TIMEOUT.dividedBy(MAX_ATTEMPTS);
+
+    private final Context context;
+    private final World world;
+    private final TagHistory history = new TagHistory();
+    private final Map<String, Map<String, Interval>> tagsByValue = new HashMap<>();
+    private final Map<Key, String> lastSeen = new HashMap<>();
+    private int runningClients;
+
+    TagWorkload(Context context) {
+        this.context = context;
+        this.world = context.world();
+    }
+
+    @Override
+    public void start() {
+        IntStream.rangeClosed(1, CLIENTS).forEach(number -> new Client(number, OPERATIONS_PER_CLIENT).next());
+    }
+
+    @Override
+    public void startFinalReads(List<NodeId> coordinators) {
+        for (int index = 0; index < KEYS.size(); index++) {
+            new Client(CLIENTS + 1 + index, 0).read(KEYS.get(index));
+        }
+    }
+
+    @Override
+    public boolean isDone() {
+        return runningClients == 0;
+    }
+
+    @Override
+    public List<Violation> check(long healedNanos) {
+        return history.check(context.settings().areValuesEvicted());
+    }
+
+    @Override
+    public String toString() {
+        return CLIENTS + " clients, " + TAGS.size() + " tags on " + KEYS.size() + " keys";
+    }
+
+    private String newValue(Map<String, Interval> tags) {
+        String value = "v" + tagsByValue.size();
+        tagsByValue.put(value, tags);
+        return value;
+    }
+
+    private void recordRead(Key key, byte @Nullable [] found, Interval time) {
+        String value = found == null ? null : new String(found, StandardCharsets.UTF_8);
+        history.add(new TagHistory.Read(key, value != null, value, time));
+        world.count(value == null ? "entries not found" : "entries found");
+        if (value != null) {
+            lastSeen.put(key, value);
+        }
+    }
+
+    private static byte[] bytes(String value) {
+        return value.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private interface RequestFactory {
+        ClientRequest of(long id, long deadlineNanos, IdempotencyKey origin);
+    }
+
+    /** Runs one random operation at a time. */
+    private final class Client {
+
+        private final RandomGenerator random = world.newRandom();
+        private final Map<Long, Consumer<@Nullable Result>> pending = new HashMap<>();
+        private final ClientEnvironment environment;
+        private int remaining;
+        private long lastId;
+
+        Client(int number, int operations) {
+            this.environment = world.addClient(
+                    new NodeId(-1, number),
+                    "client-" + number,
+                    (from, reply) -> complete(reply.id(), ((ClientReply.One) reply).result()));
+            this.remaining = operations;
+            runningClients++;
+        }
+
+        void next() {
+            if (remaining-- == 0) {
+                runningClients--;
+                return;
+            }
+            environment
+                    .timers()
+                    .after(Duration.ofMillis(1 + random.nextInt(random.nextInt(8) == 0 ? 3_000 : 3)), () -> {
+                        Key key = pick(KEYS);
+                        switch (random.nextInt(10)) {
+                            case 0 -> invalidate(pick(TAGS));
+                            case 1, 2, 3 -> acquireAndWrite(key, new TreeMap<>(), new ArrayList<>());
+                            case 4, 5 -> compareAndSet(key);
+                            case 6 -> list(key);
+                            default -> read(key);
+                        }
+                    });
+        }
+
+        private void invalidate(String tag) {
+            send(
+                    (id, deadline, origin) -> new ClientRequest.Delete(
+                            id, 0, deadline, TagRecord.key(CACHE, tag), Consistency.SERIAL, false, false, origin),
+                    (result, time) -> {
+                        history.add(new TagHistory.Invalidation(tag, time));
+                        read(pick(KEYS));
+                    });
+        }
+
+        /** Acquires random tags until one repeats, and then writes a value with them. */
+        private void acquireAndWrite(Key key, Map<String, Interval> acquired, List<TagGeneration> tags) {
+            String tag = pick(TAGS);
+            if (acquired.containsKey(tag)) {
+                write(key, acquired, tags);
+                return;
+            }
+            // Growing TTLs make extensions of the record race with its invalidation.
+            long ttlMillis = Duration.ofHours(1L << random.nextInt(1, 16)).toMillis();
+            send(
+                    (id, deadline, origin) -> new ClientRequest.AcquireTag(id, 0, deadline, CACHE, tag, ttlMillis),
+                    (result, time) -> {
+                        if (result instanceof ClientReply.Changed record && record.value() != null) {
+                            acquired.put(tag, time);
+                            tags.add(new TagGeneration(tag, TagRecord.generation(record.value())));
+                            acquireAndWrite(key, acquired, tags);
+                        } else {
+                            next();
+                        }
+                    });
+        }
+
+        private void write(Key key, Map<String, Interval> acquired, List<TagGeneration> tags) {
+            String value = newValue(acquired);
+            long ttlMillis = Duration.ofHours(1).toMillis();
+            boolean isAtomic = random.nextInt(3) == 0;
+            send(
+                    (id, deadline, origin) -> isAtomic
+                            ? new ClientRequest.AtomicUpdate(
+                                    id,
+                                    0,
+                                    deadline,
+                                    key,
+                                    new AtomicOperation.GetAndPut(bytes(value), ttlMillis),
+                                    false,
+                                    origin,
+                                    tags)
+                            : new ClientRequest.Put(
+                                    id,
+                                    0,
+                                    deadline,
+                                    key,
+                                    bytes(value),
+                                    ttlMillis,
+                                    Consistency.QUORUM,
+                                    false,
+                                    false,
+                                    origin,
+                                    tags),
+                    (result, time) -> {
+                        history.add(new TagHistory.Write(key, value, acquired, time));
+                        if (result instanceof ClientReply.Changed changed) {
+                            recordRead(key, changed.value(), time);
+                        }
+                        next();
+                    });
+        }
+
+        /** Replaces a value without naming tags, so that the new value inherits them. */
+        private void compareAndSet(Key key) {
+            String expected = lastSeen.getOrDefault(key, "none");
+            Map<String, Interval> inherited = tagsByValue.getOrDefault(expected, Map.of());
+            String value = newValue(inherited);
+            AtomicOperation operation =
+                    new AtomicOperation.CompareAndSet(bytes(expected), bytes(value), ClientRequest.TTL_NONE);
+            send(
+                    (id, deadline, origin) ->
+                            new ClientRequest.AtomicUpdate(id, 0, deadline, key, operation, false, origin),
+                    (result, time) -> {
+                        if (result instanceof ClientReply.Changed changed) {
+                            recordRead(key, changed.applied() ? bytes(expected) : changed.value(), time);
+                        }
+                        if (!(result instanceof ClientReply.Changed changed) || changed.applied()) {
+                            history.add(new TagHistory.Write(key, value, inherited, time));
+                        }
+                        next();
+                    });
+        }
+
+        private void list(Key key) {
+            send(
+                    (id, deadline, origin) -> new ClientRequest.GetKeys(
+                            id, 0, deadline, CACHE, key.slot(), null, ClientRequest.MAX_BATCH, Consistency.QUORUM),
+                    (result, time) -> {
+                        if (result instanceof ClientReply.Keys page) {
+                            page.live().forEach(listed -> history.add(new TagHistory.Read(listed, true, null, time)));
+                        }
+                        next();
+                    });
+        }
+
+        void read(Key key) {
+            send(
+                    (id, deadline, origin) -> new ClientRequest.Get(id, 0, deadline, key, Consistency.QUORUM),
+                    (result, time) -> {
+                        if (result instanceof ClientReply.Value found) {
+                            recordRead(
+                                    key,
+                                    found.cell() == null ? null : found.cell().value(),
+                                    time);
+                        }
+                        next();
+                    });
+        }
+
+        /** Sends a request with retries. The result is null if all attempts fail. */
+        private void send(RequestFactory request, BiConsumer<@Nullable Result, Interval> callback) {
+            long startNanos = world.nowNanos();
+            Version version = new Version(environment.clock().wallMillis() << 16, environment.id());
+            attempt(
+                    request,
+                    new IdempotencyKey(version, startNanos, false),
+                    1,
+                    result -> callback.accept(
+                            result, new Interval(startNanos, result == null ? Long.MAX_VALUE : world.nowNanos())));
+        }
+
+        private void attempt(
+                RequestFactory request, IdempotencyKey origin, int number, Consumer<@Nullable Result> callback) {
+            long id = ++lastId;
+            pending.put(id, result -> {
+                if (result == null && number < MAX_ATTEMPTS) {
+                    attempt(
+                            request,
+                            new IdempotencyKey(origin.version(), origin.sinceNanos(), true),
+                            number + 1,
+                            callback);
+                } else {
+                    callback.accept(result);
+                }
+            });
+            environment.timers().after(ATTEMPT_TIMEOUT, () -> complete(id, null));
+            long deadlineNanos = origin.sinceNanos() + ClusterScenario.CLIENT_TIMEOUT.toNanos();
+            environment.network().send(pick(context.coordinators().get()), request.of(id, deadlineNanos, origin));
+        }
+
+        private void complete(long id, @Nullable Result result) {
+            Consumer<@Nullable Result> callback = pending.remove(id);
+            if (callback != null) {
+                callback.accept(result instanceof ClientReply.Failed ? null : result);
+            }
+        }
+
+        private <T> T pick(List<T> choices) {
+            return choices.get(random.nextInt(choices.size()));
+        }
+    }
+}
