@@ -75,7 +75,7 @@ final class HandshakeProcess implements SimulatedProcess {
     HandshakeProcess(NodeEnvironment environment, Plan plan, Mutant mutant) throws IOException {
         this.environment = environment;
         this.plan = plan;
-        this.mutant = mutant;
+        this.mutant = mutant.unlessDisabled();
         this.self = plan.self().id();
         this.generations =
                 GenerationHistory.start(environment.disk(), environment.clock().wallMillis());

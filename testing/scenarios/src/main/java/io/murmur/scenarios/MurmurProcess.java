@@ -168,10 +168,11 @@ final class MurmurProcess implements SimulatedProcess {
         if (plan == null) {
             caches.adoptInternalCaches(given.ring().get());
         }
-        this.quorumCaches = mutant.mutateCaches(caches);
-        this.mutant = mutant;
+        this.mutant = mutant.unlessDisabled();
+        this.quorumCaches = this.mutant.mutateCaches(caches);
         this.plan = plan;
-        this.environment = mutant.mutateEnvironment(given.withNetwork((to, message) -> send(given, to, message)), this);
+        this.environment =
+                this.mutant.mutateEnvironment(given.withNetwork((to, message) -> send(given, to, message)), this);
         this.maxCatchUpDelayMillis = plan != null && environment.random().nextInt(3) == 0 ? 8_000 : 20;
         this.isPurgedOften = environment.random().nextInt(4) == 0;
         this.syncBytesPerSecond = 20_000L + environment.random().nextInt(500_000);

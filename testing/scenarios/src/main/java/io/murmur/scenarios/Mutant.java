@@ -76,7 +76,6 @@ import io.murmur.quorum.transaction.CrossSlotSteps;
 import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.ForwardingDisk;
 import io.murmur.simulation.NodeEnvironment;
-import io.murmur.simulation.SeedRunner;
 import io.murmur.simulation.SimulatedProcess;
 import java.io.IOException;
 import java.time.Duration;
@@ -105,7 +104,9 @@ import org.jspecify.annotations.Nullable;
  * Deliberate protocol and storage bugs for mutation testing. The simulator must detect each one, because a passing run
  * says nothing about bugs that it cannot detect.
  *
- * <p>Each mutant overrides hooks that wrap the engine's interfaces, so the production code runs unmodified.
+ * <p>Each mutant overrides hooks that wrap the engine's interfaces, so the production code runs unmodified. It
+ * names either the scenario in which a {@linkplain KillingSeeds stored seed} kills it, or the test that kills it.
+ * {@code MutantsTest} verifies both.
  */
 enum Mutant {
     NONE,
@@ -119,7 +120,7 @@ enum Mutant {
     },
 
     /** Versions, expiry and purging use the system clock instead of the cluster time. */
-    USE_THE_SYSTEM_CLOCK {
+    USE_THE_SYSTEM_CLOCK("ClockErrorsTest#killsMutantThatUsesTheSystemClock") {
         @Override
         Clock mutateClock(Clock cluster, Clock system) {
             return system;
@@ -127,7 +128,7 @@ enum Mutant {
     },
 
     /** A node finds that every peer's system clock agrees with its own. */
-    AGREE_WITH_EVERY_CLOCK {
+    AGREE_WITH_EVERY_CLOCK("ClockErrorsTest#killsMutantThatAgreesWithEveryClock") {
         @Override
         Reading mutateClockReading(Reading reading, Clock system) {
             return new Reading(
@@ -142,7 +143,7 @@ enum Mutant {
     /**
      * A node ignores the highest timestamps that its peers report, so its cluster time may lag behind stored versions.
      */
-    IGNORE_HIGH_WATER_MARKS {
+    IGNORE_HIGH_WATER_MARKS("ClockErrorsTest#killsMutantThatIgnoresHighWaterMarks") {
         @Override
         Reading mutateClockReading(Reading reading, Clock system) {
             return new Reading(
@@ -177,7 +178,7 @@ enum Mutant {
     },
 
     /** A node hides from near caches that change reports were lost. */
-    HIDE_INVALIDATION_GAPS(Scenario.KEPT) {
+    HIDE_INVALIDATION_GAPS("NearCacheBoundTest#lostReportsEndRenewal") {
         @Override
         Invalidations mutateInvalidations(Invalidations reply) {
             return altered(reply, true, reply.confirmedPoll(), reply.versions());
@@ -185,7 +186,7 @@ enum Mutant {
     },
 
     /** A node confirms to near caches that nothing else has changed, without waiting for the replicas. */
-    CONFIRM_WITHOUT_REPLICAS(Scenario.KEPT) {
+    CONFIRM_WITHOUT_REPLICAS("NearCacheBoundTest#isolatedNodeConfirmsNothing") {
         @Override
         Invalidations mutateInvalidations(Invalidations reply) {
             return altered(reply, reply.isContiguous(), reply.nextPoll(), reply.versions());
@@ -193,7 +194,7 @@ enum Mutant {
     },
 
     /** Near caches are not notified of range tombstones and eviction marks. */
-    OMIT_MARKS_FROM_INVALIDATIONS(Scenario.KEPT) {
+    OMIT_MARKS_FROM_INVALIDATIONS("NearCacheBoundTest#evictionMarkInvalidatesCopy") {
         @Override
         Invalidations mutateInvalidations(Invalidations reply) {
             Map<Key, Version> versions = new HashMap<>(reply.versions());
@@ -203,7 +204,7 @@ enum Mutant {
     },
 
     /** A node that sends no change reports counts as down, although it still serves reads with other nodes. */
-    IGNORE_MESSAGES_OF_SILENT_NODES(Scenario.KEPT) {
+    IGNORE_MESSAGES_OF_SILENT_NODES("NearCacheBoundTest#silentNodeThatServesReadsPreventsRenewal") {
         @Override
         NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
             return environment.withNetwork((to, message) -> environment
@@ -354,7 +355,7 @@ enum Mutant {
     },
 
     /** Waiting claims are not queued, so a newcomer can overtake them. */
-    SKIP_LOCK_QUEUE(Scenario.LOCKS) {
+    SKIP_LOCK_QUEUE("LockRulesTest#killsMutantThatSkipsTheQueue") {
         @Override
         ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
             return request instanceof ClientRequest.AtomicUpdate change && change.operation() instanceof AcquireLease it
@@ -367,7 +368,7 @@ enum Mutant {
     },
 
     /** A cancelled claim is forgotten, so its delayed acquire request takes the lock. */
-    FORGET_CANCELLED_CLAIM(Scenario.LOCKS) {
+    FORGET_CANCELLED_CLAIM("LockRulesTest#killsMutantThatForgetsCancelledClaims") {
         @Override
         ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
             return request instanceof ClientRequest.AtomicUpdate change && change.operation() instanceof ReleaseLease it
@@ -387,7 +388,7 @@ enum Mutant {
     },
 
     /** All monotonic clocks have the same id, so a node measures a lease from another node's reading. */
-    COMPARE_MONOTONIC_CLOCKS(Scenario.LOCKS) {
+    COMPARE_MONOTONIC_CLOCKS("LockRulesTest#killsMutantThatComparesMonotonicClocks") {
         @Override
         NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
             return environment.withRandom(new RandomGenerator() {
@@ -405,7 +406,7 @@ enum Mutant {
     },
 
     /** Locks and rate limiters have a TTL of a minute, which a jump of the cluster time ends early. */
-    EXPIRE_PERMITS_BY_CLUSTER_TIME(Scenario.LOCKS) {
+    EXPIRE_PERMITS_BY_CLUSTER_TIME("LockRulesTest#killsMutantThatExpiresPermitsByClusterTime") {
         @Override
         Storage mutateStorage(Storage storage) {
             long[] lastBallot = {0};
@@ -427,7 +428,7 @@ enum Mutant {
     },
 
     /** A released lock is deleted immediately, together with its last fencing token. */
-    FORGET_LAST_TOKEN(Scenario.LOCKS) {
+    FORGET_LAST_TOKEN("LockRulesTest#killsMutantThatForgetsTheLastToken") {
         @Override
         Storage mutateStorage(Storage storage) {
             return hidingCells(
@@ -637,7 +638,7 @@ enum Mutant {
     },
 
     /** While a replication factor changes, requests need a quorum only of the old replicas. */
-    IGNORE_NEXT_FACTOR(Scenario.REPLICAS) {
+    IGNORE_NEXT_FACTOR("ReplicationChangeTest#writeDuringChangeReachesReplicaThatHasAlreadyCaughtUp") {
         @Override
         RingSource mutateRings(RingSource rings, Supplier<@Nullable ClientRequest> currentRequest) {
             return new PrematureRingSource(
@@ -646,7 +647,7 @@ enum Mutant {
     },
 
     /** A request that is rerouted to a newer ring keeps the replication factor with which it started. */
-    KEEP_FACTOR_ON_REROUTE(Scenario.REPLICAS) {
+    KEEP_FACTOR_ON_REROUTE("ReplicationChangeTest#reroutedWriteUsesNewFactor") {
         @Override
         RingSource mutateRings(RingSource rings, Supplier<@Nullable ClientRequest> currentRequest) {
             return new RingSource() {
@@ -675,7 +676,7 @@ enum Mutant {
     },
 
     /** A node keeps the data that it no longer owns. */
-    SKIP_CLEANUP(Scenario.CHANGES) {
+    SKIP_CLEANUP("CleanupTest#loweringTheFactorOfACacheRemovesOnlyThatCache") {
         @Override
         CleanupSteps mutateCleanup(CleanupSteps steps) {
             return new AlteredCleanup(steps) {
@@ -688,7 +689,7 @@ enum Mutant {
     },
 
     /** A former owner removes its data without sending the writes that only it has. */
-    SKIP_HANDOVER(Scenario.CHANGES) {
+    SKIP_HANDOVER("CleanupTest#handsOverWritesThatOnlyTheFormerOwnerHas") {
         @Override
         CleanupSteps mutateCleanup(CleanupSteps steps) {
             return new AlteredCleanup(steps) {
@@ -701,7 +702,7 @@ enum Mutant {
     },
 
     /** A former owner also sends cells that are older than the hint window. */
-    HAND_OVER_OLD_CELLS(Scenario.CHANGES) {
+    HAND_OVER_OLD_CELLS("CleanupTest#doesNotHandOverWritesFromBeforeThePurgeBoundary") {
         @Override
         CleanupSteps mutateCleanup(CleanupSteps steps) {
             return new AlteredCleanup(steps) {
@@ -714,7 +715,7 @@ enum Mutant {
     },
 
     /** Cached digests still include the cells that a cleanup has removed. */
-    KEEP_DIGESTS_AFTER_CLEANUP(Scenario.CHANGES) {
+    KEEP_DIGESTS_AFTER_CLEANUP("CleanupTest#returningPartitionIsCopiedAgain") {
         @Override
         CleanupSteps mutateCleanup(CleanupSteps steps) {
             return new AlteredCleanup(steps) {
@@ -725,7 +726,7 @@ enum Mutant {
     },
 
     /** A removal continues although its partition has returned. */
-    CONTINUE_CLEANUP_AFTER_RETURN(Scenario.CHANGES) {
+    CONTINUE_CLEANUP_AFTER_RETURN("CleanupTest#returningPartitionStopsTheRemoval") {
         @Override
         CleanupSteps mutateCleanup(CleanupSteps steps) {
             return new AlteredCleanup(steps) {
@@ -782,7 +783,7 @@ enum Mutant {
     },
 
     /** Replicas report a transaction's lock to a key listing as if it were a value. */
-    LIST_LOCKS_AS_VALUES {
+    LIST_LOCKS_AS_VALUES("LockedKeyListingTest#mutantListsTheAbsentKey") {
         @Override
         NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
             return environment.withNetwork((to, message) -> environment
@@ -799,7 +800,7 @@ enum Mutant {
     },
 
     /** Replicas are taken to agree if they have the same number of keys, even if the keys differ. */
-    COMPARE_ONLY_KEY_COUNTS {
+    COMPARE_ONLY_KEY_COUNTS("KeyCountsAndPatternsTest#countsKeysThatEachReplicaHasOnlyPartly") {
         @Override
         NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
             return withSentMessages(
@@ -814,7 +815,7 @@ enum Mutant {
     },
 
     /** Replicas keep counting values that have expired. */
-    COUNT_EXPIRED_KEYS {
+    COUNT_EXPIRED_KEYS("KeyCountsAndPatternsTest#omitsValuesThatExpiredSinceTheLastCount") {
         @Override
         NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
             return withSentMessages(
@@ -834,7 +835,7 @@ enum Mutant {
     },
 
     /** A partition with locked keys counts as empty instead of being listed. */
-    SKIP_UNCOUNTED_PARTITIONS {
+    SKIP_UNCOUNTED_PARTITIONS("LockedKeyListingTest#countsOnlyTheKeyThatHasAValue") {
         @Override
         NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
             return withSentMessages(
@@ -846,7 +847,7 @@ enum Mutant {
     },
 
     /** A page that ends at a key which does not match the pattern is reported as the last one. */
-    END_LISTING_AT_UNMATCHED_KEY {
+    END_LISTING_AT_UNMATCHED_KEY("KeyCountsAndPatternsTest#findsMatchesBehindManyOtherEntries") {
         @Override
         NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
             return withSentMessages(
@@ -860,7 +861,7 @@ enum Mutant {
     },
 
     /** Tags are validated against a single replica, which may have missed an invalidation or a new record. */
-    READ_TAGS_AT_ONE(Scenario.TAGS) {
+    READ_TAGS_AT_ONE("TagRecordsTest#replicaThatMissedTheInvalidationServesNoStaleEntry") {
         @Override
         RequestRouter mutateTagRouter(RequestRouter router) {
             return (key, request, callback) -> router.route(
@@ -893,7 +894,7 @@ enum Mutant {
     },
 
     /** The result of a LOCAL_SERIAL operation is not sent to the other regions. */
-    KEEP_RESULTS_IN_REGION(Scenario.REGIONS) {
+    KEEP_RESULTS_IN_REGION("RegionRulesTest#resultReachesTheOtherRegionInOneTrip") {
         @Override
         NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
             return environment.withNetwork((to, message) -> {
@@ -905,7 +906,7 @@ enum Mutant {
     },
 
     /** Deletions and internal rewrites use any majority of all replicas, as in cluster version 1. */
-    IGNORE_REGIONS(Scenario.REGIONS) {
+    IGNORE_REGIONS("RegionRulesTest#rewriteUsesAMajorityOfEachRegion") {
         @Override
         RingSource mutateRings(RingSource rings, Supplier<@Nullable ClientRequest> currentRequest) {
             return new RingSource() {
@@ -923,7 +924,7 @@ enum Mutant {
     },
 
     /** A cross-slot transaction does not validate the keys that it has only read. */
-    SKIP_READ_VALIDATION(Scenario.TRANSACTIONS) {
+    SKIP_READ_VALIDATION("CrossSlotTransactionTest#restartsAfterPlainWrite") {
         @Override
         UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
             return step instanceof CrossSlotSteps.Read it ? new CrossSlotSteps.Read(it.priority(), null) : step;
@@ -931,7 +932,7 @@ enum Mutant {
     },
 
     /** A cross-slot transaction locks a key that has changed since it was read. */
-    LOCK_CHANGED_KEY(Scenario.TRANSACTIONS) {
+    LOCK_CHANGED_KEY("CrossSlotTransactionTest#wideTransactionProgressesAndLosesNoSingleKeyUpdate") {
         @Override
         UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
             return step instanceof CrossSlotSteps.Lock it
@@ -941,7 +942,7 @@ enum Mutant {
     },
 
     /** A cross-slot transaction does not check that it still holds its locks. */
-    SKIP_LOCK_VALIDATION(Scenario.TRANSACTIONS) {
+    SKIP_LOCK_VALIDATION("CrossSlotTransactionTest#restartsAfterPlainWrite") {
         @Override
         UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
             return step instanceof CrossSlotSteps.CheckLock ? CrossSlotSteps.Await.MAJORITY : step;
@@ -949,7 +950,7 @@ enum Mutant {
     },
 
     /** A lock names another key than that of its decision. */
-    LOCK_NAMES_WRONG_DECISION(Scenario.TRANSACTIONS) {
+    LOCK_NAMES_WRONG_DECISION("CrossSlotTransactionTest#commitSurvivesCrashAndClearOfAnotherCache") {
         @Override
         UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
             return step instanceof CrossSlotSteps.Lock lock
@@ -965,7 +966,7 @@ enum Mutant {
     },
 
     /** Cross-slot transactions wait for each other regardless of their age, and deadlock. */
-    WAIT_FOR_OLDER_TRANSACTION(Scenario.TRANSACTIONS) {
+    WAIT_FOR_OLDER_TRANSACTION("CrossSlotTransactionTest#competingTransactionsDoNotDeadlock") {
         @Override
         UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
             return step instanceof CrossSlotSteps.Lock lock
@@ -981,7 +982,7 @@ enum Mutant {
     },
 
     /** Cross-slot decisions are stored in a cache that clients can clear. */
-    DECIDE_IN_CLEARED_CACHE(Scenario.TRANSACTIONS) {
+    DECIDE_IN_CLEARED_CACHE("CrossSlotTransactionTest#commitSurvivesCrashAndClearOfAnotherCache") {
         @Override
         Key mutateStepKey(Key key) {
             return SystemCache.is(key.cache()) ? new Key(ClusterScenario.SMALL.name(), key.bytes()) : key;
@@ -989,7 +990,7 @@ enum Mutant {
     },
 
     /** A page counts as durable once one replica has it. */
-    WRITE_PAGES_AT_ONE(Scenario.COLLECTIONS) {
+    WRITE_PAGES_AT_ONE("PageRulesTest#pagesStayInlineUntilAMajorityHasThem") {
         @Override
         ClientRequest mutatePageRequest(ClientRequest request) {
             return request instanceof ClientRequest.PutAll put
@@ -1000,7 +1001,7 @@ enum Mutant {
     },
 
     /** A replica stores and acknowledges pages while a backup takes its snapshots. */
-    WRITE_PAGES_DURING_BACKUP(Scenario.COLLECTIONS) {
+    WRITE_PAGES_DURING_BACKUP("PageRulesTest#backupOfAMajorityHasAllPagesOfItsNewestRoot") {
         @Override
         boolean endsBackupPause(PeerRequest request) {
             return request instanceof PeerRequest.Write && PageKeys.nameOf(request.key()) != null;
@@ -1008,7 +1009,7 @@ enum Mutant {
     },
 
     /** A page counts as missing if the nearest replica lacks it. */
-    READ_PAGES_AT_ONE(Scenario.COLLECTIONS) {
+    READ_PAGES_AT_ONE("PageRulesTest#fetchesFromOtherReplicas") {
         @Override
         ClientRequest mutatePageRequest(ClientRequest request) {
             return request instanceof ClientRequest.GetAll get
@@ -1018,7 +1019,7 @@ enum Mutant {
     },
 
     /** A rewrite drops inline pages that have not been written. */
-    DROP_UNWRITTEN_PAGES(Scenario.COLLECTIONS) {
+    DROP_UNWRITTEN_PAGES("PageRulesTest#pagesStayInlineUntilAMajorityHasThem") {
         @Override
         UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
             return step instanceof RootSteps.DropInline ? new RootSteps.DropInline(name -> true) : step;
@@ -1026,7 +1027,7 @@ enum Mutant {
     },
 
     /** Pages are written without an owner record. */
-    SKIP_OWNER_RECORD(Scenario.COLLECTIONS) {
+    SKIP_OWNER_RECORD("PageRulesTest#ownerRecordFollowsTheRoot") {
         @Override
         UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
             return step instanceof OwnerRecord.Create ? skipped() : step;
@@ -1034,7 +1035,7 @@ enum Mutant {
     },
 
     /** A flush replaces the owner record of a renamed collection. */
-    FLUSH_OVERWRITES_OWNER(Scenario.COLLECTIONS) {
+    FLUSH_OVERWRITES_OWNER("PageRulesTest#lateFlushDoesNotUndoARename") {
         @Override
         UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
             return step instanceof OwnerRecord.Create create
@@ -1044,7 +1045,7 @@ enum Mutant {
     },
 
     /** A rename leaves the owner record unchanged. */
-    RENAME_KEEPS_OWNER(Scenario.COLLECTIONS) {
+    RENAME_KEEPS_OWNER("PageRulesTest#ownerRecordFollowsTheRoot") {
         @Override
         <R> TransactionFunction<R> mutateTransaction(List<Key> keys, TransactionFunction<R> function) {
             return (cells, now) -> {
@@ -1063,7 +1064,7 @@ enum Mutant {
     },
 
     /** The sweeper deletes an owner record that has changed since it was read. */
-    RETIRE_CHANGED_OWNER(Scenario.COLLECTIONS) {
+    RETIRE_CHANGED_OWNER("PageRulesTest#commitOfAnUploadOvertakesTheSweeper") {
         @Override
         UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
             return step instanceof OwnerRecord.Retire
@@ -1073,7 +1074,7 @@ enum Mutant {
     },
 
     /** The sweeper trusts the absence of a root that a minority of the replicas has accepted. */
-    SKIP_ROOT_FENCE(Scenario.COLLECTIONS) {
+    SKIP_ROOT_FENCE("PageRulesTest#rootThatOneReplicaAcceptedCannotReturn") {
         @Override
         UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
             return step instanceof RootSteps.Read ? new RootSteps.Read(false) : step;
@@ -1081,7 +1082,7 @@ enum Mutant {
     },
 
     /** The sweeper treats an upload like a deleted collection. */
-    UPLOAD_WITHOUT_LEASE(Scenario.COLLECTIONS) {
+    UPLOAD_WITHOUT_LEASE("PageRulesTest#uploadSurvivesAPause") {
         @Override
         UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
             return step instanceof OwnerRecord.Renew renew ? new OwnerRecord.Renew(renew.key(), Duration.ZERO) : step;
@@ -1089,7 +1090,7 @@ enum Mutant {
     },
 
     /** An uploaded root is committed without checking its owner record. */
-    COMMIT_EXPIRED_UPLOAD(Scenario.COLLECTIONS) {
+    COMMIT_EXPIRED_UPLOAD("PageRulesTest#rejectsAnExpiredUpload") {
         @Override
         UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
             return step instanceof OwnerRecord.Renew ? skipped() : step;
@@ -1097,7 +1098,7 @@ enum Mutant {
     },
 
     /** Pages that a failed change has written ahead never become garbage. */
-    KEEP_UNCOMMITTED_PAGES(Scenario.COLLECTIONS) {
+    KEEP_UNCOMMITTED_PAGES("PageRulesTest#deletesThePagesOfAChangeThatNeverCommits") {
         @Override
         UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
             return step instanceof RootSteps.SkipNumbers ? skipped() : step;
@@ -1105,7 +1106,7 @@ enum Mutant {
     },
 
     /** The sweeper ignores the roots of other regions. */
-    SWEEP_IN_ONE_REGION(Scenario.COLLECTIONS) {
+    SWEEP_IN_ONE_REGION("PageRulesTest#keepsThePagesOfARegionThatIsCutOff") {
         @Override
         ClientRequest mutatePageRequest(ClientRequest request) {
             return request instanceof ClientRequest.DeleteAll all
@@ -1121,7 +1122,7 @@ enum Mutant {
     },
 
     /** Unreachable pages are deleted without waiting for their readers. */
-    SWEEP_WITHOUT_GRACE(Scenario.COLLECTIONS) {
+    SWEEP_WITHOUT_GRACE("PageRulesTest#deletedCollectionStaysReadableForTheGracePeriod") {
         @Override
         PageSettings mutatePageSettings(PageSettings settings) {
             return new PageSettings(
@@ -1134,7 +1135,7 @@ enum Mutant {
     },
 
     /** The sweeper does not notice page writes. */
-    IGNORE_LATE_PAGES(Scenario.COLLECTIONS) {
+    IGNORE_LATE_PAGES("PageRulesTest#deletesAPageThatIsWrittenAgain") {
         @Override
         CellObserver mutateSweepObserver(CellObserver observer) {
             return new CellObserver() {
@@ -1157,7 +1158,7 @@ enum Mutant {
     },
 
     /** A guest does not report the keys that it has assumed to be absent, unless it has changed them. */
-    HIDE_GUESSED_KEYS(Scenario.TRANSACTIONS) {
+    HIDE_GUESSED_KEYS("CrossSlotTransactionTest#jobsWithUndeclaredKeysShareTransactions") {
         @Override
         NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
             return environment.withNetwork((to, message) -> environment
@@ -1177,7 +1178,7 @@ enum Mutant {
     },
 
     /** A guest that gets no outcome runs its requests again, without reading its receipt. */
-    GUEST_ASSUMES_ABORT {
+    GUEST_ASSUMES_ABORT("SharedTransactionTest#mutantMiscounts") {
         @Override
         NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
             return withDefaultVerdict(environment, TransactionMessage.Verdict.ABORTED);
@@ -1185,7 +1186,7 @@ enum Mutant {
     },
 
     /** A guest that gets no outcome acknowledges its requests, without reading its receipt. */
-    GUEST_ASSUMES_COMMIT {
+    GUEST_ASSUMES_COMMIT("SharedTransactionTest#mutantMiscounts") {
         @Override
         NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
             return withDefaultVerdict(environment, TransactionMessage.Verdict.COMMITTED);
@@ -1193,7 +1194,7 @@ enum Mutant {
     },
 
     /** A guest accepts the outcome of a later transaction, which a duplicate of its join request has caused. */
-    GUEST_ACCEPTS_ANY_OUTCOME {
+    GUEST_ACCEPTS_ANY_OUTCOME("SharedTransactionTest#mutantMiscounts") {
         @Override
         NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
             Map<Long, Version> firstOffers = new HashMap<>();
@@ -1211,7 +1212,7 @@ enum Mutant {
     },
 
     /** A host confirms its guests' requests although a plain write has replaced a lock since the keys were read. */
-    HOST_IGNORES_LOST_LOCK {
+    HOST_IGNORES_LOST_LOCK("SharedTransactionTest#requestSeesPlainWriteThatReplacedTheLock") {
         @Override
         NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
             return withSentMessages(
@@ -1225,7 +1226,7 @@ enum Mutant {
     },
 
     /** An offer names a transaction that has already included the guest, so one receipt covers two offers. */
-    HOST_OFFERS_TRANSACTION_TWICE {
+    HOST_OFFERS_TRANSACTION_TWICE("SharedTransactionTest#mutantMiscounts") {
         @Override
         NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
             Map<NodeId, Version> latest = new HashMap<>();
@@ -1248,7 +1249,7 @@ enum Mutant {
     },
 
     /** The receipts of a removed decision record appear old instead of missing, which a guest takes for an abort. */
-    TREAT_MISSING_RECEIPT_AS_OLD {
+    TREAT_MISSING_RECEIPT_AS_OLD("SharedTransactionTest#outcomeIsUnknownWithoutReceipt") {
         @Override
         Storage mutateStorage(Storage storage, IntToLongFunction purgeBoundary) {
             return withReplacedDecisions(storage, (stored, next) -> {
@@ -1266,7 +1267,7 @@ enum Mutant {
     },
 
     /** A node that gives up on another node's transaction leaves the decision unchanged, so it can still commit. */
-    SKIP_TRANSACTION_FENCE {
+    SKIP_TRANSACTION_FENCE("SharedTransactionTest#fencedHostCannotCommit") {
         @Override
         Storage mutateStorage(Storage storage, IntToLongFunction purgeBoundary) {
             return withReplacedDecisions(storage, (stored, next) -> {
@@ -1277,7 +1278,7 @@ enum Mutant {
     },
 
     /** The lock of a LOCAL_SERIAL transaction does not record its region. */
-    OMIT_REGION_FROM_LOCKS(Scenario.REGIONS) {
+    OMIT_REGION_FROM_LOCKS("RegionRulesTest#otherRegionFinishesACommittedTransactionWhoseLockItFinds") {
         @Override
         PeerRequest mutatePeerRequest(PeerRequest request, RingSource rings) {
             if (!(request instanceof PeerRequest.Accept it)) {
@@ -1295,7 +1296,7 @@ enum Mutant {
     },
 
     /** A tag's record is not extended together with the TTL of an entry. */
-    SKIP_TAG_EXTENSION(Scenario.TAGS) {
+    SKIP_TAG_EXTENSION("TagRecordsTest#recordIsExtendedWithTheTtlOfAnEntry") {
         @Override
         RequestRouter mutateTagRouter(RequestRouter router) {
             return (key, request, callback) -> {
@@ -1336,7 +1337,7 @@ enum Mutant {
     },
 
     /** A hint is acknowledged without an fsync. */
-    SKIP_HINT_FSYNC(Scenario.HEALING) {
+    SKIP_HINT_FSYNC(Scenario.HINTS) {
         @Override
         NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
             return environment.withDisk(new UnsyncedDisk(environment.disk(), "hints/"));
@@ -1344,7 +1345,7 @@ enum Mutant {
     },
 
     /** A hint is deleted as soon as it is sent, without waiting for the acknowledgement. */
-    DROP_UNACKNOWLEDGED_HINT(Scenario.HEALING) {
+    DROP_UNACKNOWLEDGED_HINT(Scenario.HINTS) {
         @Override
         NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
             return environment.withNetwork((to, message) -> {
@@ -1365,7 +1366,7 @@ enum Mutant {
     },
 
     /** Hints are delivered past the hint window, and replicas accept cells older than their purge boundary. */
-    ACCEPT_EXPIRED_HINT {
+    ACCEPT_EXPIRED_HINT("OldHintTest#mutantResurrectsDeletedValue") {
         @Override
         Duration mutateHintWindow(Duration window) {
             return SimulationProfile.LONG.hintWindow();
@@ -1402,7 +1403,7 @@ enum Mutant {
     },
 
     /** An acceptor promises a ballot immediately, before the promise is durable. */
-    BALLOT_NOT_DURABLE(Scenario.ATOMIC) {
+    BALLOT_NOT_DURABLE("DurablePromiseTest#mutantGrantsTheLockTwice") {
         @Override
         Storage mutateStorage(Storage storage) {
             return new AlteredStorage(storage) {
@@ -1420,7 +1421,7 @@ enum Mutant {
     },
 
     /** The durable promise bound lags behind the ballots that an acceptor promises without an fsync. */
-    PROMISE_BEYOND_THE_BOUND(Scenario.ATOMIC) {
+    PROMISE_BEYOND_THE_BOUND("DurablePromiseTest#mutantGrantsTheLockTwice") {
         @Override
         Storage mutateStorage(Storage storage) {
             return new AlteredStorage(storage) {
@@ -1439,7 +1440,7 @@ enum Mutant {
     },
 
     /** An acceptor accepts a conditional proposal even though it has a newer cell than the proposer. */
-    IGNORE_ACCEPT_CONDITION(Scenario.ATOMIC) {
+    IGNORE_ACCEPT_CONDITION("StaleCoordinatorTest#mutantAcquiresTakenLock") {
         @Override
         PeerRequest mutatePeerRequest(PeerRequest request, RingSource rings) {
             return request instanceof PeerRequest.Accept accept ? accept.unconditional() : request;
@@ -1447,7 +1448,7 @@ enum Mutant {
     },
 
     /** A proposer stores its conditional proposal without waiting for a peer to accept it. */
-    STORE_UNCONFIRMED_PROPOSAL(Scenario.ATOMIC) {
+    STORE_UNCONFIRMED_PROPOSAL("StaleCoordinatorTest#mutantAcquiresTakenLock") {
         @Override
         NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
             return environment.withNetwork((to, message) -> {
@@ -1460,7 +1461,7 @@ enum Mutant {
     },
 
     /** A peer that fails the condition of a proposal appears to hold a newer cell, and so gets no hint. */
-    SKIP_HINT_AFTER_FAILED_CONDITION(Scenario.ATOMIC) {
+    SKIP_HINT_AFTER_FAILED_CONDITION("StaleCoordinatorTest#peerThatFailedTheConditionGetsAHint") {
         @Override
         void mutatePeerReply(PeerRequest request, PeerReply reply, Storage storage, Consumer<PeerReply> callback) {
             if (request instanceof PeerRequest.Accept accept
@@ -1476,7 +1477,7 @@ enum Mutant {
     },
 
     /** An acceptor ignores the operation IDs of a conditional proposal, and so accepts one that it already knows. */
-    ACCEPT_KNOWN_OPERATION(Scenario.ATOMIC) {
+    ACCEPT_KNOWN_OPERATION("StaleCoordinatorTest#firstAttemptAfterItsRetryIsNotAppliedAgain") {
         @Override
         PeerRequest mutatePeerRequest(PeerRequest request, RingSource rings) {
             if (!(request instanceof PeerRequest.Accept it) || it.basis() == null) {
@@ -1491,7 +1492,7 @@ enum Mutant {
     },
 
     /** An operation that finds no value on its coordinator completes even if the peers have one. */
-    CONFIRM_EVERY_ABSENCE(Scenario.ATOMIC) {
+    CONFIRM_EVERY_ABSENCE("StaleCoordinatorTest#mutantReportsPresentKeyAsAbsent") {
         @Override
         void mutatePeerReply(PeerRequest request, PeerReply reply, Storage storage, Consumer<PeerReply> callback) {
             callback.accept(
@@ -1502,7 +1503,7 @@ enum Mutant {
     },
 
     /** Cells do not record their last change, so that {@code WATCH} compares only values. */
-    WATCH_COMPARES_VALUES(Scenario.ATOMIC) {
+    WATCH_COMPARES_VALUES("WatchTest#mutantThatComparesValuesMissesChanges") {
         @Override
         Storage mutateStorage(Storage storage) {
             return withLastChange(storage, version -> Version.ZERO);
@@ -1510,7 +1511,7 @@ enum Mutant {
     },
 
     /** Every new version counts as a change, so that reads abort the transactions that watch the key. */
-    REWRITE_COUNTS_AS_CHANGE(Scenario.ATOMIC) {
+    REWRITE_COUNTS_AS_CHANGE("WatchTest#mutantThatComparesVersionsAbortsAfterReads") {
         @Override
         Storage mutateStorage(Storage storage) {
             return withLastChange(storage, version -> version);
@@ -1652,7 +1653,7 @@ enum Mutant {
     },
 
     /** An eviction mark bypasses the Paxos acceptor, so it counts as settled even if a higher ballot was promised. */
-    EVICTION_BYPASSES_ACCEPTOR(Scenario.ATOMIC_BOUNDED) {
+    EVICTION_BYPASSES_ACCEPTOR("EvictionRaceTest#mutantResurrectsTheCounter") {
         @Override
         boolean intercepts(PeerRequest request, Storage storage) {
             if (request instanceof PeerRequest.Write write
@@ -1665,7 +1666,7 @@ enum Mutant {
     },
 
     /** A replica reports a key as absent, without a version, once compaction has dropped its expired value. */
-    HIDE_EXPIRED_STUBS {
+    HIDE_EXPIRED_STUBS("ExpiredStubTest#stubSupersedesValueOfReplicaThatWasDown") {
         @Override
         Storage mutateStorage(Storage storage) {
             return hidingCells(storage, (key, cell) -> cell instanceof Cell.Live live && ExpiredStub.isStub(live));
@@ -1732,7 +1733,7 @@ enum Mutant {
      * If many values were written since the last eviction, the next one does not restamp recently used values to
      * protect them.
      */
-    SKIP_RENEWALS_WHEN_BEHIND(Scenario.BOUNDED) {
+    SKIP_RENEWALS_WHEN_BEHIND("HotKeysTest#mutantEvictsHotKeys") {
         @Override
         Storage mutateStorage(Storage storage) {
             return new AlteredStorage(storage) {
@@ -1797,7 +1798,7 @@ enum Mutant {
     },
 
     /** Coordinators and replicas use the cache definitions of the node's configuration instead of the ring's. */
-    USE_CONFIGURED_CACHES(Scenario.CHANGES) {
+    USE_CONFIGURED_CACHES("ConflictingSettingsTest#mutantGrantsLocksTwice") {
         @Override
         RingSource mutateRings(RingSource rings, Supplier<@Nullable ClientRequest> currentRequest) {
             return KEEP_FACTOR_ON_REROUTE.mutateRings(rings, currentRequest);
@@ -1810,7 +1811,7 @@ enum Mutant {
     },
 
     /** A restart discards the node's pledge, so it can be rolled back while an upgrade is being finalized. */
-    FORGET_VERSION_PLEDGE(Scenario.CHANGES) {
+    FORGET_VERSION_PLEDGE("FinalizationTest#mutantAllowsRollbackAfterPledge") {
         @Override
         NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) throws IOException {
             environment.disk().delete("ring/pledge");
@@ -1819,7 +1820,7 @@ enum Mutant {
     },
 
     /** Finalization counts any reply as support for the new cluster version. */
-    FINALIZE_WITH_OUTDATED_NODE(Scenario.CHANGES) {
+    FINALIZE_WITH_OUTDATED_NODE("FinalizationTest#mutantFinalizesWithOutdatedMember") {
         @Override
         NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
             return environment.withNetwork((to, message) -> environment
@@ -1833,7 +1834,7 @@ enum Mutant {
     },
 
     /** The first ring is announced with the newest cluster version, even if a founder does not support it. */
-    FOUND_WITH_NEWEST_VERSION(Scenario.CHANGES) {
+    FOUND_WITH_NEWEST_VERSION("FinalizationTest#mutantSendsNewestVersionToOutdatedFounder") {
         @Override
         NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
             return environment.withNetwork((to, message) -> environment
@@ -1847,7 +1848,7 @@ enum Mutant {
     },
 
     /** The first ring does not record the settings that all nodes must share. */
-    OMIT_FIXED_SETTINGS(Scenario.CHANGES) {
+    OMIT_FIXED_SETTINGS("ConflictingSettingsTest#mutantAdmitsNodeWithDifferentHintWindow") {
         @Override
         Map<String, String> mutateFixedSettings(Map<String, String> settings) {
             return Map.of();
@@ -1855,7 +1856,7 @@ enum Mutant {
     },
 
     /** The proposer of a recovery counts an unreachable survivor as having voted. */
-    RECOVER_WITHOUT_ALL_SURVIVORS {
+    RECOVER_WITHOUT_ALL_SURVIVORS("RegionLossTest#needsEverySurvivor") {
         @Override
         NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
             return environment.withNetwork((to, message) -> {
@@ -1871,7 +1872,7 @@ enum Mutant {
     },
 
     /** A vote for a recovery does not survive a restart. */
-    FORGET_RECOVERY_VOTE {
+    FORGET_RECOVERY_VOTE("RegionLossTest#unanimousVoteIsFinal") {
         @Override
         NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
             return environment.withDisk(new ForwardingDisk(environment.disk()) {
@@ -1884,7 +1885,7 @@ enum Mutant {
     },
 
     /** A node that has voted for a recovery treats a ring from a lost node as if a survivor had sent it. */
-    ADOPT_RING_OF_LOST_NODES {
+    ADOPT_RING_OF_LOST_NODES("RegionLossTest#unanimousVoteIsFinal") {
         @Override
         NodeId mutateSender(NodeId from, Message message, Ring ring) {
             return message instanceof RingMessage.Decided
@@ -1894,7 +1895,7 @@ enum Mutant {
     },
 
     /** A node handles the messages of fenced nodes like those of members. */
-    TRUST_FENCED_NODES {
+    TRUST_FENCED_NODES("RegionLossTest#survivorsIgnoreRequestsOfFencedNodes") {
         @Override
         NodeId mutateSender(NodeId from, Message message, Ring ring) {
             return ring.isFenced(from) ? ring.voters().getFirst() : from;
@@ -1902,7 +1903,7 @@ enum Mutant {
     },
 
     /** A node that had no part in a recovery adopts the recovered ring, and keeps running. */
-    IGNORE_THE_FENCE {
+    IGNORE_THE_FENCE("RegionLossTest#returningNodesStopWithoutDeliveringWrites") {
         @Override
         Ring mutateDecidedRing(Ring decided, Ring local, NodeId self) {
             return decided.member(self) == null ? decided.withFenced(List.of()) : decided;
@@ -1910,7 +1911,7 @@ enum Mutant {
     },
 
     /** A node accepts any newer ring, even one that does not descend from its own recovery. */
-    ACCEPT_RING_WITHOUT_FENCES {
+    ACCEPT_RING_WITHOUT_FENCES("RegionLossTest#rivalRecoveryDoesNotStopSurvivors") {
         @Override
         Ring mutateDecidedRing(Ring decided, Ring local, NodeId self) {
             return decided.withFenced(Stream.concat(decided.fenced().stream(), local.fenced().stream())
@@ -1955,7 +1956,7 @@ enum Mutant {
     },
 
     /** Replicas omit the key history that shows whether a retried operation was applied before the last plain write. */
-    OMIT_KEY_HISTORY(Scenario.ATOMIC) {
+    OMIT_KEY_HISTORY("RetriedOperationTest#mutantWithoutHistoryCannotDetermineTheOutcome") {
         @Override
         void mutatePeerReply(PeerRequest request, PeerReply reply, Storage storage, Consumer<PeerReply> callback) {
             callback.accept(reply instanceof PeerReply.Promised promised ? withEvidence(promised, List.of()) : reply);
@@ -1963,7 +1964,7 @@ enum Mutant {
     },
 
     /** Replicas state that a retried operation was not applied, even if a plain write has replaced its result. */
-    IGNORE_OVERWRITTEN_RESULTS(Scenario.ATOMIC) {
+    IGNORE_OVERWRITTEN_RESULTS("RetriedOperationTest#mutantThatIgnoresOverwrittenResultsIncrementsTwice") {
         @Override
         void mutatePeerReply(PeerRequest request, PeerReply reply, Storage storage, Consumer<PeerReply> callback) {
             if (request instanceof PeerRequest.Prepare prepare && reply instanceof PeerReply.Promised promised) {
@@ -1978,7 +1979,7 @@ enum Mutant {
     },
 
     /** Every attempt of an operation on a collection view is applied. */
-    REPEAT_RETRIED_VIEW_OPERATION(Scenario.QUEUES) {
+    REPEAT_RETRIED_VIEW_OPERATION("ViewRulesTest#retryThatStopsForMissingPagesIsAppliedOnce") {
         @Override
         ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
             return request instanceof ClientRequest.View it ? rewritten(it, it.operation(), null) : request;
@@ -1986,7 +1987,7 @@ enum Mutant {
     },
 
     /** A retry that stops for missing pages is recorded as applied, so that it can never complete. */
-    RECORD_POSTPONED_ATTEMPT(Scenario.QUEUES) {
+    RECORD_POSTPONED_ATTEMPT("ViewRulesTest#retryThatStopsForMissingPagesIsAppliedOnce") {
         @Override
         <R> UpdateFunction<R> mutatePagedChange(UpdateFunction<R> function) {
             return new UpdateFunction.OfCell<>() {
@@ -2025,7 +2026,7 @@ enum Mutant {
     },
 
     /** A replaced value loses its expiry time. */
-    REPLACE_DROPS_TTL(Scenario.ATOMIC) {
+    REPLACE_DROPS_TTL("TtlOperationsTest#updatedValueExpiresAtItsOriginalTime") {
         @Override
         ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
             return request instanceof ClientRequest.AtomicUpdate it
@@ -2043,7 +2044,7 @@ enum Mutant {
     },
 
     /** Every attempt of a get-and-touch is applied, so a delayed attempt can undo a later change of the TTL. */
-    REPEAT_RETRIED_TOUCH(Scenario.ATOMIC) {
+    REPEAT_RETRIED_TOUCH("TtlOperationsTest#retriedTouchOfLargeValueSucceedsWithoutUndoingALaterTtlChange") {
         @Override
         ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
             return request instanceof ClientRequest.AtomicUpdate it
@@ -2054,7 +2055,7 @@ enum Mutant {
     },
 
     /** Large results do not reach the other replicas, so they are lost with the coordinator. */
-    DROP_LARGE_RESULTS(Scenario.ATOMIC) {
+    DROP_LARGE_RESULTS("LargeResultRetryTest#retryReturnsPreviousValueAfterCoordinatorCrashed") {
         @Override
         PeerRequest mutatePeerRequest(PeerRequest request, RingSource rings) {
             if (!(request instanceof PeerRequest.Accept it)) {
@@ -2104,87 +2105,57 @@ enum Mutant {
         }
     };
 
-    /** The scenario that detects a mutant. */
-    enum Scenario {
-        /** {@link io.murmur.simulation.ClusterScenario}. */
-        CLUSTER,
-        /** {@link io.murmur.simulation.ChangeScenario}. */
-        CHANGES,
-        /** {@link io.murmur.simulation.HealingScenario} with hinted handoff only. */
-        HEALING,
-        /** {@link io.murmur.simulation.AtomicScenario}. */
-        ATOMIC,
-        /** {@link #ATOMIC} with size-limited caches. */
-        ATOMIC_BOUNDED,
-        /** {@link #ATOMIC} with ring changes. */
-        ATOMIC_CHANGES,
-        /** {@link io.murmur.simulation.PermitScenario}. */
-        LOCKS,
-        /** {@link io.murmur.simulation.QueueWorkload}. */
-        QUEUES,
-        /** {@link io.murmur.simulation.CutsScenario}. */
-        CUTS,
-        /** {@link io.murmur.simulation.TransactionScenario}. */
-        TRANSACTIONS,
-        /** {@link CollectionWorkload}. */
-        COLLECTIONS,
-        /** {@link io.murmur.simulation.TagScenario}. */
-        TAGS,
-        /** {@link #CHANGES} with changing replication factors. */
-        REPLICAS,
-        /** {@link io.murmur.simulation.RegionScenario}. */
-        REGIONS,
-        /** {@link IdentityScenario}. */
-        IDENTITY,
-        /** {@link #CLUSTER} with size-limited caches. */
-        BOUNDED,
-        /** {@link #CLUSTER} with client-side caching. */
-        KEPT,
-        /** {@link #CLUSTER} with change-feed consumers. */
-        FOLLOWED;
-
-        SeedRunner.Scenario with(Mutant mutant) {
-            return switch (this) {
-                case CLUSTER -> SimulationProfile.cluster(mutant);
-                case CHANGES -> SimulationProfile.changes(mutant);
-                case HEALING -> SimulationProfile.HINTS_ALONE.healing(mutant);
-                case ATOMIC -> SimulationProfile.atomic(mutant);
-                case ATOMIC_CHANGES -> SimulationProfile.atomicChanges(mutant);
-                case QUEUES -> SimulationProfile.queues(mutant);
-                case LOCKS -> SimulationProfile.locks(mutant);
-                case REPLICAS -> SimulationProfile.replicas(mutant);
-                case TRANSACTIONS -> SimulationProfile.transactions(mutant);
-                case COLLECTIONS -> SimulationProfile.collections(mutant);
-                case TAGS -> SimulationProfile.tags(mutant);
-                case REGIONS -> SimulationProfile.regions(mutant);
-                case CUTS -> SimulationProfile.cuts(mutant);
-                case BOUNDED -> SimulationProfile.bounded(mutant);
-                case ATOMIC_BOUNDED -> SimulationProfile.atomicBounded(mutant);
-                case KEPT -> SimulationProfile.clientCaching(mutant);
-                case FOLLOWED -> SimulationProfile.changeFeed(mutant, false, false);
-                case IDENTITY -> (seed, transcript) -> IdentityScenario.run(seed, mutant, transcript);
-            };
-        }
-    }
+    private static final ThreadLocal<@Nullable Mutant> DISABLED = new ThreadLocal<>();
 
     private final Scenario scenario;
+    private final @Nullable String test;
 
+    /** Creates a mutant that a stored seed of the default scenario kills. */
     Mutant() {
         this(Scenario.CLUSTER);
     }
 
+    /** Creates a mutant that a stored seed of {@code scenario} kills. */
     Mutant(Scenario scenario) {
         this.scenario = scenario;
+        this.test = null;
     }
 
-    /** Returns the scenario that detects this mutant, with the mutant applied. */
-    SeedRunner.Scenario applied() {
-        return scenario.with(this);
+    /** Creates a mutant that a dedicated test in this package kills, given as {@code Class#method}. */
+    Mutant(String test) {
+        this.scenario = Scenario.CLUSTER;
+        this.test = test;
     }
 
-    /** Returns the same scenario without the mutant. */
-    SeedRunner.Scenario baseline() {
-        return scenario.with(NONE);
+    /** Returns the mutants that a seed in {@link KillingSeeds} kills. */
+    static List<Mutant> killedBySeed() {
+        return Stream.of(values()).filter(it -> it != NONE && it.test == null).toList();
+    }
+
+    /** Returns the scenario to which the stored seed belongs. */
+    Scenario scenario() {
+        return scenario;
+    }
+
+    /** Returns the test that kills this mutant, as {@code Class#method}, or null if a stored seed kills it. */
+    @Nullable
+    String test() {
+        return test;
+    }
+
+    /** Runs a task in which this mutant has no effect on the nodes that the current thread starts. */
+    <T> T whileDisabled(Supplier<T> task) {
+        DISABLED.set(this);
+        try {
+            return task.get();
+        } finally {
+            DISABLED.remove();
+        }
+    }
+
+    /** Returns the mutant to apply to a starting node: this one, or {@link #NONE} during {@link #whileDisabled}. */
+    Mutant unlessDisabled() {
+        return DISABLED.get() == this ? NONE : this;
     }
 
     /**

@@ -2,12 +2,18 @@ package io.murmur.scenarios;
 
 import io.murmur.simulation.SeedRunner;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /**
@@ -24,28 +30,32 @@ import picocli.CommandLine.Parameters;
             "  murmur simulate 1000         seeds 1 to 1000",
             "  murmur simulate 5000 6000    seeds 5000 to 6000",
             "  murmur simulate replay 17    seed 17, with a transcript of all messages",
-            "",
-            "With --healing replicas must converge through hinted handoff only, or anti-entropy only.",
-            "With --atomic histories must be linearizable. The ring changes in every fifth seed (--changes: in all).",
-            "With --locks leases must not overlap, fencing tokens must increase, and limiters must keep their limit.",
-            "With --queues each message must be stored once, and stay until its last delivery is acknowledged.",
-            "With --cuts one node is isolated repeatedly. All nodes must serve one second after each cut ends.",
-            "With --transactions transfers across slots must keep their sum and be strictly serializable.",
-            "With --collections paged lists must be linearizable, and no page may be missing or orphaned.",
-            "With --tags no read may find an entry whose tag was invalidated.",
-            "With --regions operations at LOCAL_SERIAL must be linearizable, even if the regions are cut apart.",
-            "With --identity nodes must reject another cluster with the same name, and a copied data directory.",
-            "With --upgrade nodes are upgraded and rolled back, and the upgrade is finalized, while the ring changes.",
-            "With --bounded caches hold only a few entries and evict the rest. Combines with --atomic.",
-            "With --kept clients cache values until they receive an invalidation.",
-            "With --followed consumers must see every change. Combines with --atomic, --bounded, --cuts and --healing.",
-            "With --changes nodes join, leave, move, fail permanently, and are removed or replaced.",
             ""
         })
 final class SimulationCommand implements Callable<Integer> {
 
+    private static final List<OptionSpec.Builder> SCENARIO_OPTIONS = List.of(
+            option("--changes", "Let nodes join, leave, move and fail permanently, and remove or replace them."),
+            option("--atomic", "Run atomic operations on a few contended keys. Histories must be linearizable."),
+            option("--locks", "Use locks, semaphores and rate limiters. Leases must not overlap, and limits hold."),
+            option("--queues", "Use a queue view. Each message must be stored once, and stay until acknowledged."),
+            option("--cuts", "Isolate one node repeatedly. All nodes must serve one second after each cut ends."),
+            option("--replicas", "Raise and lower replication factors. Each seed selects a workload."),
+            option("--tags", "Invalidate entries by tag. No read may find an invalidated entry."),
+            option("--transactions", "Transfer amounts across slots. Transfers must be strictly serializable."),
+            option("--collections", "Use lists with tiny pages. No page may be missing or orphaned."),
+            option("--regions", "Run atomic operations at LOCAL_SERIAL in one of two regions, which are cut apart."),
+            option("--healing", "Repair a node by HINTS_ALONE (hinted handoff) or ROUNDS_ALONE (anti-entropy).")
+                    .type(String.class)
+                    .paramLabel("BY"),
+            option("--identity", "Run two clusters and a copied data directory. Nodes must reject both."),
+            option("--upgrade", "Upgrade and roll back nodes, and finalize the upgrade, while the ring changes."),
+            option("--bounded", "Use caches that hold only a few entries. Combines with --atomic."),
+            option("--kept", "Let clients cache values until they receive an invalidation."),
+            option("--followed", "Consume the change feed. Combines with --atomic, --bounded, --cuts and --healing."));
+
     @Parameters(
-            arity = "1..2",
+            arity = "0..2",
             paramLabel = "SEED",
             description = "The seeds to run: LAST, FIRST LAST, or replay SEED.")
     private List<String> arguments = new ArrayList<>();
@@ -53,146 +63,99 @@ final class SimulationCommand implements Callable<Integer> {
     @Option(
             names = "--bug",
             paramLabel = "BUG",
-            description = "Inject a mutant (a deliberate bug): ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
+            completionCandidates = OfferedMutants.class,
+            description = "Inject a mutant (a deliberate bug). By default, runs the scenario and the seed that kill it."
+                    + " One of: ${COMPLETION-CANDIDATES}.")
     private Mutant mutant = Mutant.NONE;
 
-    @Option(names = "--changes", description = "Change the ring membership during the run.")
-    private boolean changes;
+    private final CommandLine commandLine;
 
-    @Option(names = "--atomic", description = "Run atomic operations on a few contended keys.")
-    private boolean atomic;
+    /** The values of {@code --bug} that the help lists. */
+    static final class OfferedMutants implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return Mutant.killedBySeed().stream().map(Mutant::name).iterator();
+        }
+    }
 
-    @Option(
-            names = "--locks",
-            description = "Use locks, semaphores and rate limiters; the ring changes in every third seed.")
-    private boolean locks;
+    /** The simulation that a command line selects. */
+    record Selection(Scenario scenario, Mutant mutant, List<String> seeds) {}
 
-    @Option(names = "--queues", description = "Use a queue view; the ring changes in every third seed.")
-    private boolean queues;
+    SimulationCommand() {
+        commandLine = new CommandLine(this).setCaseInsensitiveEnumValuesAllowed(true);
+        SCENARIO_OPTIONS.forEach(option -> commandLine.getCommandSpec().addOption(option.build()));
+    }
 
-    @Option(names = "--cuts", description = "Isolate one node repeatedly and check the recovery time.")
-    private boolean cuts;
+    private static OptionSpec.Builder option(String name, String description) {
+        return OptionSpec.builder(name).description(description);
+    }
 
-    @Option(names = "--replicas", description = "Raise and lower replication factors; each seed selects a workload.")
-    private boolean replicas;
-
-    @Option(names = "--tags", description = "Invalidate entries by tag; the ring changes in every fifth seed.")
-    private boolean tags;
-
-    @Option(
-            names = "--transactions",
-            description = "Run transactions across slots, also during ring changes and upgrades.")
-    private boolean transactions;
-
-    @Option(names = "--collections", description = "Use tiny pages, also during ring changes, upgrades and eviction.")
-    private boolean collections;
-
-    @Option(names = "--regions", description = "Run atomic operations in one of two regions.")
-    private boolean regions;
-
-    @Option(
-            names = "--healing",
-            paramLabel = "BY",
-            description = "Repair a node after downtime: HINTS_ALONE (hinted handoff) or ROUNDS_ALONE (anti-entropy).")
-    private @Nullable SimulationProfile healing;
-
-    @Option(names = "--identity", description = "Run two clusters and a copied data directory (membership only).")
-    private boolean identity;
-
-    @Option(names = "--upgrade", description = "Run two cluster versions during a rolling upgrade.")
-    private boolean upgrade;
-
-    @Option(names = "--bounded", description = "Use size-limited caches; the ring changes in every fifth seed.")
-    private boolean bounded;
-
-    @Option(names = "--kept", description = "Use client-side caching; the ring changes in every fifth seed.")
-    private boolean clientCaching;
-
-    @Option(names = "--followed", description = "Consume the change feed; the ring changes in every fifth seed.")
-    private boolean changeFeed;
+    CommandLine commandLine() {
+        return commandLine;
+    }
 
     @Override
     public Integer call() {
-        if (changeFeed && (changes || clientCaching)) {
-            System.err.println(
-                    "--followed cannot be combined with --changes or --kept; it changes the ring in every fifth seed");
-            return CommandLine.ExitCode.USAGE;
+        Selection selection = selection();
+        String command = selection.scenario().command() + (mutant == Mutant.NONE ? "" : " --bug " + mutant);
+        int failed = new SeedRunner(command, selection.scenario().with(mutant), System.out)
+                .execute(selection.seeds().toArray(String[]::new));
+        if (failed == 0 && mutant != Mutant.NONE) {
+            System.out.println("The mutant survived. For its stored seed, run: ./murmur simulate --bug " + mutant);
         }
-        int failed = seeds().execute(arguments.toArray(String[]::new));
         return failed == 0 ? 0 : 1;
     }
 
-    private SeedRunner seeds() {
-        String command = "./murmur simulate" + (changes ? " --changes" : "")
-                + (atomic ? " --atomic" : "")
-                + (locks ? " --locks" : "") + (queues ? " --queues" : "")
-                + (cuts ? " --cuts" : "") + (replicas ? " --replicas" : "")
-                + (transactions ? " --transactions" : "") + (tags ? " --tags" : "")
-                + (collections ? " --collections" : "")
-                + (regions ? " --regions" : "") + (identity ? " --identity" : "")
-                + (upgrade ? " --upgrade" : "") + (bounded ? " --bounded" : "")
-                + (clientCaching ? " --kept" : "")
-                + (changeFeed ? " --followed" : "")
-                + (healing == null ? "" : " --healing " + healing)
-                + (mutant == Mutant.NONE ? "" : " --bug " + mutant);
-        if (identity) {
-            return new SeedRunner(command, Mutant.Scenario.IDENTITY.with(mutant), System.out);
+    /**
+     * Returns the simulation that the parsed arguments select.
+     *
+     * @throws ParameterException if they select none
+     */
+    Selection selection() {
+        if (mutant.test() != null) {
+            throw new ParameterException(
+                    commandLine,
+                    "Only a dedicated test kills " + mutant + ". Run: mvn test -pl testing/scenarios -am -Dtest='"
+                            + mutant.test() + "'");
         }
-        if (replicas) {
-            return new SeedRunner(command, SimulationProfile.replicas(mutant), System.out);
+        Scenario scenario = scenario();
+        if (!arguments.isEmpty()) {
+            return new Selection(scenario, mutant, arguments);
         }
-        if (upgrade) {
-            return new SeedRunner(command, SimulationProfile.upgrade(mutant), System.out);
+        Long stored = KillingSeeds.load().get(mutant.name());
+        if (stored == null || scenario != mutant.scenario()) {
+            throw new ParameterException(commandLine, "Specify the seeds to run: LAST, FIRST LAST, or replay SEED.");
         }
-        if (queues) {
-            return new SeedRunner(command, SimulationProfile.queues(mutant), System.out);
-        }
-        if (locks) {
-            return new SeedRunner(command, SimulationProfile.locks(mutant), System.out);
-        }
-        if (regions) {
-            return new SeedRunner(command, SimulationProfile.regions(mutant), System.out);
-        }
-        if (transactions) {
-            return new SeedRunner(command, SimulationProfile.transactions(mutant), System.out);
-        }
-        if (collections) {
-            return new SeedRunner(command, SimulationProfile.collections(mutant), System.out);
-        }
-        if (tags) {
-            return new SeedRunner(command, SimulationProfile.tags(mutant), System.out);
-        }
-        if (healing != null) {
-            return new SeedRunner(command, healing.healing(mutant, changeFeed), System.out);
-        }
-        if (cuts) {
-            return new SeedRunner(command, SimulationProfile.cuts(mutant, changeFeed), System.out);
-        }
-        if (changeFeed) {
-            return new SeedRunner(command, SimulationProfile.changeFeed(mutant, atomic, bounded), System.out);
-        }
-        if (bounded) {
-            return new SeedRunner(
-                    command,
-                    atomic ? SimulationProfile.atomicBounded(mutant) : SimulationProfile.bounded(mutant),
-                    System.out);
-        }
-        if (clientCaching) {
-            return new SeedRunner(command, SimulationProfile.clientCaching(mutant), System.out);
-        }
+        return new Selection(scenario, mutant, List.of(stored.toString(), stored.toString()));
+    }
 
-        if (!atomic && !changes) {
-            return new SeedRunner(command, mutant.applied(), System.out);
+    private Scenario scenario() {
+        Set<String> words = commandLine.getParseResult().matchedOptions().stream()
+                .filter(option -> !option.longestName().equals("--bug"))
+                .flatMap(option -> option.type() == String.class
+                        ? Stream.of(option.longestName(), option.<String>getValue().toUpperCase(Locale.ROOT))
+                        : Stream.of(option.longestName()))
+                .collect(Collectors.toSet());
+        if (words.isEmpty()) {
+            return mutant.scenario();
         }
-        SeedRunner.Scenario scenario = atomic
-                ? changes ? SimulationProfile.atomicChanges(mutant) : SimulationProfile.atomic(mutant)
-                : SimulationProfile.changes(mutant);
-        return new SeedRunner(command, scenario, System.out);
+        return Stream.of(Scenario.values())
+                .filter(scenario -> words.equals(Set.of(scenario.options().split(" ", -1))))
+                .findFirst()
+                .orElseThrow(() -> new ParameterException(
+                        commandLine,
+                        Stream.of(Scenario.values())
+                                .map(Scenario::command)
+                                .collect(Collectors.joining("\n  ", "No scenario has these options. Use:\n  ", ""))));
     }
 
     public static void main(String[] arguments) {
-        System.exit(new CommandLine(new SimulationCommand())
-                .setCaseInsensitiveEnumValuesAllowed(true)
+        System.exit(new SimulationCommand()
+                .commandLine
+                .setParameterExceptionHandler((e, ignored) -> {
+                    System.err.println(e.getMessage());
+                    return CommandLine.ExitCode.USAGE;
+                })
                 .execute(arguments));
     }
 }

@@ -157,7 +157,8 @@ enum SimulationProfile {
 
     /** Returns the caches of a node. */
     Map<String, CacheSettings> caches(Mutant mutant) {
-        CacheSizeLimit sizeLimit = mutant.mutateSizeLimit(new CacheSizeLimit(maxBytes, maxEntries, eviction));
+        CacheSizeLimit sizeLimit =
+                mutant.unlessDisabled().mutateSizeLimit(new CacheSizeLimit(maxBytes, maxEntries, eviction));
         return sizeLimit.isBounded()
                 ? ClusterScenario.CACHES.values().stream()
                         .collect(Collectors.toMap(CacheSettings::name, cache -> cache.withSizeLimit(sizeLimit)))
@@ -176,10 +177,6 @@ enum SimulationProfile {
     /** Returns whether anti-entropy is enabled. */
     boolean hasAntiEntropy() {
         return this != HINTS_ALONE && this != PAGED_WITHOUT_REPAIR;
-    }
-
-    SeedRunner.Scenario healing(Mutant mutant) {
-        return healing(mutant, false);
     }
 
     SeedRunner.Scenario healing(Mutant mutant, boolean hasConsumers) {
@@ -366,10 +363,6 @@ enum SimulationProfile {
     static SeedRunner.Scenario atomicChanges(Mutant mutant) {
         return (seed, transcript) ->
                 AtomicScenario.run(seed, of(seed).scenario(), MurmurProcess.changing(mutant, of(seed)), transcript);
-    }
-
-    static SeedRunner.Scenario cuts(Mutant mutant) {
-        return cuts(mutant, false);
     }
 
     static SeedRunner.Scenario cuts(Mutant mutant, boolean hasConsumers) {

@@ -141,19 +141,35 @@ class LockRulesTest {
     }
 
     @Test
-    void killsMutants() {
+    void killsMutantThatExpiresPermitsByClusterTime() {
         assertKilled(Mutant.EXPIRE_PERMITS_BY_CLUSTER_TIME, this::leaseSurvivesAJumpOfTheClusterTime, "second holder");
         assertKilled(
                 Mutant.EXPIRE_PERMITS_BY_CLUSTER_TIME,
                 this::jumpOfTheClusterTimeDoesNotRefillALimiter,
                 "second permit");
+    }
+
+    @Test
+    void killsMutantThatComparesMonotonicClocks() {
         assertKilled(
                 Mutant.COMPARE_MONOTONIC_CLOCKS, this::lockOfADeadHolderIsFreeOneLeaseAfterANodeFirstSawIt, "takeover");
+    }
+
+    @Test
+    void killsMutantThatSkipsTheQueue() {
         assertKilled(Mutant.SKIP_LOCK_QUEUE, this::releaseWakesTheFirstWaiterAndNobodyOvertakesIt, "overtaking");
+    }
+
+    @Test
+    void killsMutantThatForgetsCancelledClaims() {
         assertKilled(
                 Mutant.FORGET_CANCELLED_CLAIM,
                 this::acquireThatArrivesAfterItsCancellationIsRejected,
                 "cancelled claim");
+    }
+
+    @Test
+    void killsMutantThatForgetsTheLastToken() {
         assertKilled(Mutant.FORGET_LAST_TOKEN, this::tokensIncreaseAcrossClockErrorsAndPurgedRecords, "tokens");
     }
 

@@ -20,50 +20,42 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class SimulationTest {
 
-    /**
-     * A scenario and its numbers of seeds.
-     *
-     * @param options the options of {@code ./murmur simulate} that select the scenario
-     */
-    record Run(String options, SeedRunner.Scenario scenario, int lastGateSeed, int lastSoakSeed) {
+    /** A scenario and its numbers of seeds. */
+    record Run(Scenario scenario, int lastGateSeed, int lastSoakSeed) {
         @Override
         public String toString() {
-            return ("./murmur simulate " + options).strip();
+            return scenario.command();
         }
     }
 
-    private static final Run CHANGES = new Run("--changes", SimulationProfile.changes(NONE), 8, 100);
+    private static final Run CHANGES = new Run(Scenario.CHANGES, 8, 100);
 
     static List<Run> runs() {
         return List.of(
-                new Run("", SimulationProfile.cluster(NONE), 16, 80),
+                new Run(Scenario.CLUSTER, 16, 80),
                 CHANGES,
-                new Run("--healing HINTS_ALONE", SimulationProfile.HINTS_ALONE.healing(NONE), 10, 60),
-                new Run("--healing ROUNDS_ALONE", SimulationProfile.ROUNDS_ALONE.healing(NONE), 10, 60),
-                new Run("--cuts", SimulationProfile.cuts(NONE), 20, 100),
-                new Run("--replicas", SimulationProfile.replicas(NONE), 2, 66),
-                new Run("--transactions", SimulationProfile.transactions(NONE), 2, 100),
-                new Run("--collections", SimulationProfile.collections(NONE), 2, 60),
-                new Run("--tags", SimulationProfile.tags(NONE), 4, 100),
-                new Run("--regions", SimulationProfile.regions(NONE), 5, 150),
-                new Run("--identity", Mutant.Scenario.IDENTITY.with(NONE), 40, 200),
-                new Run("--atomic", SimulationProfile.atomic(NONE), 10, 250),
-                new Run("--locks", SimulationProfile.locks(NONE), 3, 150),
-                new Run("--queues", SimulationProfile.queues(NONE), 3, 60),
-                new Run("--bounded", SimulationProfile.bounded(NONE), 6, 35),
-                new Run("--atomic --bounded", SimulationProfile.atomicBounded(NONE), 6, 35),
-                new Run("--upgrade", SimulationProfile.upgrade(NONE), 3, 40),
-                new Run("--kept", SimulationProfile.clientCaching(NONE), 4, 20),
-                new Run("--followed", SimulationProfile.changeFeed(NONE, false, false), 4, 20),
-                new Run("--followed --atomic", SimulationProfile.changeFeed(NONE, true, false), 4, 10),
-                new Run("--followed --bounded", SimulationProfile.changeFeed(NONE, false, true), 4, 10),
-                new Run("--followed --cuts", SimulationProfile.cuts(NONE, true), 4, 10),
-                new Run("--followed --healing HINTS_ALONE", SimulationProfile.HINTS_ALONE.healing(NONE, true), 4, 10),
-                new Run(
-                        "--followed --healing ROUNDS_ALONE",
-                        SimulationProfile.ROUNDS_ALONE.healing(NONE, true),
-                        4,
-                        10));
+                new Run(Scenario.HINTS, 10, 60),
+                new Run(Scenario.ROUNDS, 10, 60),
+                new Run(Scenario.CUTS, 20, 100),
+                new Run(Scenario.REPLICAS, 2, 66),
+                new Run(Scenario.TRANSACTIONS, 2, 100),
+                new Run(Scenario.COLLECTIONS, 2, 60),
+                new Run(Scenario.TAGS, 4, 100),
+                new Run(Scenario.REGIONS, 5, 150),
+                new Run(Scenario.ATOMIC, 10, 250),
+                new Run(Scenario.LOCKS, 3, 150),
+                new Run(Scenario.QUEUES, 3, 60),
+                new Run(Scenario.BOUNDED, 6, 35),
+                new Run(Scenario.UPGRADE, 3, 40),
+                new Run(Scenario.IDENTITY, 40, 200),
+                new Run(Scenario.ATOMIC_BOUNDED, 6, 35),
+                new Run(Scenario.KEPT, 4, 20),
+                new Run(Scenario.FOLLOWED, 4, 20),
+                new Run(Scenario.FOLLOWED_ATOMIC, 4, 10),
+                new Run(Scenario.FOLLOWED_BOUNDED, 4, 10),
+                new Run(Scenario.FOLLOWED_CUTS, 4, 10),
+                new Run(Scenario.FOLLOWED_HINTS, 4, 10),
+                new Run(Scenario.FOLLOWED_ROUNDS, 4, 10));
     }
 
     @ParameterizedTest
@@ -95,7 +87,7 @@ class SimulationTest {
     private static void assertPasses(Run run, int firstSeed, int lastSeed) {
         ByteArrayOutputStream output = new ByteArrayOutputStream();
         SeedRunner seeds =
-                new SeedRunner(run.toString(), run.scenario(), new PrintStream(output, true, StandardCharsets.UTF_8));
+                new SeedRunner(run.toString(), run.scenario().with(NONE), new PrintStream(output, true, StandardCharsets.UTF_8));
 
         int failed = seeds.run(firstSeed, lastSeed);
 
