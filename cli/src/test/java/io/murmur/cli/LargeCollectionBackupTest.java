@@ -20,7 +20,6 @@ import io.murmur.fixtures.OriginalRedis;
 import io.murmur.fixtures.RespClient;
 import io.murmur.model.Cell;
 import io.murmur.model.ReservedKey;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.node.Node;
 import io.murmur.node.TestCluster;
 import java.io.IOException;
@@ -240,7 +239,7 @@ class LargeCollectionBackupTest {
         redis.execute("RPUSH", "list", "x".repeat(10_000));
         redis.run("SET target old");
         byte[] root = root("list").without(name -> true);
-        BulkEntryWriter writer = new BulkEntryWriter(client, ClusterVersion.V3);
+        BulkEntryWriter writer = new BulkEntryWriter(client);
 
         writer.write("default", "target".getBytes(UTF_8), root, Cell.NEVER, BackupPageSource.NONE);
         writer.write("default", "target".getBytes(UTF_8), root, Cell.NEVER, name -> new byte[1]);

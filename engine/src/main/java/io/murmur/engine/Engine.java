@@ -163,7 +163,7 @@ public final class Engine implements Receiver {
         this.cleanup = new Cleanup(settings, control, testHooks.cleanup(new ShardCleanupSteps(shards, store)));
         this.pages = new PageStore(
                 settings.pages(),
-                testHooks.pageCluster(new ShardAtomicBackend(router, rings)),
+                testHooks.pageCluster(new ShardAtomicBackend(router)),
                 clock,
                 settings.self().id());
         SizeLimitShares shares = new SizeLimitShares();
@@ -183,14 +183,11 @@ public final class Engine implements Receiver {
         store.setExpiryCutoff(this::expiryCutoffMillis);
     }
 
-    /** Returns the time before which compaction may drop expired values, or 0 if some node may not understand stubs. */
+    /** Returns the time before which compaction may drop expired values. */
     private long expiryCutoffMillis() {
-        Ring current = ring();
         Duration retention =
                 EXPIRED_VALUE_RETENTION.plus(settings.quorum().apply(0).maxClockDrift());
-        return current == null || current.version() < ClusterVersion.V2
-                ? 0
-                : clocks.retentionClock().wallMillis() - retention.toMillis();
+        return clocks.retentionClock().wallMillis() - retention.toMillis();
     }
 
     private ClockMonitor clockMonitor(EngineEnvironment environment) {

@@ -173,7 +173,7 @@ public final class EngineShard {
                         rings),
                 settings.inspectionTimeout());
         this.isAntiEntropyEnabled = testHooks.isAntiEntropyEnabled();
-        this.views = new ViewCoordinator(loop, clock, rings, quorumSettings, pages, this::coordinate);
+        this.views = new ViewCoordinator(loop, clock, quorumSettings, pages, this::coordinate);
         this.isSweepingEnabled = testHooks.isSweepingEnabled();
     }
 

@@ -8,7 +8,6 @@ import io.murmur.cluster.message.EndpointDigest;
 import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.cluster.message.EndpointState;
 import io.murmur.cluster.message.EndpointStatus;
-import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.cluster.message.GossipMessage;
 import io.murmur.cluster.message.RingMessage;
 import io.murmur.cluster.message.VersionMessage;
@@ -549,20 +548,6 @@ public final class Membership {
             }
         }
         return addresses;
-    }
-
-    /** Publishes this node's external address, and sends it to the live nodes immediately. Needs cluster version 2. */
-    public void advertise(ExternalAddress external) {
-        if (!external.equals(gossiper().localState().attributes().external())) {
-            gossiper().update(attributes -> attributes.withExternal(external));
-            for (EndpointView view : gossiper().endpoints()) {
-                NodeId node = view.state().digest().node();
-                if (view.liveness() != LivenessState.DEAD
-                        && !node.equals(settings.self().id())) {
-                    gossipWith(node);
-                }
-            }
-        }
     }
 
     /** Publishes this node's load statistics through gossip. */

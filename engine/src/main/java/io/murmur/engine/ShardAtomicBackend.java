@@ -1,7 +1,6 @@
 package io.murmur.engine;
 
 import io.murmur.cluster.Loop;
-import io.murmur.cluster.RingSource;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.UpdateFunction;
@@ -17,12 +16,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the requests of the page store on the shards of their keys. Thread-safe. */
-record ShardAtomicBackend(ShardRouter router, RingSource rings) implements AtomicBackend {
-    @Override
-    public int version() {
-        return rings.current().version();
-    }
-
+record ShardAtomicBackend(ShardRouter router) implements AtomicBackend {
     @Override
     public Loop loopOf(Key key) {
         return router.shardOf(key).loop();

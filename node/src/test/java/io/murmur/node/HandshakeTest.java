@@ -9,12 +9,10 @@ import io.murmur.model.NodeId;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.VersionRange;
 import io.murmur.protocol.ClientReply;
-import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Handshake;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -132,20 +130,6 @@ class HandshakeTest {
         assertThat(rejectionReason(new Handshake.Hello(new VersionRange(98, 99), "murmur", null, "x")))
                 .contains("version 98 to 99")
                 .contains("supports " + ClusterVersion.CLIENT_PROTOCOLS);
-    }
-
-    @Test
-    void sendsRingInVersionOfOlderClient() throws IOException {
-        try (RawConnection connection = new RawConnection(port)) {
-            connection.send(new Handshake.Hello(new VersionRange(1, 1), "", null, "old"));
-            assertThat(((Handshake.Welcome) Objects.requireNonNull(connection.receive())).protocol())
-                    .isEqualTo(1);
-            connection.send(new ClientRequest.GetRing(
-                    1, 0, System.nanoTime() + Duration.ofMinutes(1).toNanos()));
-
-            assertThat(((ClientReply.RingReply) Objects.requireNonNull(connection.receive())).ring())
-                    .isEqualTo(Objects.requireNonNull(node.ringIfFormed()).withVersion(1));
-        }
     }
 
     @Test

@@ -267,7 +267,7 @@ public final class QuorumShard {
      * Runs a transaction whose first key belongs to this shard. Calls {@code callback} exactly once, possibly before
      * returning.
      *
-     * @param keys the keys, sorted and distinct; of one cache and slot before cluster version 3
+     * @param keys the keys, sorted and distinct
      * @param deadlineNanos the deadline, on the monotonic clock
      */
     public <R> void transact(

@@ -13,7 +13,6 @@ import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.SystemCache;
 import io.murmur.model.ring.Caches;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.wire.MalformedException;
 import io.murmur.protocol.wire.MessageCodec;
@@ -34,8 +33,8 @@ class SystemCacheTest {
     private final ShardTestBench bench =
             new ShardTestBench(Layouts.ring(3), settings -> QuorumSettings.of(caches, ShardTestBench.SHARD));
 
-    private void adopt(int version, String... closed) {
-        caches.adopt(bench.ring.withCaches(List.of(PARENT), List.of(closed)).withVersion(version));
+    private void adopt(String... closed) {
+        caches.adopt(bench.ring.withCaches(List.of(PARENT), List.of(closed)));
     }
 
     private boolean isAccepted(String cache) {
@@ -48,7 +47,7 @@ class SystemCacheTest {
 
     @Test
     void inheritsOnlyTheReplicationFactor() {
-        adopt(ClusterVersion.V3);
+        adopt();
 
         assertThat(caches.get(NAME))
                 .isEqualTo(new CacheSettings(NAME, 3, Consistency.QUORUM, Consistency.QUORUM, Durability.FSYNC, null));
@@ -56,11 +55,9 @@ class SystemCacheTest {
     }
 
     @Test
-    void nodeWithOlderRingAcceptsWritesButDoesNotCoordinateThem() {
-        adopt(ClusterVersion.V2);
+    void acceptsWritesOnlyIfTheParentIsKnown() {
+        adopt();
 
-        assertThat(caches.get(NAME)).isNull();
-        assertThat(caches.getIncludingClosed(NAME)).isNull();
         assertThat(isAccepted(NAME)).isTrue();
         assertThat(isAccepted(SystemCache.of("made.db1"))).isTrue();
         assertThat(bench.storage.lastDurability).isEqualTo(Durability.FSYNC);
@@ -69,7 +66,7 @@ class SystemCacheTest {
 
     @Test
     void backupPauseDelaysItsWrites() {
-        adopt(ClusterVersion.V3);
+        adopt();
         bench.shard.decisionPause().start(Duration.ofSeconds(5), () -> {});
         assertThat(isAccepted("made")).isTrue();
         bench.sent.clear();
@@ -86,7 +83,7 @@ class SystemCacheTest {
 
     @Test
     void closesWithItsParent() {
-        adopt(ClusterVersion.V3, "made");
+        adopt("made");
 
         assertThat(caches.get(NAME)).isNull();
         assertThat(isAccepted(NAME)).isFalse();

@@ -123,10 +123,6 @@ final class AdminHttpClient {
         return get(address, "/ring", REQUEST_TIMEOUT);
     }
 
-    int clusterVersion() throws IOException, InterruptedException {
-        return ring().path("clusterVersion").asInt();
-    }
-
     /** Raises the cluster version, and returns the node's response. */
     JsonNode finalizeUpgrade() throws IOException, InterruptedException {
         return post(address, "/upgrade/finalize", JSON.createObjectNode());

@@ -111,7 +111,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
         backups.read(backup, tempDirectory, tables -> {
             createMissingCaches(backup);
             try (MurmurClient client = node.client()) {
-                BulkEntryWriter writer = new BulkEntryWriter(client, node.clusterVersion());
+                BulkEntryWriter writer = new BulkEntryWriter(client);
                 tables.forEach(entry -> {
                     if (!isRestored(entry.key(), startedOver)) {
                         return;

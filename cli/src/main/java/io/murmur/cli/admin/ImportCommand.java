@@ -6,7 +6,6 @@ import io.murmur.client.CacheOptions;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
 import io.murmur.model.Database;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.redis.rdb.DumpException;
 import io.murmur.redis.rdb.RdbFile;
 import java.io.BufferedInputStream;
@@ -90,14 +89,12 @@ public final class ImportCommand implements Callable<Integer> {
         Map<String, Long> skipped;
         @Nullable String rejections;
         node.cache(cache);
-        int clusterVersion = node.clusterVersion();
-        long partBytes = clusterVersion >= ClusterVersion.V3 ? PART_BYTES : Long.MAX_VALUE;
-        check(partBytes);
+        check();
         try (InputStream in = open();
                 MurmurClient client = node.client()) {
-            BulkEntryWriter writer = new BulkEntryWriter(client, clusterVersion);
+            BulkEntryWriter writer = new BulkEntryWriter(client);
 
-            RdbFile dump = new RdbFile(in, MAX_VALUE_BYTES, partBytes);
+            RdbFile dump = new RdbFile(in, MAX_VALUE_BYTES, PART_BYTES);
             try (RdbImporter importer = new RdbImporter(writer, tempDirectory)) {
                 dump.forEach(
                         (from, key, value, expiresAtMillis) -> {
@@ -167,13 +164,13 @@ public final class ImportCommand implements Callable<Integer> {
      * Validates the whole file before importing, because its checksum is at the end. A pipe can be read only once, so
      * it is not validated.
      */
-    private void check(long partBytes) throws IOException, InterruptedException {
+    private void check() throws IOException, InterruptedException {
         if (!Files.isReadable(file) || Files.isDirectory(file)) {
             throw new IOException("cannot read " + file + ": not a file, or permission denied");
         }
         if (Files.isRegularFile(file)) {
             try (InputStream in = open()) {
-                new RdbFile(in, MAX_VALUE_BYTES, partBytes)
+                new RdbFile(in, MAX_VALUE_BYTES, PART_BYTES)
                         .forEach(
                                 (from, key, value, expiresAtMillis) -> {},
                                 (from, part) -> {},

@@ -147,7 +147,7 @@ public final class BackupRepository {
                     throw damaged(manifest, null);
                 }
                 int version = json.path(Backup.CLUSTER_VERSION).asInt();
-                if (!ClusterVersion.SUPPORTED.contains(version)) {
+                if (version > ClusterVersion.SUPPORTED.newest()) {
                     throw new IOException(
                             ClusterVersion.unsupported(store.locate(manifest), version, ClusterVersion.SUPPORTED));
                 }

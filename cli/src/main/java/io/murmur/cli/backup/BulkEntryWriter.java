@@ -14,8 +14,6 @@ import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
-import io.murmur.model.ring.ClusterVersion;
-import io.murmur.node.transfer.TransferRequest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -46,7 +44,6 @@ public final class BulkEntryWriter {
     private static final RequestOptions LONG_TIMEOUT = RequestOptions.defaults().timeout(Duration.ofSeconds(30));
 
     private final MurmurClient client;
-    private final int clusterVersion;
     private final Map<String, AsyncCache<byte[], byte[]>> caches = new HashMap<>();
     private final Semaphore availablePermits = new Semaphore(MAX_IN_FLIGHT);
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
@@ -54,9 +51,7 @@ public final class BulkEntryWriter {
     private final AtomicReference<@Nullable String> firstRejected = new AtomicReference<>();
     private final AtomicLong written = new AtomicLong();
 
-    /** Creates a writer for a cluster with the given {@link ClusterVersion}. */
-    public BulkEntryWriter(MurmurClient client, int clusterVersion) {
-        this.clusterVersion = clusterVersion;
+    public BulkEntryWriter(MurmurClient client) {
         this.client = client;
     }
 
@@ -109,18 +104,9 @@ public final class BulkEntryWriter {
         ExpiringValue writeTo(CollectionUpload upload) throws IOException, InterruptedException;
     }
 
-    /** Returns whether the cluster accepts paged collections. */
-    public boolean supportsPages() {
-        return clusterVersion >= ClusterVersion.V3;
-    }
-
     /** Uploads a paged collection. Its last requests complete asynchronously. */
     void upload(String cache, byte[] key, CollectionSource source) throws IOException, InterruptedException {
         throwIfFailed();
-        if (!supportsPages()) {
-            recordRejected(key, TransferRequest.NOT_FINALIZED);
-            return;
-        }
         try {
             CollectionUpload upload = new CollectionUpload(new TransferClient(client, new Key(cache, key)));
             ExpiringValue value = source.writeTo(upload);

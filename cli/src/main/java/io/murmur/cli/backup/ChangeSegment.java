@@ -41,7 +41,7 @@ public record ChangeSegment(
 
     private static final int FORMAT = 1;
 
-    /** Adds the pages of large collections. Only segments with roots or pages use it, which need cluster version 3. */
+    /** Adds the pages of large collections. Only segments with roots or pages use it. */
     private static final int PAGED_FORMAT = 2;
 
     private static final Pattern NAME = Pattern.compile("(\\d{12})-(\\d{1,15})-(\\d{1,15})(-all)?\\.gz");

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 /** Converts the values of an RDB file and writes them to a cluster. Not thread-safe. All methods block. */
 public final class RdbImporter implements AutoCloseable {
 
-    private static final PageContext FLAT = context(Integer.MAX_VALUE);
     private static final PageContext PAGED_IF_LARGE = context(TreeShape.DEFAULT.flatBytes());
     private static final PageContext PAGED = context(0);
 
@@ -67,9 +66,7 @@ public final class RdbImporter implements AutoCloseable {
                 throw partFailure;
             }
             if (merger == null) {
-                ExpiringValue stored = ExpiringValue.of(
-                        RdbValueConverter.fromRedis(value, writer.supportsPages() ? PAGED_IF_LARGE : FLAT),
-                        expiresAtMillis);
+                ExpiringValue stored = ExpiringValue.of(RdbValueConverter.fromRedis(value, PAGED_IF_LARGE), expiresAtMillis);
                 writer.write(cache, key, stored.bytes(), stored.expiresAtMillis(), BackupPageSource.NONE);
             } else if (expiresAtMillis > System.currentTimeMillis()) {
                 merger.add(RdbValueConverter.fromRedis(value, PAGED));

@@ -57,7 +57,7 @@ class BackupOwnersTest {
         Backup backup = new Backup(
                 "now",
                 "murmur",
-                ClusterVersion.V1,
+                ClusterVersion.V4,
                 List.of(),
                 JsonNodeFactory.instance.arrayNode().add(cache),
                 owners(),

@@ -37,7 +37,7 @@ class BackupRepositoryTest {
         return new Backup(
                 Backup.nameAt(Instant.ofEpochSecond(second)),
                 "murmur",
-                ClusterVersion.V1,
+                ClusterVersion.V4,
                 List.of(new SavedFile(file, 2, 0)),
                 JsonNodeFactory.instance.arrayNode(),
                 new BackupOwners(List.of()),

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.client.MurmurClient;
 import io.murmur.model.Cell;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.node.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,7 +19,7 @@ class BulkEntryWriterTest {
         byte[] bytes = {'a'};
         try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c")) {
             MurmurClient client = cluster.client();
-            BulkEntryWriter writer = new BulkEntryWriter(client, ClusterVersion.V3);
+            BulkEntryWriter writer = new BulkEntryWriter(client);
             client.close();
             writer.write("default", bytes, bytes, Cell.NEVER, BackupPageSource.NONE);
             assertThatThrownBy(writer::finish).isInstanceOf(IOException.class);

@@ -130,7 +130,7 @@ public final class RingConsensus {
             throws IOException {
         Ring ring = RingFiles.loadRing(store);
         long next = ring == null ? 1 : ring.epoch() + 1;
-        Vote vote = RingFiles.loadVote(store, ring, ClusterVersion.SUPPORTED);
+        Vote vote = RingFiles.loadVote(store, ring, ClusterVersion.KNOWN);
         if (vote.epoch() > next) {
             throw new IOException("ring/" + RingFiles.DECIDED + " in the data directory has epoch " + (next - 1)
                     + ", but this node has voted under a newer ring: the file is an old copy; copy it from a node"

@@ -50,7 +50,7 @@ final class RingFiles {
     }
 
     static @Nullable Ring loadRing(RingStore store) throws IOException {
-        return loadRing(store, ClusterVersion.SUPPORTED);
+        return loadRing(store, ClusterVersion.KNOWN);
     }
 
     static @Nullable Ring loadRing(RingStore store, VersionRange supported) throws IOException {
@@ -59,6 +59,12 @@ final class RingFiles {
 
     private static Ring readRing(WireReader in, VersionRange supported) throws IOException {
         int version = in.readCount(Integer.MAX_VALUE);
+        if (version < ClusterVersion.V4) {
+            throw new IOException("the data directory has cluster version " + version
+                    + ", whose files this build cannot read; nothing was changed. Start the cluster with the build"
+                    + " that wrote it, run 'murmur backup create', and then run 'murmur backup restore' against a new"
+                    + " cluster with empty data directories");
+        }
         if (!supported.contains(version)) {
             throw new IOException(ClusterVersion.unsupported("the data directory", version, supported));
         }
@@ -144,7 +150,7 @@ final class RingFiles {
                 : load(
                         store,
                         RECOVERY,
-                        in -> new RingRecovery.Proposal(in.readVarint(), readRing(in, ClusterVersion.SUPPORTED)));
+                        in -> new RingRecovery.Proposal(in.readVarint(), readRing(in, ClusterVersion.KNOWN)));
     }
 
     static byte[] epoch(long epoch) {

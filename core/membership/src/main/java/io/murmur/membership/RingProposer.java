@@ -220,7 +220,7 @@ final class RingProposer {
 
     /** Rejects a ring that holds more than the format of its version can, because other nodes would see a different ring. */
     private static Ring checkEncodable(Ring next) throws RingSteps.Refused {
-        int newest = ClusterVersion.SUPPORTED.newest();
+        int newest = ClusterVersion.RELEASED.newest();
         if (next.version() < newest) {
             WireWriter out = new WireWriter();
             RingCodec.writeRing(out, next);

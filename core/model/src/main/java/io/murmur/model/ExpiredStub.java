@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 
 /**
  * Creates and recognizes expired stubs: the small cells with which compaction replaces expired values until they can be
- * purged. They exist since cluster version 2.
+ * purged.
  *
  * <p>A stub has the version, {@link Digest} and purge time of the original cell, and {@linkplain Cell#compare compares}
  * equal to it. Replicas therefore agree whether or not they have compacted, which they would not with a tombstone.

@@ -3,7 +3,7 @@ package io.murmur.model;
 /**
  * Names the system cache of a cache: a hidden cache for internal data that must survive a clear or an eviction of its
  * parent. A system cache has the replicas of its parent, always uses fsync, and has no TTL or size limit. It is cleared
- * only when its parent is dropped. Clients cannot use its name. System caches exist from cluster version 3.
+ * only when its parent is dropped. Clients cannot use its name.
  */
 public final class SystemCache {
 

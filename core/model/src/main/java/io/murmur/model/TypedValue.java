@@ -42,7 +42,7 @@ public final class TypedValue {
             this.code = (byte) code;
         }
 
-        /** Returns whether values of this type are roots that may refer to pages. They need cluster version 3. */
+        /** Returns whether values of this type are roots that may refer to pages. */
         public boolean isPaged() {
             return code >= PAGED_HASH.code && code <= STREAM.code;
         }

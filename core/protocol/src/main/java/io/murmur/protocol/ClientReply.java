@@ -6,7 +6,6 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import java.util.Collections;
 import java.util.List;
@@ -26,16 +25,6 @@ public sealed interface ClientReply extends Message.Reply {
      * @param trace the request's trace, or null if none was requested or no replica was contacted
      */
     record One(long id, long epoch, Result result, @Nullable Trace trace) implements ClientReply {
-
-        @Override
-        public int sinceVersion() {
-            if (result instanceof Elements) {
-                return ClusterVersion.V3;
-            }
-            return trace != null && trace.level().equals(Consistency.LOCAL_SERIAL)
-                    ? ClusterVersion.V2
-                    : ClusterVersion.V1;
-        }
 
         /** Creates a reply without a trace. */
         public One(long id, long epoch, Result result) {

@@ -4,7 +4,6 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
-import io.murmur.model.ring.ClusterVersion;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -29,11 +28,6 @@ public sealed interface ClientRequest extends Message.Request {
     /** Returns the requested consistency level, or null for the default or if the request has none. */
     default @Nullable Consistency level() {
         return null;
-    }
-
-    @Override
-    default int sinceVersion() {
-        return Consistency.LOCAL_SERIAL.equals(level()) ? ClusterVersion.V2 : ClusterVersion.V1;
     }
 
     /**
@@ -348,11 +342,6 @@ public sealed interface ClientRequest extends Message.Request {
             @Nullable IdempotencyKey origin)
             implements ClientRequest {
         @Override
-        public int sinceVersion() {
-            return ClusterVersion.V3;
-        }
-
-        @Override
         public List<Key> orderingKeys() {
             return List.of(key);
         }
@@ -377,11 +366,6 @@ public sealed interface ClientRequest extends Message.Request {
         /** Creates a request at QUORUM. */
         public Clear(long id, long epoch, long deadlineNanos, String cache, @Nullable IdempotencyKey origin) {
             this(id, epoch, deadlineNanos, cache, origin, Consistency.QUORUM);
-        }
-
-        @Override
-        public int sinceVersion() {
-            return Consistency.QUORUM.equals(level) ? ClusterVersion.V1 : ClusterVersion.V2;
         }
     }
 
@@ -511,11 +495,6 @@ public sealed interface ClientRequest extends Message.Request {
         /** Creates a request at QUORUM. */
         public AcquireTag(long id, long epoch, long deadlineNanos, String cache, String tag, long timeToLiveMillis) {
             this(id, epoch, deadlineNanos, cache, tag, timeToLiveMillis, Consistency.QUORUM);
-        }
-
-        @Override
-        public int sinceVersion() {
-            return Consistency.QUORUM.equals(level) ? ClusterVersion.V1 : ClusterVersion.V2;
         }
 
         /** Returns the key of the tag's record. */

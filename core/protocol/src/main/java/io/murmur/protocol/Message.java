@@ -31,7 +31,7 @@ public interface Message {
      * Override it in each message that a later version adds or extends.
      */
     default int sinceVersion() {
-        return ClusterVersion.V1;
+        return ClusterVersion.V4;
     }
 
     /** A message that expects a reply before a deadline. */

@@ -5,7 +5,6 @@ import io.murmur.cluster.Loop;
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.cluster.message.EndpointStatus;
-import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.engine.EndedRingChange;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineEnvironment;
@@ -172,7 +171,8 @@ public final class ControlLoop implements MembershipListener {
                                 EndpointStatus.JOINING,
                                 EndpointLoad.NONE,
                                 Release.VERSION,
-                                ClusterVersion.SUPPORTED));
+                                ClusterVersion.SUPPORTED,
+                                configuration.external()));
             } catch (IOException e) {
                 onJoinRejected(String.valueOf(e.getMessage()));
             }
@@ -341,20 +341,7 @@ public final class ControlLoop implements MembershipListener {
             server.revalidatePeers();
         }
         ringAddresses.accept(ringAddresses(next));
-        advertiseExternalAddress(next);
         onAdopted.accept(next);
-    }
-
-    private void advertiseExternalAddress(Ring ring) {
-        ExternalAddress external = configuration.external();
-        if (external == null) {
-            return;
-        }
-        if (ring.version() >= ClusterVersion.V2) {
-            membership().advertise(external);
-        } else {
-            LOG.warn("{}", ClusterVersion.notFinalized(Setting.EXTERNAL_HOST.key(), ClusterVersion.V2));
-        }
     }
 
     /** Logs each part of the configuration that the ring overrides. */

@@ -4,7 +4,6 @@ import io.murmur.engine.Receiver;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
-import io.murmur.protocol.OlderClients;
 import io.murmur.security.User;
 import io.murmur.transport.FrameDecoder;
 import io.murmur.transport.MemoryReservation;
@@ -174,8 +173,16 @@ final class ClientCalls {
         });
     }
 
+    /** Returns a reply that the client can decode, although the cluster may have a newer version than its protocol. */
+    private ClientReply inClientProtocol(ClientReply reply) {
+        return reply instanceof ClientReply.RingReply m && m.sinceVersion() > protocol
+                ? new ClientReply.RingReply(
+                        m.id(), m.epoch(), m.ring().withVersion(protocol), m.wallMillis(), m.leadMillis())
+                : reply;
+    }
+
     private void reply(ClientReply response) {
-        if (!outbox.send(OlderClients.adapt(response, protocol)) && channel.isActive()) {
+        if (!outbox.send(inClientProtocol(response)) && channel.isActive()) {
             LOG.info("closing {}: the client is not reading its replies", channel.remoteAddress());
             channel.close();
         }

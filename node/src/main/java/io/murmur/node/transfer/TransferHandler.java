@@ -15,8 +15,6 @@ import io.murmur.model.Key;
 import io.murmur.model.Limits;
 import io.murmur.model.Slots;
 import io.murmur.model.TypedValue;
-import io.murmur.model.ring.ClusterVersion;
-import io.murmur.model.ring.Ring;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -41,7 +39,6 @@ public final class TransferHandler {
     private static final int MAX_READ_BYTES = 4 << 20;
     private static final byte[] EMPTY = {};
 
-    private final Engine engine;
     private final AtomicExecutor operation;
     private final ClientRequest.AtomicUpdate carrier;
     private final Consumer<ClientReply> callback;
@@ -53,7 +50,6 @@ public final class TransferHandler {
      */
     public TransferHandler(
             Engine engine, ClientRequest.AtomicUpdate carrier, Executor loop, Consumer<ClientReply> callback) {
-        this.engine = engine;
         this.operation = engine.pages().newOperation(loop);
         this.carrier = carrier;
         this.callback = callback;
@@ -65,10 +61,7 @@ public final class TransferHandler {
      * @param sinceNanos its arrival time, on the monotonic clock
      */
     public void start(long sinceNanos) {
-        Ring ring = engine.ring();
-        if (ring == null || ring.version() < ClusterVersion.V3) {
-            complete(new Failure.BadRequest(TransferRequest.NOT_FINALIZED));
-        } else if (carrier.operation() instanceof AtomicOperation.GetAndPut put) {
+        if (carrier.operation() instanceof AtomicOperation.GetAndPut put) {
             try {
                 serve(TransferRequest.decode(new TransferRequest.Encoded(carrier.key(), put.value())), sinceNanos);
             } catch (MalformedException

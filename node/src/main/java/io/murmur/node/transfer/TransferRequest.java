@@ -6,7 +6,6 @@ import io.murmur.datatypes.tree.PageName;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
 import io.murmur.model.ReservedKey;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import java.nio.ByteBuffer;
@@ -16,8 +15,8 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * One step of copying a paged collection. Any node serves any step, and each may be retried. Exists from cluster version
- * 3, and needs the admin permission on the cache.
+ * One step of copying a paged collection. Any node serves any step, and each may be retried. Needs the admin
+ * permission on the cache.
  *
  * <p>A request travels as a {@code getAndPut} on a {@link ReservedKey} that is never stored. It thus gets the Java
  * client's routing, retries and security without being part of its API. The returned value is the reply.
@@ -25,10 +24,6 @@ import java.util.List;
  * @param key the key of the collection
  */
 public record TransferRequest(TransferStep step, Key key, byte[] body) {
-
-    /** The reason why a cluster with an older version cannot receive a paged collection. */
-    public static final String NOT_FINALIZED =
-            ClusterVersion.notFinalized("a stream or a large collection", ClusterVersion.V3);
 
     /** Maximum number of names in one {@link TransferStep#READ}. */
     public static final int MAX_READ_PAGES = 256;

@@ -10,7 +10,6 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.protocol.IdempotencyKey;
@@ -290,7 +289,6 @@ final class CasProposer implements PendingOperation {
 
     private boolean canUseFastPath(ReplicaPlan plan) {
         return !hasTriedFastPath
-                && context.environment().ring().current().version() >= ClusterVersion.V3
                 && CasRound.isMajorityWithAnyPeer(plan, level)
                 && !queue.hasPossibleRetry()
                 && !shared.fairness().isContended(key);

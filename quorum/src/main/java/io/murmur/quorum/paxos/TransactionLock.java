@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param transactionId the version that identifies the transaction
  * @param previous the value before the lock, or null if the key was absent
  * @param region the region of a LOCAL_SERIAL transaction, or null for a SERIAL one
- * @param crossSlot null for a transaction within one slot, and before cluster version 3
+ * @param crossSlot null for a transaction within one slot
  */
 public record TransactionLock(
         Version transactionId,

@@ -2,7 +2,6 @@ package io.murmur.quorum.plan;
 
 import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Replication;
 import io.murmur.model.ring.Ring;
@@ -186,11 +185,6 @@ public final class ReplicaPlan {
         return all() & ~regionMasks[0];
     }
 
-    /** Returns whether another region has replicas, and can run Paxos on them alone. */
-    public boolean hasIndependentRegions() {
-        return !isWithinLocalRegion() && ring.version() >= ClusterVersion.V2;
-    }
-
     /**
      * Returns the level of the Paxos rounds of a request: LOCAL_SERIAL if the requested level needs no other region,
      * EACH_QUORUM if it needs all regions, and otherwise SERIAL. A serial level is returned unchanged.
@@ -199,7 +193,7 @@ public final class ReplicaPlan {
         if (requested.isSerial()) {
             return requested;
         }
-        if (!hasIndependentRegions() || requested.equals(Consistency.QUORUM)) {
+        if (isWithinLocalRegion() || requested.equals(Consistency.QUORUM)) {
             return Consistency.SERIAL;
         }
         if (requested.equals(Consistency.EACH_QUORUM) || requested.equals(Consistency.ALL)) {
@@ -273,11 +267,8 @@ public final class ReplicaPlan {
         return cached;
     }
 
-    /** Returns the failure for a level that needs more replicas or a newer cluster version, otherwise null. */
+    /** Returns the failure for a level that needs more replicas, otherwise null. */
     public @Nullable Failure rejection(Consistency level) {
-        if (level == Consistency.Named.LOCAL_SERIAL && ring.version() < ClusterVersion.V2) {
-            return new Failure.BadRequest(ClusterVersion.notFinalized("LOCAL_SERIAL", ClusterVersion.V2));
-        }
         int required = Consistency.fixedReplicas(level);
         if (required == 0) {
             return null;

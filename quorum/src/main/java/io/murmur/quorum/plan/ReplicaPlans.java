@@ -129,7 +129,7 @@ public final class ReplicaPlans {
      * so the round uses a majority of each region while these are alive.
      */
     public Consistency rewriteLevel(ReplicaPlan plan) {
-        return plan.hasIndependentRegions() && isAvailable(plan, Consistency.EACH_QUORUM)
+        return !plan.isWithinLocalRegion() && isAvailable(plan, Consistency.EACH_QUORUM)
                 ? Consistency.EACH_QUORUM
                 : Consistency.SERIAL;
     }

@@ -13,7 +13,6 @@ import io.murmur.model.Glob;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -94,17 +93,7 @@ public final class KeyScanner {
                 call.cache(),
                 call.level(),
                 failure -> callback.accept(new CountOutcome.Failed(failure)),
-                (cache, level) -> {
-                    if (canReplicasMatchAndCount()) {
-                        new Count(call, cache, level, callback).start();
-                    } else {
-                        callback.accept(new CountOutcome.NeedsListing());
-                    }
-                });
-    }
-
-    private boolean canReplicasMatchAndCount() {
-        return environment.ring().current().version() >= ClusterVersion.V3;
+                (cache, level) -> new Count(call, cache, level, callback).start());
     }
 
     /** Looks up and validates the cache and the level of a request. */
@@ -148,7 +137,7 @@ public final class KeyScanner {
             super(call.firstSlot(), call.deadlineNanos(), cache, level, callback);
             this.call = call;
             this.level = level;
-            this.isMatchedByReplicas = call.changedSinceMillis() == 0 && canReplicasMatchAndCount();
+            this.isMatchedByReplicas = call.changedSinceMillis() == 0;
         }
 
         @Override

@@ -11,7 +11,6 @@ import io.murmur.model.ReservedKey;
 import io.murmur.model.Slots;
 import io.murmur.model.SystemCache;
 import io.murmur.model.ring.Caches;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.plan.ReplicaPlan;
@@ -65,9 +64,6 @@ final class CrossSlotCoordinator {
     /** Returns why a transaction on these keys must be rejected, or null if it may start. */
     @Nullable
     Failure rejection(List<Key> keys) {
-        if (context.environment().ring().current().version() < ClusterVersion.V3) {
-            return new Failure.BadRequest(ClusterVersion.notFinalized("a transaction across slots", ClusterVersion.V3));
-        }
         if (keys.size() > TransactionFunction.MAX_KEYS) {
             return TransactionCall.tooManyKeys(keys.size());
         }

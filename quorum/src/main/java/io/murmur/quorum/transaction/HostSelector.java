@@ -4,7 +4,6 @@ import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.plan.ReplicaPlan;
 import java.time.Duration;
@@ -41,8 +40,7 @@ final class HostSelector {
         }
         ReplicaPlan plan = context.plans().plan(keys.getFirst(), cache.replicas());
         // A transaction across regions takes longer than a guest waits.
-        if (plan.ring().version() < ClusterVersion.V3
-                || !(plan.isWithinLocalRegion() || plan.staysInRegion(level))
+        if (!(plan.isWithinLocalRegion() || plan.staysInRegion(level))
                 || context.clockGate().writeRejection(level, plan) != null) {
             return null;
         }

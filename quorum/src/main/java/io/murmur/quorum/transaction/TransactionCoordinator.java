@@ -113,7 +113,7 @@ public final class TransactionCoordinator {
     /**
      * Queues a transaction that changes several keys atomically.
      *
-     * @param keys sorted, distinct keys; of one cache and slot before cluster version 3
+     * @param keys sorted, distinct keys
      * @param level SERIAL or LOCAL_SERIAL
      */
     public <R> void transact(

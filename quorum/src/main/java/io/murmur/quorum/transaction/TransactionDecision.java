@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param newValues the new value of each key, with null for a deletion; empty if the transaction was aborted
  * @param receipts for each recent {@linkplain TransactionGuest guest}, the last committed transaction that included or
- *     registered it. Later decisions, including aborts, copy the receipts. Empty before cluster version 3.
+ *     registered it. Later decisions, including aborts, copy the receipts.
  */
 record TransactionDecision(
         Version transactionId, Map<Key, Cell.@Nullable Live> newValues, Map<NodeId, Version> receipts) {

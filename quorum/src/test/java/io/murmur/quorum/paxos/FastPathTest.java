@@ -21,7 +21,6 @@ import io.murmur.model.Cell;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ShardTestBench;
@@ -151,13 +150,6 @@ class FastPathTest {
     @Test
     void preparesIfThePromiseWouldNotBeDurable() {
         bench.advance(Duration.ofSeconds(1));
-        write();
-        assertPreparing();
-    }
-
-    @Test
-    void preparesBeforeTheUpgradeIsFinalized() {
-        bench = warmBench(Layouts.ring(3).withVersion(ClusterVersion.V2));
         write();
         assertPreparing();
     }

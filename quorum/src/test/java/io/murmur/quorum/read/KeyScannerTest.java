@@ -15,7 +15,6 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.ShardTestBench;
 import io.murmur.quorum.paxos.TransactionLock;
@@ -259,21 +258,5 @@ class KeyScannerTest {
         listLockedKey();
         bench.advance(Duration.ofSeconds(2));
         assertFailed(Failure.Timeout.class);
-    }
-
-    @Test
-    void matchesPatternsItselfAndDoesNotCountBeforeVersion3() {
-        bench.ring = bench.ring.withVersion(ClusterVersion.V2);
-        long deadline = bench.nanos() + 1_000_000_000L;
-        List<CountOutcome> counts = new ArrayList<>();
-        bench.shard.countKeys(new CountCall("cache", SLOT, SLOT, Consistency.ONE, deadline), counts::add);
-        assertThat(counts).containsExactly(new CountOutcome.NeedsListing());
-
-        bench.shard.keys(
-                new KeysCall("cache", SLOT, SLOT, null, 10, Consistency.ONE, deadline, new byte[] {'#'}),
-                outcomes::add);
-        assertThat(bench.lastTo(SELF, Heads.class).pattern()).isNull();
-        replyWithPage(SELF, live(ShardTestBench.KEY, 1));
-        assertListed();
     }
 }

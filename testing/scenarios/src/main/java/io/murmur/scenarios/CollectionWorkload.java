@@ -11,8 +11,6 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
-import io.murmur.model.ring.Ring;
 import io.murmur.protocol.Failure;
 import io.murmur.scenarios.CheckedLists.Editor;
 import io.murmur.scenarios.CheckedLists.Model;
@@ -46,7 +44,6 @@ import java.util.stream.Stream;
  */
 final class CollectionWorkload implements Workload {
     private static final Duration TIMEOUT = ClusterScenario.CLIENT_TIMEOUT.minusMillis(100);
-    private static final Duration MAX_UPGRADE_WAIT = Duration.ofSeconds(60);
     private static final Duration SWEEP_TIMEOUT = Duration.ofMinutes(2);
     private static final int OPERATIONS = 120;
     private static final int MAX_FINAL_ATTEMPTS = 40;
@@ -95,11 +92,9 @@ final class CollectionWorkload implements Workload {
 
     private void runNext() {
         NodeId node = pick(context.coordinators().get());
-        Ring ring = world.newestRing();
-        boolean isUpgrading = ring != null && ring.version() < ClusterVersion.V3;
         if (lastId >= OPERATIONS) {
             runningClients--;
-        } else if (!world.isUp(node) || (isUpgrading && world.nowNanos() < MAX_UPGRADE_WAIT.toNanos())) {
+        } else if (!world.isUp(node)) {
             scheduleNext();
         } else {
             run(new Call(node, seen -> scheduleNext()));

@@ -24,11 +24,6 @@ import org.jspecify.annotations.Nullable;
 record InterceptedAtomicBackend(AtomicBackend cluster, Mutant mutant, BiConsumer<Object, Runnable> gate)
         implements AtomicBackend {
     @Override
-    public int version() {
-        return cluster.version();
-    }
-
-    @Override
     public Loop loopOf(Key key) {
         return cluster.loopOf(key);
     }

@@ -47,7 +47,6 @@ import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.Caches;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
@@ -203,8 +202,7 @@ final class MurmurProcess implements SimulatedProcess {
 
     /** Returns whether this node accepts commands that create paged collections. */
     boolean servesPages() {
-        Ring ring = engine.ring();
-        return ring != null && ring.version() >= ClusterVersion.V3 && !isStopping;
+        return engine.ring() != null && !isStopping;
     }
 
     AtomicExecutor newPageOperation() {

@@ -50,6 +50,7 @@ import io.murmur.model.Version;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.ClusterId;
 import io.murmur.model.ring.ClusterVersion;
+import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.Transition;
 import io.murmur.protocol.AtomicOperation;
@@ -905,14 +906,21 @@ enum Mutant {
         }
     },
 
-    /** Deletions and internal rewrites use any majority of all replicas, as in cluster version 1. */
+    /** Deletions and internal rewrites use any majority of all replicas, as if there were only one region. */
     IGNORE_REGIONS("RegionRulesTest#rewriteUsesAMajorityOfEachRegion") {
         @Override
         RingSource mutateRings(RingSource rings, Supplier<@Nullable ClientRequest> currentRequest) {
             return new RingSource() {
                 @Override
                 public Ring current() {
-                    return rings.current().withVersion(ClusterVersion.V1);
+                    Ring ring = rings.current();
+                    List<Member> members = ring.members().stream()
+                            .map(m -> new Member(m.id(), m.name(), m.host(), m.port(), "all", m.zone(), m.weight()))
+                            .toList();
+                    List<List<NodeId>> owners = IntStream.range(0, ring.partitions())
+                            .mapToObj(ring::owners)
+                            .toList();
+                    return new Ring(ring.epoch(), ring.partitions(), ring.replicas(), members, owners);
                 }
 
                 @Override
@@ -1828,7 +1836,7 @@ enum Mutant {
                     .send(
                             to,
                             message instanceof VersionMessage.Supported
-                                    ? new VersionMessage.Supported(message.id(), ClusterVersion.SUPPORTED)
+                                    ? new VersionMessage.Supported(message.id(), ClusterVersion.KNOWN)
                                     : message));
         }
     },
@@ -1842,7 +1850,7 @@ enum Mutant {
                     .send(
                             to,
                             message instanceof RingMessage.Decided(long id, Ring ring) && ring.epoch() == 1
-                                    ? new RingMessage.Decided(id, ring.withVersion(ClusterVersion.SUPPORTED.newest()))
+                                    ? new RingMessage.Decided(id, ring.withVersion(ClusterVersion.TEST_ONLY))
                                     : message));
         }
     },

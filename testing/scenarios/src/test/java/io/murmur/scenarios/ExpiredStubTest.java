@@ -3,7 +3,6 @@ package io.murmur.scenarios;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.NodeId;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientRequest;
 import java.time.Duration;
@@ -21,17 +20,8 @@ class ExpiredStubTest {
         assertThat(readAfterStaleReplicaReturns(Mutant.HIDE_EXPIRED_STUBS)).isNotNull();
     }
 
-    @Test
-    void keepsExpiredValuesUntilUpgradeIsFinalized() {
-        SingleKeyClient client = new SingleKeyClient(Mutant.NONE, SimulationProfile.ROUNDS_ALONE, ClusterVersion.V1);
-
-        expireLargeValue(client);
-
-        assertThat(client.tableBytes()).allMatch(bytes -> bytes > LARGE.length);
-    }
-
     private static byte @Nullable [] readAfterStaleReplicaReturns(Mutant mutant) {
-        SingleKeyClient client = new SingleKeyClient(mutant, SimulationProfile.ROUNDS_ALONE, ClusterVersion.V2);
+        SingleKeyClient client = new SingleKeyClient(mutant, SimulationProfile.ROUNDS_ALONE);
         client.apply(new AtomicOperation.GetAndPut(new byte[1], ClientRequest.TTL_NONE), null);
         client.advance(Duration.ofSeconds(1));
         NodeId stale = client.crashLastCoordinator();

@@ -10,7 +10,6 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingPlanner;
@@ -45,14 +44,13 @@ class KeyCountsAndPatternsTest {
 
     @Test
     void countsKeysThatEachReplicaHasOnlyPartly() {
-        assertThat(countDivergedKeys(Mutant.NONE, ClusterVersion.V2)).isEqualTo(3);
-        assertThat(countDivergedKeys(Mutant.NONE, ClusterVersion.V3)).isEqualTo(3);
-        assertThat(countDivergedKeys(Mutant.COMPARE_ONLY_KEY_COUNTS, ClusterVersion.V3))
+        assertThat(countDivergedKeys(Mutant.NONE)).isEqualTo(3);
+        assertThat(countDivergedKeys(Mutant.COMPARE_ONLY_KEY_COUNTS))
                 .isEqualTo(2);
     }
 
-    private static long countDivergedKeys(Mutant mutant, int version) {
-        Cluster cluster = new Cluster(mutant, version);
+    private static long countDivergedKeys(Mutant mutant) {
+        Cluster cluster = new Cluster(mutant);
         assertThat(cluster.count()).isZero();
         cluster.put("x", A, B);
         cluster.put("y", B, C);
@@ -67,7 +65,7 @@ class KeyCountsAndPatternsTest {
     }
 
     private static long countAfterExpiry(Mutant mutant) {
-        Cluster cluster = new Cluster(mutant, ClusterVersion.V3);
+        Cluster cluster = new Cluster(mutant);
         Version now = cluster.nextVersion();
         cluster.write(key("x"), new Cell.Live(now, now.wallMillis() + 3000, new byte[1]), A, B, C);
         assertThat(cluster.count()).isOne();
@@ -77,7 +75,7 @@ class KeyCountsAndPatternsTest {
 
     @Test
     void respectsMissedClearAcrossRestartWhileANodeIsDown() {
-        Cluster cluster = new Cluster(Mutant.NONE, ClusterVersion.V3);
+        Cluster cluster = new Cluster(Mutant.NONE);
         cluster.put("x", A, B, C);
         cluster.put("y", A, B, C);
         assertThat(cluster.count()).isEqualTo(2);
@@ -100,14 +98,13 @@ class KeyCountsAndPatternsTest {
 
     @Test
     void findsMatchesBehindManyOtherEntries() {
-        assertThat(listMatches(Mutant.NONE, ClusterVersion.V2)).containsExactly(key("m*1"));
-        assertThat(listMatches(Mutant.NONE, ClusterVersion.V3)).containsExactly(key("m*1"));
-        assertThat(listMatches(Mutant.END_LISTING_AT_UNMATCHED_KEY, ClusterVersion.V3))
+        assertThat(listMatches(Mutant.NONE)).containsExactly(key("m*1"));
+        assertThat(listMatches(Mutant.END_LISTING_AT_UNMATCHED_KEY))
                 .doesNotContain(key("m*1"));
     }
 
-    private static List<Key> listMatches(Mutant mutant, int version) {
-        Cluster cluster = new Cluster(mutant, version);
+    private static List<Key> listMatches(Mutant mutant) {
+        Cluster cluster = new Cluster(mutant);
         for (int i = 0; i < 6; i++) {
             cluster.write(key("a" + i), new Cell.Live(cluster.nextVersion(), Cell.NEVER, new byte[50_000]), B, C);
         }
@@ -127,14 +124,14 @@ class KeyCountsAndPatternsTest {
         private final World world;
         private final ClientEnvironment client;
 
-        Cluster(Mutant mutant, int version) {
+        Cluster(Mutant mutant) {
             world = new World(
                     1,
                     WorldSettings.DEFAULT,
                     MurmurProcess.with(mutant, SimulationProfile.HINTS_ALONE),
                     Transcript.NONE);
             List.of(A, B, C).forEach(node -> world.addNode(node, "n" + node.low()));
-            world.publish(RING.withVersion(version));
+            world.publish(RING);
             client = world.addClient(new NodeId(9, 9), "client", (from, reply) -> replies.add(reply));
             world.startAll();
             world.run(Duration.ofSeconds(1));

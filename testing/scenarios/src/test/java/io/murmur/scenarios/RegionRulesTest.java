@@ -12,7 +12,6 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingPlanner;
@@ -169,16 +168,6 @@ class RegionRulesTest {
         cluster.call(EAST, increment(KEY, Consistency.SERIAL));
 
         assertThat(cluster.betweenRegions).anyMatch(PeerRequest.Prepare.class::isInstance);
-    }
-
-    @Test
-    void localSerialNeedsClusterVersionTwo() {
-        Cluster cluster =
-                new Cluster(RING.withVersion(ClusterVersion.V1), SimulationProfile.LONG, Mutant.NONE, Mutant.NONE);
-
-        assertThat(cluster.attempt(EAST, increment(KEY, Consistency.LOCAL_SERIAL))
-                        .toString())
-                .contains("upgrade finalize");
     }
 
     @Test

@@ -7,7 +7,6 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.RingPlanner;
 import io.murmur.protocol.AtomicOperation;
@@ -48,13 +47,13 @@ final class SingleKeyClient {
     private int lastId;
 
     SingleKeyClient(Mutant mutant) {
-        this(mutant, SimulationProfile.BRIEF, ClusterVersion.SUPPORTED.newest());
+        this(mutant, SimulationProfile.BRIEF);
     }
 
-    SingleKeyClient(Mutant mutant, SimulationProfile profile, int clusterVersion) {
+    SingleKeyClient(Mutant mutant, SimulationProfile profile) {
         world = new World(1, WorldSettings.DEFAULT, MurmurProcess.with(mutant, profile), Transcript.NONE);
         MEMBERS.forEach(member -> world.addNode(member.id(), member.name()));
-        world.publish(RingPlanner.first(16, 3, MEMBERS).withVersion(clusterVersion));
+        world.publish(RingPlanner.first(16, 3, MEMBERS));
         environment = world.addClient(ID, "client", (from, reply) -> replies.add(reply));
         world.startAll();
         world.run(Duration.ofSeconds(3));

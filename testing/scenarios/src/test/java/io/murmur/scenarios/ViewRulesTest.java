@@ -3,7 +3,6 @@ package io.murmur.scenarios;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.datatypes.tree.StoredRoot;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Elements;
@@ -122,13 +121,6 @@ class ViewRulesTest {
 
         assertThat(List.of(client.nextResult(), client.nextResult())).contains(Elements.of(1));
         assertThat(client.nextResult()).isEqualTo(Elements.of(0));
-    }
-
-    @Test
-    void rejectsViewsBeforeFinalization() {
-        SingleKeyClient client = new SingleKeyClient(Mutant.NONE, SimulationProfile.BRIEF, ClusterVersion.V2);
-        assertThat(client.attempt(send(1), null)).asString().contains("needs cluster version 3");
-        assertThat(client.read()).isNull();
     }
 
     @Test

@@ -13,13 +13,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks which nodes run the previous build, and reports a violation if one of them meets anything newer. The previous
- * build is the current code, limited to the previous cluster version.
+ * Tracks which nodes run the previous build, and reports a violation if one of them meets anything newer. Both builds
+ * are the current code. Only the upgraded one supports {@link ClusterVersion#TEST_ONLY}.
  */
 public final class InstalledBuilds {
 
-    public static final VersionRange PREVIOUS =
-            new VersionRange(ClusterVersion.SUPPORTED.oldest(), ClusterVersion.SUPPORTED.newest() - 1);
+    public static final VersionRange PREVIOUS = ClusterVersion.RELEASED;
 
     /**
      * The build of one process.
@@ -27,7 +26,8 @@ public final class InstalledBuilds {
      * @param onUnreadable receives each message that is newer than {@code versions}, instead of the process
      */
     public record Build(VersionRange versions, Consumer<Message> onUnreadable) {
-        public static final Build CURRENT = new Build(ClusterVersion.SUPPORTED, message -> {});
+        /** The build of the scenarios without an upgrade. */
+        public static final Build CURRENT = new Build(ClusterVersion.RELEASED, message -> {});
     }
 
     /** Starts a process with the given build. */
@@ -67,7 +67,7 @@ public final class InstalledBuilds {
         NodeId node = environment.id();
         runningPrevious.remove(node);
         if (upgraded.contains(node)) {
-            return factory.start(environment, plan, Build.CURRENT);
+            return factory.start(environment, plan, new Build(ClusterVersion.KNOWN, message -> {}));
         }
         try {
             SimulatedProcess process =

@@ -13,8 +13,6 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
-import io.murmur.model.ring.ClusterVersion;
-import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientRequest;
@@ -88,13 +86,6 @@ public final class CacheRequests {
                 : DefaultRequestOptions.of(given.consistency(new DefaultConsistencyLevel(serialLevel)));
     }
 
-    /** Returns the level in the options, or {@code fixed} if the cluster's version supports no other for the request. */
-    @Nullable
-    Consistency levelOrFixed(DefaultRequestOptions options, Consistency fixed) {
-        Ring ring = router.ring();
-        return ring == null || ring.version() < ClusterVersion.V2 ? fixed : options.wireLevel();
-    }
-
     public Duration timeout(DefaultRequestOptions options) {
         return options.timeout() == null ? defaultTimeout : options.timeout();
     }
@@ -130,7 +121,7 @@ public final class CacheRequests {
         PendingCall call = call(
                 TagRecord.key(name, tag),
                 (id, epoch, deadline, origin) -> new ClientRequest.AcquireTag(
-                        id, epoch, deadline, name, tag, options.wireTtl(), levelOrFixed(options, Consistency.QUORUM)),
+                        id, epoch, deadline, name, tag, options.wireTtl(), options.wireLevel()),
                 false,
                 true,
                 options);

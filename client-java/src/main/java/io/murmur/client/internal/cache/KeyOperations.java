@@ -5,7 +5,6 @@ import io.murmur.client.TtlResult;
 import io.murmur.client.WriteResult;
 import io.murmur.client.internal.connection.PendingCall;
 import io.murmur.client.internal.options.DefaultRequestOptions;
-import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
@@ -128,7 +127,7 @@ public final class KeyOperations<K, V> {
                         epoch,
                         deadline,
                         record,
-                        requests.levelOrFixed(options, Consistency.SERIAL),
+                        options.wireLevel(),
                         false,
                         options.isTraced(),
                         origin),
@@ -150,7 +149,7 @@ public final class KeyOperations<K, V> {
                                 deadline,
                                 requests.cacheName(),
                                 origin,
-                                requests.levelOrFixed(options, Consistency.QUORUM)),
+                                options.wireLevel()),
                         true,
                         true,
                         options),

@@ -40,7 +40,7 @@ public interface TransactionFunction<R> {
 
         /**
          * Requests more keys, and continues with another function in the same transaction. A retry starts with the original
-         * function. An added key that is absent has no reliable {@link Cell#lastChange}. Needs cluster version 3.
+         * function. An added key that is absent has no reliable {@link Cell#lastChange}.
          *
          * @param keys all keys of {@code function}, sorted and distinct
          */

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param load the node's load statistics
  * @param release the software version for display, at most {@link Member#MAX_TEXT_BYTES} bytes of UTF-8
  * @param versions the cluster versions that the node supports
- * @param external the address for clients outside the nodes' network, or null; always null in cluster version 1
+ * @param external the address for clients outside the nodes' network, or null
  */
 public record EndpointAttributes(
         Member member,
@@ -49,10 +49,6 @@ public record EndpointAttributes(
             String release,
             VersionRange versions) {
         this(member, httpPort, respPort, status, load, release, versions, null);
-    }
-
-    public EndpointAttributes withExternal(@Nullable ExternalAddress next) {
-        return new EndpointAttributes(member, httpPort, respPort, status, load, release, versions, next);
     }
 
     public EndpointAttributes withStatus(EndpointStatus next) {

@@ -5,7 +5,6 @@ import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
@@ -132,11 +131,6 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
         /** Returns this request without its condition. */
         public Accept unconditional() {
             return new Accept(id, epoch, deadlineNanos, key, cell, links, next);
-        }
-
-        @Override
-        public int sinceVersion() {
-            return basis == null ? ClusterVersion.V1 : ClusterVersion.V3;
         }
     }
 }

@@ -34,7 +34,7 @@ public sealed interface RingMessage extends PeerMessage {
 
         @Override
         public int sinceVersion() {
-            return accepted == null ? ClusterVersion.V1 : accepted.version();
+            return accepted == null ? ClusterVersion.V4 : accepted.version();
         }
     }
 
@@ -97,7 +97,7 @@ public sealed interface RingMessage extends PeerMessage {
     record Recover(long id, long baseEpoch, Ring ring, boolean isConfirmed) implements RingMessage {
         @Override
         public int sinceVersion() {
-            return Math.max(ClusterVersion.V2, ring.version());
+            return ring.version();
         }
     }
 
@@ -107,10 +107,5 @@ public sealed interface RingMessage extends PeerMessage {
      * @param hasVoted whether the sender has durably voted for the ring
      * @param rejection the reason why the sender will not vote, or null
      */
-    record RecoverReply(long id, boolean hasVoted, @Nullable String rejection) implements RingMessage {
-        @Override
-        public int sinceVersion() {
-            return ClusterVersion.V2;
-        }
-    }
+    record RecoverReply(long id, boolean hasVoted, @Nullable String rejection) implements RingMessage {}
 }

@@ -7,7 +7,6 @@ import io.murmur.model.ExpiredStub;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Message;
 import java.util.List;
@@ -67,12 +66,7 @@ public sealed interface SyncReply extends PeerMessage, Message.Reply {
      *
      * @param live null if the keys must be listed, because some are locked or have tags, or too many need a scan
      */
-    record KeysCounted(long id, long epoch, @Nullable KeySetDigest live) implements SyncReply {
-        @Override
-        public int sinceVersion() {
-            return ClusterVersion.V3;
-        }
-    }
+    record KeysCounted(long id, long epoch, @Nullable KeySetDigest live) implements SyncReply {}
 
     /**
      * Summarizes a set of keys, regardless of their values and versions.

@@ -2,7 +2,6 @@ package io.murmur.cluster.message;
 
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Key;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Message;
 import java.util.List;
@@ -171,11 +170,6 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
             this.changedSinceMillis = changedSinceMillis;
             this.pattern = pattern;
         }
-
-        @Override
-        public int sinceVersion() {
-            return pattern == null ? ClusterVersion.V1 : ClusterVersion.V3;
-        }
     }
 
     /**
@@ -192,12 +186,7 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
             int firstSlot,
             int lastSlot,
             long wallMillis)
-            implements SyncRequest {
-        @Override
-        public int sinceVersion() {
-            return ClusterVersion.V3;
-        }
-    }
+            implements SyncRequest {}
 
     private static void checkCount(int count, int limit) {
         if (count < 1 || count > limit) {

@@ -3,7 +3,6 @@ package io.murmur.cluster.message;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Message;
 import java.util.List;
 import java.util.Map;
@@ -17,11 +16,6 @@ public sealed interface TransactionMessage extends PeerMessage {
 
     /** Maximum number of keys in a message. */
     int MAX_KEYS = 1024;
-
-    @Override
-    default int sinceVersion() {
-        return ClusterVersion.V3;
-    }
 
     /**
      * Asks a host to include the sender in a transaction. The replies are an {@link Offer} and an {@link Outcome}.

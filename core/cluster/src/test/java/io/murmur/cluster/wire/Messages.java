@@ -38,7 +38,6 @@ import io.murmur.model.Slots;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.Version;
 import io.murmur.model.ring.ClusterId;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
@@ -962,7 +961,7 @@ final class Messages {
         return Combinators.combine(
                         stable, changes(), cacheLists, members().list().ofMaxSize(2))
                 .as((ring, change, caches, fenced) -> inTransition(ring, change)
-                        .withFenced(ring.version() >= ClusterVersion.V2 ? fenced : List.of())
+                        .withFenced(fenced)
                         .withFixedSettings(Map.of("hint-window", caches.size() + "h"))
                         .withCaches(
                                 caches,

@@ -45,7 +45,7 @@ class ReleasedFormatsTest {
     private static final MessageCodec CODEC = new PeerMessageCodec(new SettableClock(Messages.NOW_NANOS, 0));
 
     static IntStream versions() {
-        return IntStream.rangeClosed(ClusterVersion.SUPPORTED.oldest(), ClusterVersion.SUPPORTED.newest());
+        return IntStream.rangeClosed(ClusterVersion.RELEASED.oldest(), ClusterVersion.RELEASED.newest());
     }
 
     @ParameterizedTest
@@ -69,12 +69,12 @@ class ReleasedFormatsTest {
     @Example
     void messagesDeclareTheVersionOfTheirTypesAndConstants() throws IOException {
         List<Message> samples = samples(30);
-        int newest = ClusterVersion.SUPPORTED.newest();
+        int newest = ClusterVersion.RELEASED.newest();
         if (Boolean.getBoolean("formats.update")) {
             record(samples(200), newest);
         }
         Set<String> released = new HashSet<>();
-        for (int version = ClusterVersion.V1; version < newest; version++) {
+        for (int version = ClusterVersion.V4; version <= newest; version++) {
             for (String line : Files.readAllLines(file(version))) {
                 released.addAll(new Contents(CODEC.read(DECODER.decode(line.split(" ", -1)[1]))).names);
             }

@@ -48,7 +48,7 @@ public final class Caches {
      * The cache definitions of one ring.
      *
      * @param closed the caches that are being dropped
-     * @param system caches the system caches of all caches, open or closed; empty below cluster version 3
+     * @param system caches the system caches of all caches, open or closed
      */
     private record Definitions(
             Map<String, CacheSettings> open,
@@ -114,10 +114,8 @@ public final class Caches {
         functions = new CacheSettings(
                 FUNCTIONS, ring.replicas(), Consistency.QUORUM, Consistency.QUORUM, Durability.FSYNC, null);
         Definitions previous = definitions;
-        Map<String, CacheSettings> systemCaches = ring.version() < ClusterVersion.V3
-                ? Map.of()
-                : systemCachesOf(Stream.of(open.values(), closed.values(), List.of(functions))
-                        .flatMap(Collection::stream));
+        Map<String, CacheSettings> systemCaches = systemCachesOf(
+                Stream.of(open.values(), closed.values(), List.of(functions)).flatMap(Collection::stream));
         definitions = new Definitions(open, closed, systemCaches);
         if (!open.equals(previous.open) || !closed.equals(previous.closed)) {
             listeners.forEach(Runnable::run);
@@ -173,7 +171,7 @@ public final class Caches {
     /**
      * Returns the settings of an open cache, or of a Redis database that
      * {@linkplain #unusedDatabase has not been created yet}, or of the system cache of either. Returns null for any other
-     * name. Ignores the cluster version, because a coordinator may have a newer ring than its replica.
+     * name.
      */
     public @Nullable CacheSettings getOrUnusedDatabase(String name) {
         CacheSettings cache = get(name);

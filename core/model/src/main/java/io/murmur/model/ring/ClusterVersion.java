@@ -7,23 +7,29 @@ package io.murmur.model.ring;
  */
 public final class ClusterVersion {
 
-    /** The version of release 0.1.0-rc.1. */
-    public static final int V1 = 1;
+    /** The version of release 0.2.0. Versions 1 to 3 were never published, and only their backups can be read. */
+    public static final int V4 = 4;
 
-    /** The version of release 0.1.0. */
-    public static final int V2 = 2;
+    /** The versions of the clusters in which this release can run. */
+    public static final VersionRange RELEASED = new VersionRange(V4, V4);
 
-    /** The version of release 0.2.0. */
-    public static final int V3 = 3;
+    /** The version after the newest released one. It exists so that tests can upgrade a cluster of this release. */
+    public static final int TEST_ONLY = RELEASED.newest() + 1;
 
-    /** The versions of the clusters in which this build can run. */
-    public static final VersionRange SUPPORTED = new VersionRange(V1, V3);
+    /** The versions that this build can encode and decode. */
+    public static final VersionRange KNOWN = new VersionRange(RELEASED.oldest(), TEST_ONLY);
+
+    /** The system property with which a test lets a process support {@link #TEST_ONLY}. It is not a setting. */
+    public static final String TEST_ONLY_PROPERTY = "murmur.test.unsafe-next-cluster-version";
+
+    /** The versions of the clusters in which this process can run. */
+    public static final VersionRange SUPPORTED = Boolean.getBoolean(TEST_ONLY_PROPERTY) ? KNOWN : RELEASED;
 
     /**
      * The client protocol versions of this build. Each connection negotiates one, regardless of the cluster's version.
      * Protocol version n includes the requests and the ring format of cluster version n.
      */
-    public static final VersionRange CLIENT_PROTOCOLS = new VersionRange(V1, V3);
+    public static final VersionRange CLIENT_PROTOCOLS = new VersionRange(V4, V4);
 
     private ClusterVersion() {}
 

@@ -43,7 +43,6 @@ public final class RecoverySteps {
      * @throws RingSteps.Refused if a node is unknown, no member survives, or ordinary removals would succeed
      */
     public static Ring start(Ring ring, Set<NodeId> lost) throws RingSteps.Refused {
-        ClusterVersion.require(ring, ClusterVersion.V2, "a recovery");
         List<Member> fenced = new ArrayList<>(ring.fenced());
         for (NodeId node : new TreeSet<>(lost)) {
             if (!ring.isFenced(node)) {

@@ -105,7 +105,7 @@ public final class Ring {
             @Nullable Transition transition) {
         checkShape(partitions, replicas);
         this.cluster = ClusterId.NONE;
-        this.version = ClusterVersion.SUPPORTED.newest();
+        this.version = ClusterVersion.RELEASED.newest();
         this.epoch = epoch;
         this.partitions = partitions;
         this.replicas = replicas;

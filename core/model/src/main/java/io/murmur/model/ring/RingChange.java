@@ -15,7 +15,7 @@ public sealed interface RingChange {
 
     /** Returns the {@link ClusterVersion} that introduced this kind of change. */
     default int sinceVersion() {
-        return ClusterVersion.V1;
+        return ClusterVersion.V4;
     }
 
     /** Adds a new member (bootstrap). */
@@ -62,11 +62,6 @@ public sealed interface RingChange {
         @Override
         public NodeId subject() {
             return new NodeId(Objects.hashCode(cache), replicas);
-        }
-
-        @Override
-        public int sinceVersion() {
-            return ClusterVersion.V2;
         }
     }
 

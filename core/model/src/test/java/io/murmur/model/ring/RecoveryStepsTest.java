@@ -61,8 +61,6 @@ class RecoveryStepsTest {
         assertThatThrownBy(() -> RecoverySteps.start(RING, ids(1, 2, 3, 4, 5, 6)))
                 .hasMessageContaining("no member would survive");
         assertThatThrownBy(() -> RecoverySteps.start(RING, ids(1, 2, 9))).hasMessageContaining("not a member");
-        assertThatThrownBy(() -> RecoverySteps.start(RING.withVersion(ClusterVersion.V1), ids(1, 2, 3)))
-                .hasMessageContaining("upgrade finalize");
     }
 
     @Test

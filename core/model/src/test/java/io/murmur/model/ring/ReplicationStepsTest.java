@@ -100,7 +100,6 @@ class ReplicationStepsTest {
         CacheSettings strict =
                 new CacheSettings("strict", 3, Consistency.ONE, Consistency.THREE, Durability.FSYNC, null);
 
-        assertRejected(ring.withVersion(ClusterVersion.V1), new SetReplicas(null, 2), "upgrade finalize");
         assertRejected(ring, new SetReplicas(null, 0), "from 1 to 16");
         assertRejected(ring, new SetReplicas(null, 17), "from 1 to 16");
         assertRejected(ring, new SetReplicas("c1", 4), "'murmur replicas 4'");

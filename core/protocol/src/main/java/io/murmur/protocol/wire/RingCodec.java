@@ -42,8 +42,7 @@ public final class RingCodec {
 
     /** Writes a ring in the format of its version. In every format, the version comes first. */
     public static void writeRing(WireWriter out, Ring ring) {
-        int version = ring.version();
-        out.writeCount(version, Integer.MAX_VALUE);
+        out.writeCount(ring.version(), Integer.MAX_VALUE);
         writeCluster(out, ring.cluster());
         out.writeVarint(ring.epoch());
         out.writeCount(ring.partitions(), Slots.COUNT);
@@ -71,10 +70,8 @@ public final class RingCodec {
             out.writeText(key, MAX_SETTING_BYTES);
             out.writeText(value, MAX_SETTING_BYTES);
         });
-        if (version >= ClusterVersion.V2) {
-            out.writeCount(ring.fenced().size(), MAX_MEMBERS);
-            ring.fenced().forEach(node -> writeMember(out, node));
-        }
+        out.writeCount(ring.fenced().size(), MAX_MEMBERS);
+        ring.fenced().forEach(node -> writeMember(out, node));
     }
 
     /** Looks up a partition's owners. */
@@ -125,8 +122,8 @@ public final class RingCodec {
 
     /** Reads the rest of a ring whose version has already been read. */
     public static Ring readRing(WireReader in, int version) {
-        if (!ClusterVersion.SUPPORTED.contains(version)) {
-            throw new MalformedException(ClusterVersion.unsupported("the ring", version, ClusterVersion.SUPPORTED));
+        if (!ClusterVersion.KNOWN.contains(version)) {
+            throw new MalformedException(ClusterVersion.unsupported("the ring", version, ClusterVersion.KNOWN));
         }
         ClusterId cluster = readCluster(in);
         Ring ring = CacheSettingsCodec.readAll(
@@ -135,8 +132,7 @@ public final class RingCodec {
         for (int left = in.readCount(MAX_FIXED_SETTINGS); left > 0; left--) {
             fixedSettings.put(in.readText(MAX_SETTING_BYTES), in.readText(MAX_SETTING_BYTES));
         }
-        return ring.withFixedSettings(fixedSettings)
-                .withFenced(version >= ClusterVersion.V2 ? readFenced(in) : List.of());
+        return ring.withFixedSettings(fixedSettings).withFenced(readFenced(in));
     }
 
     private static List<Member> readFenced(WireReader in) {

@@ -269,7 +269,7 @@ final class Evictor {
         }
         ReplicaPlan plan = quorum.plans().plan(key, cache.replicas());
         Consistency level = quorum.plans().rewriteLevel(plan);
-        if (change.isRewrite() && plan.hasIndependentRegions() && !level.equals(Consistency.EACH_QUORUM)) {
+        if (change.isRewrite() && !plan.isWithinLocalRegion() && !level.equals(Consistency.EACH_QUORUM)) {
             // A renewal could undo a deletion in the unreachable region, so let the value be evicted.
             callback.accept(EvictionResult.UNCHANGED);
             return;

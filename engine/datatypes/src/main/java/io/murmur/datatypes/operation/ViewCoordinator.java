@@ -1,14 +1,12 @@
 package io.murmur.datatypes.operation;
 
 import io.murmur.cluster.Loop;
-import io.murmur.cluster.RingSource;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.page.PageStore;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Clock;
 import io.murmur.model.ReservedKey;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.ClientReply.Result;
@@ -33,17 +31,14 @@ public final class ViewCoordinator {
 
     private final Loop loop;
     private final Clock clock;
-    private final RingSource rings;
     private final QuorumSettings settings;
     private final PageStore store;
     private final Reader reader;
     private final QueueWaiters waiters;
 
-    public ViewCoordinator(
-            Loop loop, Clock clock, RingSource rings, QuorumSettings settings, PageStore store, Reader reader) {
+    public ViewCoordinator(Loop loop, Clock clock, QuorumSettings settings, PageStore store, Reader reader) {
         this.loop = loop;
         this.clock = clock;
-        this.rings = rings;
         this.settings = settings;
         this.store = store;
         this.reader = reader;
@@ -71,9 +66,6 @@ public final class ViewCoordinator {
     }
 
     private @Nullable Failure rejection(ClientRequest.View request) {
-        if (rings.current().version() < ClusterVersion.V3) {
-            return new Failure.BadRequest(ClusterVersion.notFinalized("a collection view", ClusterVersion.V3));
-        }
         if (ReservedKey.isReserved(request.key())) {
             return new Failure.BadRequest("the key starts with a reserved prefix; use another key");
         }

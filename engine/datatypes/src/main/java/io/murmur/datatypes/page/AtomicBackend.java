@@ -16,9 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The cluster operations that a {@link PageStore} uses. Thread-safe. Times are on the monotonic clock. */
 public interface AtomicBackend {
-    /** Returns the cluster version of the current ring. */
-    int version();
-
     /** Returns the event loop of a key's shard. */
     Loop loopOf(Key key);
 

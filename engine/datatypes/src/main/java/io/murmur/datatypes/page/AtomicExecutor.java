@@ -14,7 +14,6 @@ import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
 import java.time.Duration;
@@ -75,9 +74,7 @@ public final class AtomicExecutor implements PageSource {
         return new PageContext() {
             @Override
             public TreeShape shape() {
-                return store.cluster().version() >= ClusterVersion.V3
-                        ? store.settings().shape()
-                        : store.settings().shape().withoutPaging();
+                return store.settings().shape();
             }
 
             @Override

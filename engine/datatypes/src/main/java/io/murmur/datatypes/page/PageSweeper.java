@@ -8,7 +8,6 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumSettings;
@@ -92,9 +91,6 @@ public final class PageSweeper implements CellObserver {
         }
         loop.timers().after(TICK, this::tick);
         Ring ring = environment.ring().current();
-        if (ring.version() < ClusterVersion.V3) {
-            return;
-        }
         updatePartitions(ring);
         long now = store.clock().monotonicNanos();
         partitions.values().forEach(collections -> collections.values().forEach(tracked -> tracked.queueIfDue(now)));

@@ -18,11 +18,6 @@ public record TreeShape(
     /** Gives a few dozen elements a tree of several levels, for tests. */
     public static final TreeShape TINY = new TreeShape(48, 64, 32, 24, 24, 4);
 
-    /** Returns a shape under which collections stay flat, as they must before cluster version 3. */
-    public TreeShape withoutPaging() {
-        return withFlatBytes(Integer.MAX_VALUE);
-    }
-
     /** Returns a shape that converts collections above another size. */
     public TreeShape withFlatBytes(int bytes) {
         return new TreeShape(bytes, pageBytes, rootBufferBytes, edgeBytes, largeValueBytes, maxChildren);

@@ -21,7 +21,6 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -192,11 +191,6 @@ class PageLimitsTest {
         @Override
         public long wallMillis() {
             return 0;
-        }
-
-        @Override
-        public int version() {
-            return ClusterVersion.V3;
         }
 
         @Override

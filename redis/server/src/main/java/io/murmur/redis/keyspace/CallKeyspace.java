@@ -43,11 +43,6 @@ public final class CallKeyspace implements Keyspace {
     }
 
     @Override
-    public boolean canSpanSlots() {
-        return cluster.canSpanSlots();
-    }
-
-    @Override
     public void get(CommandCall call, byte[] key, Consumer<Cell.@Nullable Live> callback) {
         if (databases.needsCreation(call)) {
             run(call, keyspace -> keyspace.get(call, key, callback));

@@ -12,7 +12,6 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
 import io.murmur.model.RangeTombstone;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
@@ -295,8 +294,7 @@ public final class ClusterKeyspace implements Keyspace {
         Consistency level =
                 Objects.requireNonNullElse(call.levels().read(), call.cache().readLevel());
         if (all.size() > 1
-                && (Consistency.SERIAL.equals(level) || Consistency.LOCAL_SERIAL.equals(level))
-                && canSpanSlots()) {
+                && (Consistency.SERIAL.equals(level) || Consistency.LOCAL_SERIAL.equals(level))) {
             transact(
                     atSerialLevel(call, level),
                     keys,
@@ -417,7 +415,7 @@ public final class ClusterKeyspace implements Keyspace {
 
     @Override
     public void putAll(CommandCall call, List<byte[]> pairs, long timeToLiveMillis, Runnable callback) {
-        Consistency serial = pairs.size() > 2 && canSpanSlots() ? serialLevelOfWrites(call) : null;
+        Consistency serial = pairs.size() > 2 ? serialLevelOfWrites(call) : null;
         if (serial == null) {
             putEach(call, pairs, timeToLiveMillis, callback);
             return;
@@ -588,11 +586,6 @@ public final class ClusterKeyspace implements Keyspace {
     @Override
     public <R> void transact(CommandCall call, List<byte[]> keys, TransactionBody<R> work, Consumer<R> callback) {
         new StagedCall<>(this, call, keys(call, keys), work, callback).start();
-    }
-
-    @Override
-    public boolean canSpanSlots() {
-        return data.ring().version() >= ClusterVersion.V3;
     }
 
     /**

@@ -4,7 +4,6 @@ import io.murmur.model.CacheSettings;
 import io.murmur.model.Database;
 import io.murmur.model.ring.Caches;
 import io.murmur.redis.resp.CommandException;
-import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.security.Permission;
 import io.murmur.security.User;
@@ -15,7 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 
 /**
  * Maps the numbered databases of Redis to caches (see {@link Database}). Thread-safe.
@@ -78,17 +76,6 @@ public final class Databases {
     /** Returns whether a command runs in database number {@code index}. */
     public static boolean isCurrent(CommandCall call, long index) {
         return Database.of(call.cache().name()).index() == index;
-    }
-
-    /** Returns whether a request is a {@code MOVE}, or a {@code COPY} to a database other than {@code cache}. */
-    public static boolean targetsOtherDatabase(CacheSettings cache, CommandRequest request) {
-        if (request.name().equals("copy")) {
-            String current = Integer.toString(Database.of(cache.name()).index());
-            return IntStream.range(3, request.size() - 1)
-                    .anyMatch(index ->
-                            request.is(index, "DB") && !request.text(index + 1).equals(current));
-        }
-        return request.name().equals("move");
     }
 
     /**

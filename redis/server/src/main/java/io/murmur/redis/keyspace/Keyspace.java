@@ -6,9 +6,7 @@ import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
-import io.murmur.model.Slots;
 import io.murmur.model.TypedValue;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
@@ -33,10 +31,6 @@ import org.jspecify.annotations.Nullable;
  * been changed.
  */
 public interface Keyspace {
-
-    /** The error for a transaction on several slots or caches, while {@link #canSpanSlots} is false. */
-    String CROSS_SLOT =
-            "CROSSSLOT " + ClusterVersion.notFinalized("a transaction across slots or databases", ClusterVersion.V3);
 
     /** Reads a key. The callback receives null if the key does not exist. */
     void get(CommandCall call, byte[] key, Consumer<Cell.@Nullable Live> callback);
@@ -134,24 +128,9 @@ public interface Keyspace {
     /** Runs an atomic, isolated transaction. The body may also access undeclared keys, and those of other caches. */
     <R> void transact(CommandCall call, List<byte[]> keys, TransactionBody<R> work, Consumer<R> callback);
 
-    /** Returns whether a transaction may have keys of several slots and caches, which needs cluster version 3. */
-    boolean canSpanSlots();
-
-    /**
-     * Returns a handler that runs {@code command} as a transaction. If its keys would cause a {@link #CROSS_SLOT}
-     * error, it runs as separate operations instead.
-     */
+    /** Returns a handler that runs {@code command} as a transaction. */
     default Command.Handler atomically(Command command) {
-        return call -> {
-            List<byte[]> keys = command.keys().of(call.request());
-            if (canSpanSlots()
-                    || (!Databases.targetsOtherDatabase(call.cache(), call.request())
-                            && keys.stream().map(Slots::of).distinct().count() <= 1)) {
-                runAtomically(call, keys, command.handler());
-            } else {
-                command.handler().run(call);
-            }
-        };
+        return call -> runAtomically(call, command.keys().of(call.request()), command.handler());
     }
 
     /** Runs a handler as a transaction, and sends its reply after the commit. */

@@ -120,7 +120,6 @@ final class StagedCall<R> {
     private final List<Key> declaredKeys;
     private final Keyspace.TransactionBody<R> work;
     private final Consumer<R> callback;
-    private final boolean canSpanSlots;
     private final long startMillis;
     private final long seed = ThreadLocalRandom.current().nextLong();
     private int workerAttempts;
@@ -149,7 +148,6 @@ final class StagedCall<R> {
         this.declaredKeys = declaredKeys;
         this.work = work;
         this.callback = callback;
-        this.canSpanSlots = keyspace.canSpanSlots();
     }
 
     /** Adapts a multi-key function to a single-key operation. */
@@ -167,9 +165,6 @@ final class StagedCall<R> {
     }
 
     void start() {
-        if (!canSpanSlots && !declaredKeys.stream().allMatch(key -> shareSlot(key, declaredKeys.getFirst()))) {
-            throw new CommandException(Keyspace.CROSS_SLOT);
-        }
         TreeSet<Key> keys = new TreeSet<>(work.watchedKeys());
         for (int index = 0; index < declaredKeys.size(); index++) {
             if (work.isLikelyToNeed(index)) {
@@ -179,16 +174,12 @@ final class StagedCall<R> {
         run(List.copyOf(keys), Mode.SHARD);
     }
 
-    private static boolean shareSlot(Key key, Key other) {
-        return key.slot() == other.slot() && key.cache().equals(other.cache());
-    }
-
     private void run(List<Key> keys, Mode mode) {
         // A single key uses a cheaper atomic operation, which cannot add keys.
         commit(
                 keys,
                 mode,
-                canSpanSlots && keys.size() > 1
+                keys.size() > 1
                         ? new ExtendingFunction(keys, mode)
                         : (cells, now) -> attempt(keys, cells, now, mode));
     }
@@ -332,15 +323,12 @@ final class StagedCall<R> {
             keys.removeIf(key -> !staged.hasUsed(key));
         }
         keys.add(first);
-        if (!canSpanSlots && !shareSlot(keys.first(), keys.last())) {
-            return new CommandException(Keyspace.CROSS_SLOT);
-        }
         if (keys.size() > TransactionFunction.MAX_KEYS) {
             return new CommandException("ERR a transaction or script can access at most " + TransactionFunction.MAX_KEYS
                     + " keys; it had no effect, so split it into smaller steps");
         }
         for (Key key : missing) {
-            if (keys.size() < TransactionFunction.MAX_KEYS && (canSpanSlots || shareSlot(key, first))) {
+            if (keys.size() < TransactionFunction.MAX_KEYS) {
                 keys.add(key);
             }
         }

@@ -514,11 +514,6 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     }
 
     @Override
-    public boolean canSpanSlots() {
-        return true;
-    }
-
-    @Override
     public int lastSlotOfPartition(int slot) {
         return slot;
     }

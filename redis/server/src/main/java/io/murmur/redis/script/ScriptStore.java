@@ -73,7 +73,7 @@ final class ScriptStore {
     /** Looks up a script in the local cache, and then in the cluster. The callback receives null if it is not found. */
     void find(CommandCall call, String sha1, Consumer<@Nullable LuaScript> callback) {
         LuaScript local = cached(sha1);
-        if (local != null || (call.isStaged() && !keyspace.canSpanSlots())) {
+        if (local != null) {
             callback.accept(local);
             return;
         }

@@ -64,8 +64,7 @@ final class ScriptQueue {
                 && !session.scripts().declaresAllKeys(command.request())
                 && !session.transaction().isOpen()
                 // Tracking registers keys when a command starts, and an earlier script's write would unregister them.
-                && session.tracking().options() == null
-                && keyspace.canSpanSlots();
+                && session.tracking().options() == null;
     }
 
     boolean isEmpty() {

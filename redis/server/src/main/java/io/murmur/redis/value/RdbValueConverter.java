@@ -10,7 +10,6 @@ import io.murmur.datatypes.stream.EntryStream;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.redis.rdb.RedisValue;
 import io.murmur.redis.resp.CommandException;
 import java.util.ArrayList;
@@ -46,9 +45,6 @@ public final class RdbValueConverter {
                 yield of(set, members.members().size());
             }
             case RedisValue.Stream source -> {
-                if (pages.shape().equals(pages.shape().withoutPaging())) {
-                    throw new CommandException("ERR " + ClusterVersion.notFinalized("a stream", ClusterVersion.V3));
-                }
                 EntryStream stream = EntryStream.empty(pages);
                 RdbStreamConverter.restore(source, stream);
                 yield stream.encode();

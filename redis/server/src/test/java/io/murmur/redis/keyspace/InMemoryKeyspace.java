@@ -33,7 +33,6 @@ public final class InMemoryKeyspace implements Keyspace {
     private final ColdPages pageStore = new ColdPages();
     private int initialKeyCount;
     private int dryRuns;
-    private boolean canSpanSlots = true;
     private final Map<String, Cell.Live> cells = new TreeMap<>();
     private long wallMillis = 1_700_000_000_000L;
     private final Map<List<String>, Key> listedKeys = new HashMap<>();
@@ -71,17 +70,6 @@ public final class InMemoryKeyspace implements Keyspace {
     /** Returns how often a command had to wait for pages. */
     public long fetchRounds() {
         return pageStore.fetchRounds();
-    }
-
-    /** Behaves like a cluster whose upgrade to version 3 has not been finalized. */
-    public void useClusterVersion2() {
-        canSpanSlots = false;
-        pageStore.setShape(TreeShape.DEFAULT.withoutPaging());
-    }
-
-    @Override
-    public boolean canSpanSlots() {
-        return canSpanSlots;
     }
 
     /** Returns the number of attempts that have accessed missing keys. */

@@ -5,10 +5,8 @@ import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
-import io.murmur.model.Slots;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
-import io.murmur.redis.keyspace.Databases;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.StagedKeyspace;
 import io.murmur.redis.resp.CommandException;
@@ -24,10 +22,8 @@ import io.murmur.redis.session.ResolvedCommand;
 import io.murmur.redis.session.Transaction;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -38,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The queued commands that access keys run as one transaction. Other commands, such as PING and INFO, run after it,
  * because they cannot be retried on another thread. A {@linkplain #isBarrier barrier} splits the queue into separate
- * transactions. Before cluster version 3, each slot and database also has its own transaction.
+ * transactions.
  */
 public final class TransactionCommands implements CommandGroup {
 
@@ -48,9 +44,6 @@ public final class TransactionCommands implements CommandGroup {
     /** The commands without keys that affect, or are affected by, commands with keys. */
     private static final Pattern BARRIERS = Pattern.compile(
             "flushall|flushdb|keys|scan|clusterscan|dbsize|randomkey|config\\|set|(script|function)\\|.*");
-
-    /** The group of all commands that access keys, if transactions can span slots. */
-    private static final Group ALL_KEYS = new Group("", 0);
 
     private final Keyspace keyspace;
 
@@ -142,11 +135,8 @@ public final class TransactionCommands implements CommandGroup {
             call.fail("EXECABORT Transaction discarded because of previous errors.");
             return;
         }
-        Plan plan = new Plan(commands, keyspace.canSpanSlots());
-        if (!watched.isEmpty()) {
-            plan.watch(Objects.requireNonNull(transaction.watchedCache()), watched.keySet());
-        }
-        new Execution(call, commands, plan.parts(), watched).next();
+        CacheSettings watchedCache = watched.isEmpty() ? null : transaction.watchedCache();
+        new Execution(call, commands, parts(commands, watchedCache), watched).next();
     }
 
     /** Returns whether a command must keep its position in the queue, although it cannot be part of a transaction. */
@@ -154,13 +144,8 @@ public final class TransactionCommands implements CommandGroup {
         String name = command.command().name();
         boolean selectsCache =
                 name.equals("select") && !command.request().text(1).matches("-?\\d+");
-        return selectsCache
-                || command.command().keys().hasKeys()
-                || BARRIERS.matcher(name).matches();
+        return selectsCache || BARRIERS.matcher(name).matches();
     }
-
-    /** Identifies the keys that can share a transaction. */
-    private record Group(String cache, int slot) {}
 
     /**
      * Queued commands that are executed as one unit.
@@ -171,87 +156,47 @@ public final class TransactionCommands implements CommandGroup {
      */
     private record Part(boolean isTransaction, CacheSettings cache, List<byte[]> keys, List<Integer> indexes) {}
 
-    /** Divides the queued commands into parts. */
-    private static final class Plan {
-        private final List<ResolvedCommand> commands;
-        private final boolean canSpanSlots;
-        private final List<Part> parts = new ArrayList<>();
-
-        /** The transactions since the last barrier. */
-        private final Map<Group, Part> open = new HashMap<>();
-
-        private boolean hasWatchedKeys;
-
-        Plan(List<ResolvedCommand> commands, boolean canSpanSlots) {
-            this.commands = commands;
-            this.canSpanSlots = canSpanSlots;
-        }
-
-        /** Creates the transaction of the watched keys, which must then be the only one. */
-        void watch(CacheSettings cache, Set<Key> keys) {
-            for (Key key : keys) {
-                transactionFor(canSpanSlots ? ALL_KEYS : new Group(key.cache(), key.slot()), cache);
-                hasWatchedKeys = true;
-            }
-        }
-
-        /** Returns the parts in order of execution. */
-        List<Part> parts() {
-            List<Part> deferred = new ArrayList<>();
-            for (int index = 0; index < commands.size(); index++) {
-                ResolvedCommand command = commands.get(index);
-                List<byte[]> keys = command.keyArguments();
-                Group group = groupOf(command, keys);
-                if (group != null) {
-                    Part part = transactionFor(group, command.cache());
-                    part.indexes.add(index);
-                    if (part.cache.name().equals(command.cache().name())) {
-                        part.keys.addAll(keys);
+    /**
+     * Divides the queued commands into parts, in order of execution.
+     *
+     * @param watchedCache null unless keys are watched, whose transaction must then be the only one
+     */
+    private static List<Part> parts(List<ResolvedCommand> commands, @Nullable CacheSettings watchedCache) {
+        List<Part> parts = new ArrayList<>();
+        List<Part> deferred = new ArrayList<>();
+        // The transaction since the last barrier.
+        Part open = watchedCache == null ? null : addTransaction(parts, watchedCache);
+        for (int index = 0; index < commands.size(); index++) {
+            ResolvedCommand command = commands.get(index);
+            // Messages must stay in order with keyspace notifications and with those of scripts.
+            if (command.command().keys().hasKeys() || command.command().name().endsWith("publish")) {
+                if (open == null) {
+                    if (watchedCache != null) {
+                        throw new CommandException("ERR with WATCH, queue commands such as FLUSHDB, KEYS and SCRIPT"
+                                + " after all commands with keys");
                     }
-                    continue;
+                    open = addTransaction(parts, command.cache());
                 }
-                if (hasWatchedKeys && !keys.isEmpty()) {
-                    throw new CommandException(Keyspace.CROSS_SLOT);
+                open.indexes.add(index);
+                if (open.cache.name().equals(command.cache().name())) {
+                    open.keys.addAll(command.keyArguments());
                 }
-                deferred.add(new Part(false, command.cache(), keys, List.of(index)));
-                if (isBarrier(command)) {
-                    parts.addAll(deferred);
-                    deferred.clear();
-                    open.clear();
-                }
+                continue;
             }
-            parts.addAll(deferred);
-            return parts;
+            deferred.add(new Part(false, command.cache(), List.of(), List.of(index)));
+            if (isBarrier(command)) {
+                parts.addAll(deferred);
+                deferred.clear();
+                open = null;
+            }
         }
+        parts.addAll(deferred);
+        return parts;
+    }
 
-        /** Returns the group of a command, or null if it cannot be part of a transaction. */
-        private @Nullable Group groupOf(ResolvedCommand command, List<byte[]> keys) {
-            if (canSpanSlots) {
-                // Messages must stay in order with keyspace notifications and with those of scripts.
-                boolean publishes = command.command().name().endsWith("publish");
-                return publishes || command.command().keys().hasKeys() ? ALL_KEYS : null;
-            }
-            return Databases.targetsOtherDatabase(command.cache(), command.request())
-                            || keys.stream().map(Slots::of).distinct().count() != 1
-                    ? null
-                    : new Group(command.cache().name(), Slots.of(keys.getFirst()));
-        }
-
-        private Part transactionFor(Group group, CacheSettings cache) {
-            Part part = open.get(group);
-            if (part == null) {
-                if (hasWatchedKeys) {
-                    throw new CommandException(
-                            open.isEmpty()
-                                    ? "ERR with WATCH, queue commands such as FLUSHDB, KEYS and SCRIPT after all commands with keys"
-                                    : Keyspace.CROSS_SLOT);
-                }
-                part = new Part(true, cache, new ArrayList<>(), new ArrayList<>());
-                open.put(group, part);
-                parts.add(part);
-            }
-            return part;
-        }
+    private static Part addTransaction(List<Part> parts, CacheSettings cache) {
+        parts.add(new Part(true, cache, new ArrayList<>(), new ArrayList<>()));
+        return parts.getLast();
     }
 
     /** Executes the parts of one transaction sequentially and collects their replies. */

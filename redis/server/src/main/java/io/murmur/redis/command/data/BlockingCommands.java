@@ -367,7 +367,7 @@ public final class BlockingCommands implements CommandGroup {
 
         /** Pops from a key, provided that the {@code absent} keys, which have priority, are still absent. */
         private void takeFrom(CommandCall part, byte[] key, List<byte[]> absent) {
-            if (absent.isEmpty() || !keyspace.canSpanSlots()) {
+            if (absent.isEmpty()) {
                 popAction.from(part, key);
                 return;
             }

@@ -23,6 +23,7 @@ import io.murmur.redis.value.ValueType;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -183,10 +184,7 @@ public final class KeyCommands implements CommandGroup {
         return call.child(cache, call::reply);
     }
 
-    /**
-     * Handles MOVE. Copies the key to the other database unless it exists there, and then deletes the source if it is
-     * unchanged. It can have changed only before cluster version 3.
-     */
+    /** Handles MOVE. Copies the key to the other database unless it exists there, and then deletes the source. */
     private void moveToDatabase(CommandCall call) {
         byte[] key = call.request().argument(1);
         CommandCall target =
@@ -198,7 +196,7 @@ public final class KeyCommands implements CommandGroup {
             }
             keyspace.update(target, key, store(source, false, () -> copyOf(source, call, target, key)), isWritten -> {
                 if (isWritten) {
-                    keyspace.update(call, key, removeIfUnchanged(source), removed -> call.reply(Reply.ONE));
+                    keyspace.update(call, key, new Deletion(), removed -> call.reply(Reply.ONE));
                 } else {
                     call.reply(Reply.ZERO);
                 }
@@ -218,10 +216,6 @@ public final class KeyCommands implements CommandGroup {
         return value ? Reply.ONE : Reply.ZERO;
     }
 
-    /**
-     * Renames a key. Before cluster version 3 the steps may be separate operations, so it writes the destination first,
-     * and deletes the source only if it is unchanged.
-     */
     private void move(CommandCall call, boolean overwrite, Consumer<Boolean> callback) {
         CommandRequest request = call.request();
         readSource(call, source -> {
@@ -233,7 +227,7 @@ public final class KeyCommands implements CommandGroup {
                 keyspace.update(call, request.argument(2), store(source, overwrite, source::value), isWritten -> {
                     if (isWritten) {
                         keyspace.update(
-                                call, request.argument(1), removeIfUnchanged(source), removed -> callback.accept(true));
+                                call, request.argument(1), new Deletion(), removed -> callback.accept(true));
                     } else {
                         callback.accept(false);
                     }
@@ -260,18 +254,11 @@ public final class KeyCommands implements CommandGroup {
         if (!TypedValue.isPaged(source.value())) {
             return source.value();
         }
-        if (!(call.stagingArea() instanceof StagedKeyspace staged)) {
-            throw new CommandException("TRYAGAIN the cluster's upgrade is being finalized; the command had no effect");
-        }
+        StagedKeyspace staged = (StagedKeyspace) Objects.requireNonNull(call.stagingArea());
         return staged.copyOf(
                 StoredRoot.of(source.value()),
                 new Key(call.cache().name(), call.request().argument(1)),
                 new Key(target.cache().name(), targetKey));
-    }
-
-    private static UpdateFunction<Boolean> removeIfUnchanged(Cell.Live source) {
-        return (current, now) ->
-                Keyspace.isSame(current, source) ? new Update.Remove<>(true) : new Update.Keep<>(false);
     }
 
     // ---- OBJECT

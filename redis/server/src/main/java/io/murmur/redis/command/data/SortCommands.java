@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Implements SORT and SORT_RO for lists, sets and sorted sets. With STORE, the command is a transaction. Otherwise,
- * and before cluster version 3, the source and the keys referenced by BY and GET are read independently.
+ * the source and the keys referenced by BY and GET are read independently.
  */
 public final class SortCommands implements CommandGroup {
 
@@ -44,9 +44,6 @@ public final class SortCommands implements CommandGroup {
 
     /** The estimated memory overhead per key, in bytes. */
     private static final int KEY_OVERHEAD = 100;
-
-    /** The maximum number of attempts when STORE overwrites a source that is being modified concurrently. */
-    private static final int MAX_ATTEMPTS = 20;
 
     private final Keyspace keyspace;
 
@@ -68,7 +65,7 @@ public final class SortCommands implements CommandGroup {
                                 KEYS.with(TARGET),
                                 "1.0.0",
                                 "Sorts a list, set or sorted set, optionally storing the result.",
-                                call -> sort(call, new SortOptions(call.request(), true), 1))
+                                call -> sort(call, new SortOptions(call.request(), true)))
                         .with(Flag.DENYOOM, Flag.MOVABLEKEYS),
                 Command.reading(
                                 "sort_ro",
@@ -76,11 +73,11 @@ public final class SortCommands implements CommandGroup {
                                 KEYS,
                                 "7.0.0",
                                 "Read-only variant of SORT.",
-                                call -> sort(call, new SortOptions(call.request(), false), 1))
+                                call -> sort(call, new SortOptions(call.request(), false)))
                         .with(Flag.MOVABLEKEYS));
     }
 
-    private void sort(CommandCall call, SortOptions options, int attempt) {
+    private void sort(CommandCall call, SortOptions options) {
         byte[] source = call.request().argument(1);
         byte[] target = options.target();
         if (target == null) {
@@ -89,15 +86,14 @@ public final class SortCommands implements CommandGroup {
                     source,
                     cell -> source(call, cell),
                     found -> result(call, options, found, values -> replyWithValues(call, values)));
-        } else if (!call.isStaged() && keyspace.canSpanSlots()) {
-            keyspace.runAtomically(call, List.of(source, target), staged -> sort(staged, options, attempt));
+        } else if (!call.isStaged()) {
+            keyspace.runAtomically(call, List.of(source, target), staged -> sort(staged, options));
         } else {
             keyspace.update(
                     call,
                     source,
                     (cell, now) -> new Update.Keep<>(source(call, cell)),
-                    found -> result(
-                            call, options, found, values -> store(call, options, found.cell, target, values, attempt)));
+                    found -> result(call, options, found, values -> store(call, target, values)));
         }
     }
 
@@ -258,35 +254,15 @@ public final class SortCommands implements CommandGroup {
 
     // ---- STORE
 
-    /** Stores the result. Retries the sort if the destination is the source key and was modified in the meantime. */
-    private void store(
-            CommandCall call,
-            SortOptions options,
-            Cell.@Nullable Live source,
-            byte[] target,
-            List<byte @Nullable []> values,
-            int attempt) {
-        boolean isSource =
-                new BinaryString(target).equals(new BinaryString(call.request().argument(1)));
+    private void store(CommandCall call, byte[] target, List<byte @Nullable []> values) {
         keyspace.update(
                 call,
                 target,
                 (current, now) -> {
-                    if (isSource && !Keyspace.isSame(source, current)) {
-                        return new Update.Keep<>(Reply.NIL);
-                    }
                     ElementList list = ElementList.empty(keyspace.pages(call, target));
                     values.forEach(value -> list.push(new BinaryString(value == null ? new byte[0] : value), false));
                     return CollectionAccessor.replacement(call, list, now, Reply.number(list.size()));
                 },
-                reply -> {
-                    if (!(reply instanceof Reply.Nil)) {
-                        call.reply(reply);
-                    } else if (attempt < MAX_ATTEMPTS) {
-                        sort(call, options, attempt + 1);
-                    } else {
-                        call.fail("TRYAGAIN the source key kept changing during SORT; nothing was stored");
-                    }
-                });
+                call::reply);
     }
 }

@@ -355,48 +355,10 @@ public final class StringCommands implements CommandGroup {
         keyspace.updateEach(call, keys, StringUpdates.reading(found -> found != null), found -> {
             if (found.contains(true)) {
                 call.reply(Reply.ZERO);
-            } else if (call.isStaged()) {
+            } else {
                 setAll(call, pairs, Reply.ONE);
-            } else {
-                setIfAbsent(call, pairs, 0);
             }
         });
-    }
-
-    /**
-     * Implements MSETNX across slots before cluster version 3. Sets each key if it is still absent, and rolls back on a
-     * conflict. Keys are set in sorted order, so competing commands conflict on their first common key.
-     */
-    private void setIfAbsent(CommandCall call, List<KeyValue> pairs, int next) {
-        if (next == pairs.size()) {
-            call.reply(Reply.ONE);
-            return;
-        }
-        KeyValue pair = pairs.get(next);
-        UpdateFunction<Reply> change =
-                StringUpdates.set(pair.value(), defaultExpiry(call), Condition.IF_ABSENT, Reply.ONE, Reply.ZERO);
-        keyspace.update(call, pair.key(), change, done -> {
-            if (done.equals(Reply.ONE)) {
-                setIfAbsent(call, pairs, next + 1);
-            } else {
-                rollBack(call, pairs, next - 1);
-            }
-        });
-    }
-
-    private void rollBack(CommandCall call, List<KeyValue> pairs, int last) {
-        if (last < 0) {
-            call.reply(Reply.ZERO);
-            return;
-        }
-        KeyValue pair = pairs.get(last);
-        keyspace.update(call, pair.key(), removeIfUnchanged(pair.value()), done -> rollBack(call, pairs, last - 1));
-    }
-
-    private static UpdateFunction<Boolean> removeIfUnchanged(byte[] value) {
-        return (current, now) -> current != null && Arrays.equals(current.value(), value)
-                ? new Update.Remove<>(true)
-                : new Update.Keep<>(false);
     }
 
     // ---- ranges

@@ -3,7 +3,6 @@ package io.murmur.redis.command.stream;
 import io.murmur.datatypes.stream.ConsumerGroup;
 import io.murmur.datatypes.stream.EntryStream;
 import io.murmur.model.Cell;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.redis.command.data.CollectionAccessor;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.pubsub.ReplyWithStreamEvents;
@@ -54,9 +53,6 @@ final class StreamAccessor {
 
     /** Atomically updates a stream, and passes the function's result to the callback. */
     void update(CommandCall call, int keyIndex, Function<EntryStream, Reply> change, Consumer<Reply> callback) {
-        if (!keyspace.canSpanSlots()) {
-            throw new CommandException("ERR " + ClusterVersion.notFinalized("a stream", ClusterVersion.V3));
-        }
         streams.update(
                 call,
                 call.request().argument(keyIndex),

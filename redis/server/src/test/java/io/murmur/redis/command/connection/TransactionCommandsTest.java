@@ -132,22 +132,4 @@ final class TransactionCommandsTest {
                 [1]
                 """);
     }
-
-    @Test
-    void rejectsCrossSlotTransactionWithWatchAtVersion2() {
-        transcript.commands.keyspace.useClusterVersion2();
-        transcript.check("""
-                > WATCH a
-                OK
-                > MULTI
-                OK
-                > SET b 1
-                QUEUED
-                > EXEC
-                (error) CROSSSLOT a transaction across slots or databases needs cluster version 3; \
-                upgrade all nodes, and then run 'murmur upgrade finalize'
-                > EXISTS b
-                0
-                """);
-    }
 }

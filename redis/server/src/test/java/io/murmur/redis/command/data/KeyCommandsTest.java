@@ -97,21 +97,6 @@ final class KeyCommandsTest {
     }
 
     @Test
-    void renamePreservesConcurrentWriteToSourceAtVersion2() {
-        transcript.commands.keyspace.useClusterVersion2();
-        transcript.commands.keyspace.beforeChange("a", 3, () -> transcript.commands.execute("SET a theirs"));
-
-        transcript.check("""
-                > SET a mine NX
-                OK
-                > RENAME a b
-                OK
-                > MGET a b
-                ["theirs", "mine"]
-                """);
-    }
-
-    @Test
     void objectReportsEncodingRefcountAndIdleTime() {
         transcript.check("""
                 > MSET number -12 short abc almost 012

@@ -113,22 +113,6 @@ final class SortCommandsTest {
     }
 
     @Test
-    void inPlaceSortPreservesConcurrentPushAtVersion2() {
-        transcript.commands.keyspace.useClusterVersion2();
-        // Push an element after SORT reads the list and before it stores the result.
-        transcript.commands.keyspace.beforeChange("list", 3, () -> transcript.commands.execute("RPUSH list 0"));
-
-        check("""
-                > RPUSH list 3 1 2
-                3
-                > SORT list STORE list
-                4
-                > LRANGE list 0 -1
-                ["0", "1", "2", "3"]
-                """);
-    }
-
-    @Test
     void sortsInTransactionsAndScripts() {
         check("""
                 > MULTI

@@ -227,18 +227,6 @@ final class StringCommandsTest {
     }
 
     @Test
-    void msetnxRollsBackOnConcurrentWriteAtVersion2() {
-        transcript.commands.keyspace.useClusterVersion2();
-        transcript.commands.keyspace.beforeChange("b", 2, () -> transcript.commands.execute("SETNX b theirs"));
-        transcript.check("""
-                > MSETNX a 1 b 2 c 3
-                0
-                > MGET a b c
-                [nil, "theirs", nil]
-                """);
-    }
-
-    @Test
     void readsAndWritesByteRanges() {
         transcript.check("""
                 > APPEND a ""

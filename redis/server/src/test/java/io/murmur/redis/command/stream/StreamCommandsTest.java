@@ -133,16 +133,6 @@ class StreamCommandsTest {
     }
 
     @Test
-    void rejectsStreamsUntilUpgradeIsFinalized() {
-        commands.execute("XADD source * a b");
-        String payload = commands.execute("DUMP source");
-        commands.keyspace.useClusterVersion2();
-        assertThat(commands.execute("RESTORE s 0 " + payload)).contains("finalize");
-        assertThat(commands.execute("XADD s * a b")).startsWith("(error) ERR").contains("finalize");
-        assertThat(commands.execute("XLEN s")).isEqualTo("0");
-    }
-
-    @Test
     void findsKeysAfterGroupNamedStreams() {
         CommandRequest request =
                 CommandRequest.of("XREADGROUP", "GROUP", "streams", "streams", "STREAMS", "a", "b", ">", ">");
