@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks the dependency rules that Maven cannot express, on the bytecode of all modules. */
 class ArchitectureTest {
 
-    private static final JavaClasses MURMUR = new ClassFileImporter()
+    static final JavaClasses MURMUR = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .withImportOption(location -> !location.contains("generated/"))
             .importPackages("io.murmur");
@@ -68,6 +68,7 @@ class ArchitectureTest {
         "io.murmur.security..",
         "io.murmur.redis..",
         "io.murmur.node..",
+        "io.murmur.cli..",
         "io.murmur.client..",
         "io.murmur.benchmarks.."
     };
@@ -121,13 +122,13 @@ class ArchitectureTest {
     }
 
     @Test
-    void redisModuleDoesNotDependOnNodeModule() {
+    void redisModuleReachesTheEngineOnlyThroughItsBackend() {
         noClasses()
                 .that()
                 .resideInAPackage("io.murmur.redis..")
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("io.murmur.node..", "io.murmur.engine..")
+                .resideInAPackage("io.murmur.engine..")
                 .check(MURMUR);
     }
 
@@ -216,7 +217,7 @@ class ArchitectureTest {
     void onlyBucketClassesUseTheS3Library() {
         noClasses()
                 .that()
-                .haveNameNotMatching("io\\.murmur\\.node\\.backup\\.Bucket.*")
+                .haveNameNotMatching("io\\.murmur\\.cli\\.backup\\.Bucket.*")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("software.amazon..")
@@ -259,7 +260,7 @@ class ArchitectureTest {
     @Test
     void jacksonIsUsedOnlyForJsonFilesHttpAndJsonCodecs() {
         noClasses()
-                .that(not(resideInAnyPackage("io.murmur.node..", "io.murmur.security..", "io.murmur.benchmarks.."))
+                .that(not(resideInAnyPackage("io.murmur.node..", "io.murmur.cli..", "io.murmur.security..", "io.murmur.benchmarks.."))
                         .and(DescribedPredicate.describe(
                                 "are not JSON codecs",
                                 type -> !type.getName()
@@ -281,6 +282,7 @@ class ArchitectureTest {
                         "io.murmur.redis",
                         "io.murmur.client",
                         "io.murmur.node",
+                        "io.murmur.cli",
                         "io.murmur.jcache",
                         "io.murmur.hibernate",
                         "io.murmur.spring",
