@@ -1,5 +1,6 @@
 package io.murmur.cli;
 
+import io.murmur.cli.common.Subcommand;
 import io.murmur.client.Cache;
 import io.murmur.client.ChangeEvent;
 import io.murmur.client.ChangeFeed;
@@ -12,22 +13,18 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code murmur changes}: prints a cache's change feed until interrupted. */
 @Command(
         name = "changes",
-        mixinStandardHelpOptions = true,
         description = {
             "Print a cache's changes as JSON lines until Ctrl-C: the latest state of each written,"
                     + " deleted or expired entry.",
@@ -36,14 +33,11 @@ import picocli.CommandLine.Spec;
                     + " from the committed position. Delivery is at least once, even if nodes fail."
         },
         footer = {"", "Example: ./murmur changes sessions --group audit"})
-final class ChangesCommand implements Callable<Integer> {
+final class ChangesCommand extends Subcommand {
 
     private static final Duration POLL_TIMEOUT = Duration.ofSeconds(1);
 
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     @Mixin
     private ConnectionOptions connection = new ConnectionOptions();
@@ -93,7 +87,7 @@ final class ChangesCommand implements Callable<Integer> {
         isStopping = true;
         try {
             if (!hasEnded.await(SHUTDOWN_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-                spec.commandLine()
+                command()
                         .getErr()
                         .println(
                                 "murmur changes: no response from the cluster; the group will rebalance after a delay");
@@ -105,7 +99,7 @@ final class ChangesCommand implements Callable<Integer> {
 
     private int deleteGroup(Cache<byte[], byte[]> source) throws IOException {
         if (group == null) {
-            throw new ParameterException(spec.commandLine(), "--forget needs --group NAME");
+            throw new ParameterException(command(), "--forget needs --group NAME");
         }
         try {
             source.changes(group).deleteGroup();
@@ -116,7 +110,7 @@ final class ChangesCommand implements Callable<Integer> {
     }
 
     private int follow(Cache<byte[], byte[]> source) {
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         try (ChangeFeed<byte[], byte[]> changes = group == null ? source.changes() : source.changes(group)) {
             for (long printed = 0; printed < limit && !isStopping; ) {
                 List<ChangeEvent<byte[], byte[]>> batch = next(changes);
@@ -140,7 +134,7 @@ final class ChangesCommand implements Callable<Integer> {
             if (!e.isTransient()) {
                 throw e;
             }
-            spec.commandLine().getErr().println("murmur changes: retrying after a transient error: " + e.getMessage());
+            err().println("murmur changes: retrying after a transient error: " + e.getMessage());
             return List.of();
         }
     }

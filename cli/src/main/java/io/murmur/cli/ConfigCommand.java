@@ -1,25 +1,19 @@
 package io.murmur.cli;
 
+import io.murmur.cli.common.Subcommand;
 import io.murmur.node.config.Setting;
 import java.io.PrintWriter;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code murmur config}: lists all settings. */
 @Command(
         name = "config",
-        mixinStandardHelpOptions = true,
         description = "List all settings with their YAML key, environment variable, default and description.")
-final class ConfigCommand implements Callable<Integer> {
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+final class ConfigCommand extends Subcommand {
 
     @Override
     public Integer call() {
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         for (Setting setting : Setting.values()) {
             out.println(setting.key());
             out.println("    " + setting.description());

@@ -1,7 +1,7 @@
 package io.murmur.cli;
 
 import com.google.common.collect.Comparators;
-import io.murmur.cli.login.LoginOptions;
+import io.murmur.cli.common.LoginOptions;
 import io.murmur.client.MurmurClient;
 import io.murmur.protocol.WireCredentials;
 import java.io.IOException;

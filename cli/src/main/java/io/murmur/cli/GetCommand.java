@@ -1,26 +1,20 @@
 package io.murmur.cli;
 
+import io.murmur.cli.common.Subcommand;
 import io.murmur.client.ReadResult;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code murmur get}: prints the value of a key. */
 @Command(
         name = "get",
-        mixinStandardHelpOptions = true,
         description = "Print the value of a key. Exits with 1 if the key does not exist.",
         footer = {"", "Example: ./murmur get greeting --level QUORUM"})
-final class GetCommand implements Callable<Integer> {
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+final class GetCommand extends Subcommand {
 
     @Mixin
     private ClientOptions options = new ClientOptions();
@@ -30,8 +24,8 @@ final class GetCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        PrintWriter out = spec.commandLine().getOut();
-        PrintWriter err = spec.commandLine().getErr();
+        PrintWriter out = out();
+        PrintWriter err = err();
         return options.run(err, (cache, call, trace) -> {
             ReadResult<String> read = cache.read(key, call);
             trace.accept(read.trace());

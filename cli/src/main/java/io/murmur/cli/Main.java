@@ -1,5 +1,6 @@
 package io.murmur.cli;
 
+import io.murmur.cli.common.Subcommand;
 import io.murmur.cli.admin.AbortCommand;
 import io.murmur.cli.admin.BackupCommand;
 import io.murmur.cli.admin.CacheCommand;
@@ -18,15 +19,11 @@ import io.murmur.cli.admin.UpgradeCommand;
 import io.murmur.cli.admin.WatchCommand;
 import io.murmur.cli.demo.DemoCommand;
 import io.murmur.cli.shell.ShellCommand;
-import io.murmur.node.config.Release;
 import java.io.PrintWriter;
 import java.security.Security;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /**
  * Entry point of the {@code murmur} command line.
@@ -36,8 +33,6 @@ import picocli.CommandLine.Spec;
  */
 @Command(
         name = "murmur",
-        mixinStandardHelpOptions = true,
-        versionProvider = Main.VersionProvider.class,
         description = "A leaderless, quorum-replicated, durable cache.",
         subcommands = {
             NodeCommand.class,
@@ -75,16 +70,13 @@ import picocli.CommandLine.Spec;
             "",
             "Try ./murmur demo first. Run ./murmur COMMAND --help for details."
         })
-public final class Main implements Callable<Integer> {
+public final class Main extends Subcommand {
 
     /**
      * How long the JVM caches DNS results. A restarted container often gets a new IP address, and with the JVM's
      * default, other nodes could not reach it for 30 s.
      */
     private static final String DNS_TTL_SECONDS = "1";
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     public static void main(String[] arguments) {
         shortenDnsCacheTtl();
@@ -133,15 +125,7 @@ public final class Main implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        spec.commandLine().usage(spec.commandLine().getOut());
+        command().usage(out());
         return 2;
-    }
-
-    /** Supplies the output of {@code --version}. */
-    static final class VersionProvider implements CommandLine.IVersionProvider {
-        @Override
-        public String[] getVersion() {
-            return new String[] {"murmur " + Release.VERSION};
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.murmur.cli;
 
+import io.murmur.cli.common.Subcommand;
 import io.murmur.cluster.Fatal;
 import io.murmur.node.Node;
 import io.murmur.node.config.ConfigurationException;
@@ -12,20 +13,16 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code murmur node}: runs a node until it is stopped. */
 @Command(
         name = "node",
-        mixinStandardHelpOptions = true,
         sortOptions = false,
         description = "Run a node until SIGTERM, which stops it gracefully.",
         footer = {
@@ -43,12 +40,9 @@ import picocli.CommandLine.Spec;
             "    ./murmur node --name d --port 7104 --http-port 8104 --resp-port 6382 --zone zone-a \\",
             "      --seed 127.0.0.1:7101 --data /tmp/murmur/d"
         })
-final class NodeCommand implements Callable<Integer> {
+final class NodeCommand extends Subcommand {
 
     private static final int FATAL_EXIT_CODE = 3;
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     @Option(names = "--config", paramLabel = "FILE", description = "a YAML file of settings")
     private @Nullable Path file;
@@ -107,7 +101,7 @@ final class NodeCommand implements Callable<Integer> {
             HeapSizer.start(configuration.shards());
             node = Node.start(configuration, fatal());
         } catch (ConfigurationException | IOException e) {
-            spec.commandLine().getErr().println("murmur node: " + e.getMessage());
+            err().println("murmur node: " + e.getMessage());
             return 2;
         }
         MappedFileReleaser.start(node.store().counters()::deletedTables);

@@ -1,28 +1,22 @@
 package io.murmur.cli;
 
+import io.murmur.cli.common.Subcommand;
 import io.murmur.client.RequestOptions;
 import io.murmur.client.WriteResult;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code murmur put}: writes a value. */
 @Command(
         name = "put",
-        mixinStandardHelpOptions = true,
         description = "Write a value, and print how many replicas acknowledged it.",
         footer = {"", "Example: ./murmur put greeting hello --level QUORUM --ttl 60000"})
-final class PutCommand implements Callable<Integer> {
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+final class PutCommand extends Subcommand {
 
     @Mixin
     private ClientOptions options = new ClientOptions();
@@ -43,14 +37,14 @@ final class PutCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        return options.run(spec.commandLine().getErr(), (cache, call, trace) -> {
+        return options.run(err(), (cache, call, trace) -> {
             RequestOptions writeOptions = sloppy ? call.sloppyQuorum() : call;
             if (timeToLiveMillis != null) {
                 writeOptions = writeOptions.ttl(Duration.ofMillis(timeToLiveMillis));
             }
             WriteResult result = cache.put(key, value, writeOptions);
             trace.accept(result.trace());
-            spec.commandLine().getOut().println(describe(result));
+            out().println(describe(result));
             return 0;
         });
     }

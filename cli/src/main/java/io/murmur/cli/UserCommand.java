@@ -1,5 +1,6 @@
 package io.murmur.cli;
 
+import io.murmur.cli.common.Subcommand;
 import io.murmur.protocol.WireCredentials;
 import io.murmur.security.SecretHash;
 import io.murmur.security.Users;
@@ -10,18 +11,14 @@ import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code murmur user}: prints an entry for the users file. */
 @Command(
         name = "user",
-        mixinStandardHelpOptions = true,
         description = "Print an entry for the users file, with the hash of a password or of a new token.",
         footer = {
             "",
@@ -32,10 +29,7 @@ import picocli.CommandLine.Spec;
             "  ./murmur user alice <password >>users.yaml",
             "  ./murmur user robot --token >>users.yaml     # the token itself goes to standard error"
         })
-final class UserCommand implements Callable<Integer> {
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+final class UserCommand extends Subcommand {
 
     @Parameters(paramLabel = "NAME", description = "the user's name")
     private String name = "";
@@ -45,8 +39,8 @@ final class UserCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        PrintWriter out = spec.commandLine().getOut();
-        PrintWriter err = spec.commandLine().getErr();
+        PrintWriter out = out();
+        PrintWriter err = err();
         try {
             String entry = entry(Users.checkedName(name), err);
             out.print(entry);

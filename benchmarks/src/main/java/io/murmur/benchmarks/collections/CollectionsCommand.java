@@ -1,5 +1,6 @@
 package io.murmur.benchmarks.collections;
 
+import io.murmur.cli.common.Subcommand;
 import io.murmur.benchmarks.common.ClusterOptions;
 import io.murmur.benchmarks.common.ResultOptions;
 import io.murmur.benchmarks.common.Results;
@@ -10,21 +11,17 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.Jedis;
 
 /** Compares the cost of commands on small and large collections, and optionally with another build of Murmur. */
 @Command(
         name = "collections",
-        mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
             "Measure how the cost of a command depends on the size of its collection.",
@@ -32,15 +29,12 @@ import redis.clients.jedis.Jedis;
                     + " enqueue with and without a backlog."
         },
         footer = {"", "Example: ./murmur bench collections --baseline ../murmur-before"})
-public final class CollectionsCommand implements Callable<Integer> {
+public final class CollectionsCommand extends Subcommand {
     private static final double MAX_RATIO_TO_SMALL = 3;
     private static final double MAX_RATIO_TO_BASELINE = 1.0 / 20;
     private static final int ENQUEUES_PER_TURN = 500;
     private static final int BASELINE_OFFSET = 100;
     private static final int TIMEOUT_MILLIS = 60_000;
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     @Option(
             names = "--rows",
@@ -102,9 +96,9 @@ public final class CollectionsCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         check();
         Results page = new Results(
-                spec.commandLine().getOut(),
+                out(),
                 "Small and large collections",
-                String.join(" ", spec.commandLine().getParseResult().originalArgs()),
+                String.join(" ", arguments()),
                 cluster.description());
         CollectionsReport report = new CollectionsReport(page);
         try (LocalCluster nodes = cluster.start();

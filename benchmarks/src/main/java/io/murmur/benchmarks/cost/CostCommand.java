@@ -1,5 +1,6 @@
 package io.murmur.benchmarks.cost;
 
+import io.murmur.cli.common.Subcommand;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import io.murmur.benchmarks.common.ClusterOptions;
@@ -17,18 +18,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Measures the CPU time per Redis command of Murmur, of Valkey, and optionally of another build of Murmur. */
 @Command(
         name = "cost",
-        mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
             "Measure the CPU time of Redis commands, compared with Valkey and with another build.",
@@ -38,13 +35,10 @@ import picocli.CommandLine.Spec;
             "Needs valkey-server and valkey-benchmark (version 9), redis-cli and redis-benchmark on the path."
         },
         footer = {"", "Example: ./murmur bench cost --baseline ../murmur-before"})
-public final class CostCommand implements Callable<Integer> {
+public final class CostCommand extends Subcommand {
     private static final int MAX_LONG_TURNS = 2;
     private static final int BASELINE_OFFSET = 100;
     private static final int PEER_OFFSET = 4000;
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     @Option(
             names = "--rows",
@@ -108,9 +102,9 @@ public final class CostCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         check();
         Results page = new Results(
-                spec.commandLine().getOut(),
+                out(),
                 "CPU time per command",
-                String.join(" ", spec.commandLine().getParseResult().originalArgs()),
+                String.join(" ", arguments()),
                 RedisProcesses.output(List.of(program, "--version")).strip().replaceAll(" sha=.*", "") + "; "
                         + cluster.description());
         CostReport report = new CostReport(page);

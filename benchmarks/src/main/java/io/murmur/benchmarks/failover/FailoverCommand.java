@@ -1,5 +1,6 @@
 package io.murmur.benchmarks.failover;
 
+import io.murmur.cli.common.Subcommand;
 import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Multiset;
 import io.murmur.benchmarks.common.ResultOptions;
@@ -13,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -22,14 +22,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Measures the errors and delays that clients see while nodes are lost. */
 @Command(
         name = "failover",
-        mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
             "Measure the errors and delays that clients see when a node is lost.",
@@ -39,14 +36,11 @@ import picocli.CommandLine.Spec;
                     + " key went without a write for more than 250 ms."
         },
         footer = {"", "Example: ./murmur bench failover --quick --faults kill"})
-public final class FailoverCommand implements Callable<Integer> {
+public final class FailoverCommand extends Subcommand {
 
     private static final long MAX_MILLIS_WITHOUT_WRITE = 250;
 
     private static final String MURMUR = "murmur";
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     @Option(
             names = "--calls",
@@ -116,7 +110,7 @@ public final class FailoverCommand implements Callable<Integer> {
         if (threads < 1 || keys < 1 || !(rate > 0)) {
             throw new IOException("--threads and --keys must be at least 1, --rate more than 0");
         }
-        try (FaultyNodes nodes = faults.start(spec.commandLine().getOut())) {
+        try (FaultyNodes nodes = faults.start(out())) {
             List<Load> loads = new ArrayList<>();
             for (String name : names) {
                 loads.add(load(name, client(name, nodes), nodes));
@@ -183,7 +177,7 @@ public final class FailoverCommand implements Callable<Integer> {
     }
 
     private void readBack(FaultyNodes nodes, List<Load> loads) {
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         out.println("verifying all written keys");
         out.flush();
         // Connects by address, because the JVM may still have the old addresses of the names in its DNS cache.
@@ -198,11 +192,11 @@ public final class FailoverCommand implements Callable<Integer> {
     }
 
     private boolean report(List<Load> loads, WriteGapProbe probe) throws IOException {
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         Results page = new Results(
                 out,
                 "Failover behaviour",
-                String.join(" ", spec.commandLine().getParseResult().originalArgs()),
+                String.join(" ", arguments()),
                 "Murmur's Java client, Lettuce and Jedis with their default settings");
         page.header(
                 "fault",

@@ -1,5 +1,6 @@
 package io.murmur.benchmarks.hitratio;
 
+import io.murmur.cli.common.Subcommand;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.murmur.benchmarks.common.ClusterOptions;
@@ -22,7 +23,6 @@ import java.util.Locale;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -31,14 +31,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Measures the hit ratio of size-limited caches on real traces. */
 @Command(
         name = "hit-ratio",
-        mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
             "Measure the hit ratio of size-limited caches, compared with Caffeine and Redis.",
@@ -48,16 +45,13 @@ import picocli.CommandLine.Spec;
                     + " percentage point below Caffeine."
         },
         footer = {"", "Example: ./murmur bench hit-ratio --trace web07.trace.xz --trace web12.trace.xz"})
-public final class HitRatioCommand implements Callable<Integer> {
+public final class HitRatioCommand extends Subcommand {
 
     private static final RequestOptions QUORUM = RequestOptions.defaults().consistency(ConsistencyLevel.QUORUM);
     private static final int REDIS_PORT_OFFSET = 500;
 
     /** Number of requests between two samples of the cache size. */
     private static final int SAMPLE_INTERVAL = 1000;
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     @Option(
             names = "--trace",
@@ -114,9 +108,9 @@ public final class HitRatioCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException, ExecutionException {
         Results page = new Results(
-                spec.commandLine().getOut(),
+                out(),
                 "Hit ratios of size-limited caches",
-                String.join(" ", spec.commandLine().getParseResult().originalArgs()),
+                String.join(" ", arguments()),
                 cluster.description() + "; "
                         + RedisProcesses.output(List.of("redis-server", "--version"))
                                 .strip() + "; hits in percent of requests, size in percent of the limit");

@@ -1,5 +1,6 @@
 package io.murmur.benchmarks.memory;
 
+import io.murmur.cli.common.Subcommand;
 import io.murmur.benchmarks.common.ClusterOptions;
 import io.murmur.benchmarks.common.MurmurTarget;
 import io.murmur.benchmarks.common.RedisProcesses;
@@ -24,22 +25,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
 
 /** Measures the resident memory of one node and of one Redis that hold the same records. */
 @Command(
         name = "memory",
-        mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
             "Measure resident memory per record, compared with Redis or Valkey.",
@@ -48,7 +45,7 @@ import redis.clients.jedis.Pipeline;
             "Needs redis-server or valkey-server, and redis-cli on the path. Exits with 1 if some records were not in"
                     + " memory."
         })
-public final class MemoryCommand implements Callable<Integer> {
+public final class MemoryCommand extends Subcommand {
 
     private static final int IN_FLIGHT = 512;
     private static final int PIPELINE = 1000;
@@ -57,9 +54,6 @@ public final class MemoryCommand implements Callable<Integer> {
 
     /** The row cache's overhead per entry, plus a margin for uneven distribution over the shards. */
     private static final int ROW_OVERHEAD_BYTES = 80;
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     @Option(
             names = "--peer",
@@ -120,9 +114,9 @@ public final class MemoryCommand implements Callable<Integer> {
                 "timeouts.write=30s");
         Workload workload = new Workload(keys, keyBytes, valueBytes, 0, Workload.Distribution.UNIFORM, 1);
         Results report = new Results(
-                spec.commandLine().getOut(),
+                out(),
                 "Memory per record",
-                String.join(" ", spec.commandLine().getParseResult().originalArgs()),
+                String.join(" ", arguments()),
                 RedisProcesses.output(List.of(peer + "-server", "--version")).strip());
         report.line("");
         report.line(String.format(

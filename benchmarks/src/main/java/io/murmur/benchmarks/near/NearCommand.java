@@ -1,5 +1,6 @@
 package io.murmur.benchmarks.near;
 
+import io.murmur.cli.common.Subcommand;
 import com.google.common.collect.Lists;
 import io.murmur.benchmarks.common.ClusterOptions;
 import io.murmur.benchmarks.common.ResultOptions;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -25,20 +25,17 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Measures how quickly a near cache sees another client's delete, and how often it reads unchanged keys. */
 @Command(
         name = "near",
-        mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
             "Measure the invalidation delay and the read load of a near cache, with all nodes up and with one killed.",
             "Exits with 1 if the p99 delay exceeds 20 ms, or 10,000 hot keys cause more than 1,400 reads per second."
         })
-public final class NearCommand implements Callable<Integer> {
+public final class NearCommand extends Subcommand {
 
     private static final int DELETES = 1000;
     private static final int FILL_BATCH = 250;
@@ -49,9 +46,6 @@ public final class NearCommand implements Callable<Integer> {
 
     private final List<String> keys =
             IntStream.range(0, 10_000).mapToObj(i -> "key" + i).toList();
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     @Option(
             names = "--seconds",
@@ -71,9 +65,9 @@ public final class NearCommand implements Callable<Integer> {
             throw new IOException("--seconds must be at least 1");
         }
         Results report = new Results(
-                spec.commandLine().getOut(),
+                out(),
                 "Near caches",
-                String.join(" ", spec.commandLine().getParseResult().originalArgs()),
+                String.join(" ", arguments()),
                 cluster.description());
         report.header("Nodes down", "Reads/s", "Delay p50, ms", "Delay p99, ms", "Delay max, ms");
         boolean isMet = true;

@@ -1,28 +1,22 @@
 package io.murmur.benchmarks.peers;
 
+import io.murmur.cli.common.Subcommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** Starts the comparison of {@code @Cacheable} hits and locks in a JVM that has the other caches' libraries. */
 @Command(
         name = "cacheable",
-        mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
             "Compare @Cacheable hits and locks with Hazelcast, Redisson, Caffeine and another build.",
             "Needs valkey-server and redis-cli on the path, and a build with \"mvn -Ppeers -DskipTests package\"."
         })
-public final class CacheableCommand implements Callable<Integer> {
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+public final class CacheableCommand extends Subcommand {
 
     @Mixin
     private CacheableOptions options = new CacheableOptions();
@@ -36,8 +30,8 @@ public final class CacheableCommand implements Callable<Integer> {
                 "-cp",
                 options.classPath("murmur"),
                 "io.murmur.benchmarks.peers.cacheable.CacheableComparison"));
-        List<String> arguments = spec.commandLine().getParseResult().originalArgs();
-        command.addAll(arguments.subList(arguments.indexOf(spec.name()) + 1, arguments.size()));
+        List<String> arguments = arguments();
+        command.addAll(arguments.subList(arguments.indexOf(command().getCommandName()) + 1, arguments.size()));
         return new ProcessBuilder(command).inheritIO().start().waitFor();
     }
 }

@@ -1,5 +1,6 @@
 package io.murmur.benchmarks.peers;
 
+import io.murmur.cli.common.Subcommand;
 import io.murmur.benchmarks.common.Machine;
 import io.murmur.benchmarks.common.ResultOptions;
 import io.murmur.benchmarks.common.Revision;
@@ -19,18 +20,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Compares Murmur with other caches under the same load, in alternating turns on one machine. */
 @Command(
         name = "peers",
-        mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
             "Compare throughput and latency with Redis, Cassandra, Hazelcast and Infinispan.",
@@ -39,13 +36,10 @@ import picocli.CommandLine.Spec;
             "Exits with 0 if every contender was measured, no request failed and no read missed."
         },
         footer = {"", "Example: ./murmur bench peers --quick --contenders murmur-quorum,redis-cluster-always"})
-public final class PeersCommand implements Callable<Integer> {
+public final class PeersCommand extends Subcommand {
 
     private static final int DEFAULT_KEYS = 200_000;
     private static final int QUICK_KEYS = 20_000;
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     @Option(names = "--list", description = "list the contenders, their guarantees and any missing prerequisites")
     private boolean list;
@@ -137,7 +131,7 @@ public final class PeersCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         if (list) {
             list(out);
             return 0;
@@ -286,7 +280,7 @@ public final class PeersCommand implements Callable<Integer> {
                         Revision.current(),
                         "./murmur bench "
                                 + String.join(
-                                        " ", spec.commandLine().getParseResult().originalArgs()),
+                                        " ", arguments()),
                         details,
                         guarantees,
                         Contenders.unavailable()));

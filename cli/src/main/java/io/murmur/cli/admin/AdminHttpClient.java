@@ -3,7 +3,7 @@ package io.murmur.cli.admin;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.murmur.cli.login.LoginOptions;
+import io.murmur.cli.common.LoginOptions;
 import io.murmur.client.MurmurClient;
 import io.murmur.protocol.WireCredentials;
 import io.murmur.transport.TlsFailure;

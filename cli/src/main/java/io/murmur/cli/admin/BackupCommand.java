@@ -1,14 +1,11 @@
 package io.murmur.cli.admin;
 
-import java.util.concurrent.Callable;
+import io.murmur.cli.common.Subcommand;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** Parent of the {@code murmur backup} subcommands. */
 @Command(
         name = "backup",
-        mixinStandardHelpOptions = true,
         description = "Create, list, verify, restore and remove cluster backups in a directory or S3 bucket.",
         subcommands = {
             BackupCreateCommand.class,
@@ -23,14 +20,11 @@ import picocli.CommandLine.Spec;
             "Example: ./murmur backup create /backups/shop",
             "         ./murmur backup create s3://backups/shop"
         })
-public final class BackupCommand implements Callable<Integer> {
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+public final class BackupCommand extends Subcommand {
 
     @Override
     public Integer call() {
-        spec.commandLine().usage(spec.commandLine().getErr());
+        command().usage(err());
         return 2;
     }
 }

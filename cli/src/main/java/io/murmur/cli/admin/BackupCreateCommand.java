@@ -1,5 +1,6 @@
 package io.murmur.cli.admin;
 
+import io.murmur.cli.common.Subcommand;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.murmur.cli.admin.ClusterSnapshots.Snapshot;
@@ -19,19 +20,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code murmur backup create}: snapshots all nodes and downloads their SSTables. */
 @Command(
         name = "create",
-        mixinStandardHelpOptions = true,
         description = {
             "Back up all caches while the cluster is running.",
             "",
@@ -44,12 +41,9 @@ import picocli.CommandLine.Spec;
             "Example: ./murmur backup create /backups/shop",
             "         ./murmur backup create s3://backups/shop"
         })
-final class BackupCreateCommand implements Callable<Integer> {
+final class BackupCreateCommand extends Subcommand {
 
     private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(20);
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     @Mixin
     private BackupFolderParameter folder = new BackupFolderParameter();
@@ -82,9 +76,9 @@ final class BackupCreateCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (graceMillis < 1) {
-            throw new ParameterException(spec.commandLine(), "--grace must be at least 1 ms, not " + graceMillis);
+            throw new ParameterException(command(), "--grace must be at least 1 ms, not " + graceMillis);
         }
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         BackupRepository backups = folder.open();
         Instant startTime = Instant.now();
         String name = Backup.nameAt(startTime);

@@ -1,5 +1,6 @@
 package io.murmur.cli.admin;
 
+import io.murmur.cli.common.Subcommand;
 import io.murmur.cli.backup.BackupRepository;
 import io.murmur.cli.backup.ChangeArchiver;
 import io.murmur.cli.backup.TakenOverException;
@@ -12,16 +13,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code murmur backup follow}: continuously archives changes for point-in-time restore. */
 @Command(
         name = "follow",
-        mixinStandardHelpOptions = true,
         description = {
             "Archive the changes of all caches every 2 s until Ctrl-C, for point-in-time recovery"
                     + " with restore --to.",
@@ -32,14 +29,11 @@ import picocli.CommandLine.Spec;
             "Exit codes: 1 failed, safe to restart; 4 another process took over the bucket, do not" + " restart."
         },
         footer = {"", "Example: ./murmur backup follow /backups/shop"})
-final class BackupFollowCommand implements Callable<Integer> {
+final class BackupFollowCommand extends Subcommand {
 
     private static final int TAKEN_OVER_EXIT_CODE = 4;
     private static final Duration IDLE_DELAY = Duration.ofMillis(100);
     private static final Duration CACHE_REFRESH_INTERVAL = Duration.ofSeconds(30);
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     @Mixin
     private BackupFolderParameter folder = new BackupFolderParameter();
@@ -84,7 +78,7 @@ final class BackupFollowCommand implements Callable<Integer> {
         for (String cache : caches) {
             if (!archivers.containsKey(cache)) {
                 archivers.put(cache, new ChangeArchiver(client, backups.changes(cache), this::warn));
-                spec.commandLine().getOut().println("following cache '" + cache + "'");
+                out().println("following cache '" + cache + "'");
             }
         }
     }
@@ -110,6 +104,6 @@ final class BackupFollowCommand implements Callable<Integer> {
     }
 
     private void warn(String message) {
-        spec.commandLine().getErr().println("murmur backup follow: " + message);
+        err().println("murmur backup follow: " + message);
     }
 }

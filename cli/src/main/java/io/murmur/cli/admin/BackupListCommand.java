@@ -1,33 +1,27 @@
 package io.murmur.cli.admin;
 
+import io.murmur.cli.common.Subcommand;
 import io.murmur.cli.backup.Backup;
 import io.murmur.cli.backup.BackupRepository;
 import io.murmur.cli.backup.ChangeArchive;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code murmur backup list}: lists backups and change archives. */
 @Command(
         name = "list",
-        mixinStandardHelpOptions = true,
         description = "List backups, oldest first. Files shared by several backups are stored once.",
         footer = {"", "Example: ./murmur backup list /backups/shop"})
-final class BackupListCommand implements Callable<Integer> {
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+final class BackupListCommand extends Subcommand {
 
     @Mixin
     private BackupFolderParameter folder = new BackupFolderParameter();
 
     @Override
     public Integer call() throws IOException {
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         BackupRepository backups = folder.open();
         TextTable table = new TextTable("backup", "cluster", "caches", "bytes");
         for (String name : backups.names()) {

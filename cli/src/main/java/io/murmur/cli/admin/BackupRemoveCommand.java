@@ -1,25 +1,19 @@
 package io.murmur.cli.admin;
 
+import io.murmur.cli.common.Subcommand;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code murmur backup remove}: deletes a backup and its unshared files. */
 @Command(
         name = "remove",
-        mixinStandardHelpOptions = true,
         description = "Delete a backup and the files that no other backup needs. Do not run this while a backup"
                 + " is being created in the same location.",
         footer = {"", "Example: ./murmur backup remove /backups/shop --backup 2026-12-01T03-00-00-000Z"})
-final class BackupRemoveCommand implements Callable<Integer> {
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+final class BackupRemoveCommand extends Subcommand {
 
     @Mixin
     private BackupFolderParameter folder = new BackupFolderParameter();
@@ -29,7 +23,7 @@ final class BackupRemoveCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         out.println(name + " removed; " + TextTable.bytes(folder.open().remove(name)) + " freed");
         out.flush();
         return 0;

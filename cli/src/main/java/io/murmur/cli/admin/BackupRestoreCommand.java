@@ -1,5 +1,6 @@
 package io.murmur.cli.admin;
 
+import io.murmur.cli.common.Subcommand;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.cli.backup.Backup;
@@ -29,20 +30,16 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code murmur backup restore}: writes a backup's entries to a cluster. */
 @Command(
         name = "restore",
-        mixinStandardHelpOptions = true,
         description = {
             "Restore a backup into a cluster of any size.",
             "",
@@ -50,10 +47,7 @@ import picocli.CommandLine.Spec;
                     + " and other keys are kept. For an exact restore, clear the cache first."
         },
         footer = {"", "Example: ./murmur backup restore /backups/shop --cache sessions"})
-final class BackupRestoreCommand implements Callable<Integer> {
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+final class BackupRestoreCommand extends Subcommand {
 
     @Mixin
     private BackupFolderParameter folder = new BackupFolderParameter();
@@ -89,9 +83,9 @@ final class BackupRestoreCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         if (!Files.isDirectory(tempDirectory) || !Files.isWritable(tempDirectory)) {
             throw new ParameterException(
-                    spec.commandLine(), "--temp-folder must be a writable directory, not " + tempDirectory);
+                    command(), "--temp-folder must be a writable directory, not " + tempDirectory);
         }
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         BackupRepository backups = folder.open();
         Backup backup =
                 targetTime == null || name != null ? backups.read(name) : backups.latestBefore(targetTime.toInstant());
@@ -193,7 +187,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
         }
         for (ChangeArchive archive : backups.changes()) {
             if (isWanted(archive.cache()) && !saved.contains(archive.cache())) {
-                spec.commandLine()
+                command()
                         .getErr()
                         .println("cache '" + archive.cache() + "' was skipped: it is not in backup " + backup.name());
             }

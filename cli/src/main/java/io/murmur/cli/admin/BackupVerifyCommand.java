@@ -1,5 +1,6 @@
 package io.murmur.cli.admin;
 
+import io.murmur.cli.common.Subcommand;
 import io.murmur.cli.backup.Backup;
 import io.murmur.cli.backup.BackupRepository;
 import io.murmur.cli.backup.ChangeArchive;
@@ -7,25 +8,18 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code murmur backup verify}: checks a backup for damaged or missing files. */
 @Command(
         name = "verify",
-        mixinStandardHelpOptions = true,
         description = "Verify all files of a backup and of the change archive. Exits with 1 if any is damaged"
                 + " or missing.",
         footer = {"", "Example: ./murmur backup verify /backups/shop"})
-final class BackupVerifyCommand implements Callable<Integer> {
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+final class BackupVerifyCommand extends Subcommand {
 
     @Mixin
     private BackupFolderParameter folder = new BackupFolderParameter();
@@ -35,7 +29,7 @@ final class BackupVerifyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         BackupRepository backups = folder.open();
         Backup backup = backups.read(name);
         List<String> damaged = backups.damaged(backup);

@@ -1,23 +1,20 @@
 package io.murmur.cli.admin;
 
+import io.murmur.cli.common.Subcommand;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code murmur cache clear}: deletes all keys of a cache, or the keys with a prefix. */
 @Command(
         name = "clear",
-        mixinStandardHelpOptions = true,
         description = {
             "Clear a cache immediately, regardless of its size. With --prefix, scan all keys and"
                     + " delete the matching ones.",
@@ -25,14 +22,11 @@ import picocli.CommandLine.Spec;
             "Exit code 1: some keys could not be deleted."
         },
         footer = {"", "Example: ./murmur cache clear sessions --prefix user:42:"})
-final class CacheClearCommand implements Callable<Integer> {
+final class CacheClearCommand extends Subcommand {
 
     private static final long POLL_MILLIS = 200;
 
     private static final int POLLS_PER_REPORT = 25;
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     @Parameters(paramLabel = "NAME", description = "the cache")
     private String name = "";
@@ -50,7 +44,7 @@ final class CacheClearCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         ObjectNode change =
                 AdminHttpClient.JSON.createObjectNode().put("change", "clear").put("cache", name);
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         if (prefix == null) {
             node.changeCache(change);
             out.println("cache '" + name + "' is cleared");
@@ -74,7 +68,7 @@ final class CacheClearCommand implements Callable<Integer> {
         if (removal.path("failure").isNull()) {
             return 0;
         }
-        spec.commandLine().getErr().println(removal.path("failure").asText());
+        err().println(removal.path("failure").asText());
         return 1;
     }
 }

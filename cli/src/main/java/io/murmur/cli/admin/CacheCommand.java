@@ -1,14 +1,11 @@
 package io.murmur.cli.admin;
 
-import java.util.concurrent.Callable;
+import io.murmur.cli.common.Subcommand;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** Parent of the {@code murmur cache} subcommands. */
 @Command(
         name = "cache",
-        mixinStandardHelpOptions = true,
         description = "List, create, configure, clear and drop caches in a running cluster.",
         subcommands = {
             CacheListCommand.class,
@@ -19,14 +16,11 @@ import picocli.CommandLine.Spec;
             CacheDropCommand.class
         },
         footer = {"", "Example: ./murmur cache create sessions --ttl 30m --max-bytes 2GiB"})
-public final class CacheCommand implements Callable<Integer> {
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+public final class CacheCommand extends Subcommand {
 
     @Override
     public Integer call() {
-        spec.commandLine().usage(spec.commandLine().getErr());
+        command().usage(err());
         return 2;
     }
 }

@@ -1,20 +1,17 @@
 package io.murmur.cli.admin;
 
+import io.murmur.cli.common.Subcommand;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code murmur cache create}: creates a cache on all nodes. */
 @Command(
         name = "create",
-        mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
             "Create a cache on all nodes. Its definition survives restarts.",
@@ -22,10 +19,7 @@ import picocli.CommandLine.Spec;
             "Waits up to 5 s for every node to learn of the cache. Safe to repeat with the same settings."
         },
         footer = {"", "Example: ./murmur cache create sessions --ttl 30m --max-bytes 2GiB"})
-final class CacheCreateCommand implements Callable<Integer> {
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+final class CacheCreateCommand extends Subcommand {
 
     @Parameters(paramLabel = "NAME", description = "cache name: 1 to 64 characters from a-z A-Z 0-9 . _ -")
     private String name = "";
@@ -47,7 +41,7 @@ final class CacheCreateCommand implements Callable<Integer> {
             change.put("replicas", replicas);
         }
         options.addTo(change);
-        CacheTable.print(node.changeCache(change), spec.commandLine().getOut());
+        CacheTable.print(node.changeCache(change), out());
         return 0;
     }
 }

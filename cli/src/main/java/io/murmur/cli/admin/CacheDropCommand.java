@@ -1,18 +1,15 @@
 package io.murmur.cli.admin;
 
+import io.murmur.cli.common.Subcommand;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code murmur cache drop}: deletes a cache and its data. */
 @Command(
         name = "drop",
-        mixinStandardHelpOptions = true,
         description = {
             "Permanently delete a cache and its data from all nodes.",
             "",
@@ -21,10 +18,7 @@ import picocli.CommandLine.Spec;
                     + " setting."
         },
         footer = {"", "Example: ./murmur cache drop sessions"})
-final class CacheDropCommand implements Callable<Integer> {
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+final class CacheDropCommand extends Subcommand {
 
     @Parameters(paramLabel = "NAME", description = "the cache")
     private String name = "";
@@ -37,7 +31,7 @@ final class CacheDropCommand implements Callable<Integer> {
         ObjectNode change =
                 AdminHttpClient.JSON.createObjectNode().put("change", "drop").put("cache", name);
         node.changeCache(change);
-        spec.commandLine().getOut().println("cache '" + name + "' was dropped");
+        out().println("cache '" + name + "' was dropped");
         return 0;
     }
 }

@@ -1,19 +1,16 @@
 package io.murmur.cli.admin;
 
+import io.murmur.cli.common.Subcommand;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code murmur cache list}: prints usage statistics for all caches. */
 @Command(
         name = "list",
-        mixinStandardHelpOptions = true,
         description = {
             "List all caches with one node's usage statistics.",
             "",
@@ -23,10 +20,7 @@ import picocli.CommandLine.Spec;
                     + " evicted: values evicted by this node."
         },
         footer = {"", "Example: ./murmur cache list --http 127.0.0.1:8101"})
-final class CacheListCommand implements Callable<Integer> {
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+final class CacheListCommand extends Subcommand {
 
     @Mixin
     private AdminHttpClient node = new AdminHttpClient();
@@ -37,7 +31,7 @@ final class CacheListCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         JsonNode page = node.caches();
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         if (json) {
             out.println(page.toPrettyString());
             return 0;

@@ -1,20 +1,17 @@
 package io.murmur.cli.admin;
 
+import io.murmur.cli.common.Subcommand;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code murmur cache set}: changes a cache's settings. */
 @Command(
         name = "set",
-        mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
             "Change a cache's settings on all nodes. Omitted settings keep their values.",
@@ -23,10 +20,7 @@ import picocli.CommandLine.Spec;
                     + " starts eviction within seconds. ./murmur replicas changes the replication factor."
         },
         footer = {"", "Example: ./murmur cache set sessions --max-bytes 4GiB"})
-final class CacheSetCommand implements Callable<Integer> {
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+final class CacheSetCommand extends Subcommand {
 
     @Parameters(paramLabel = "NAME", description = "the cache")
     private String name = "";
@@ -46,7 +40,7 @@ final class CacheSetCommand implements Callable<Integer> {
             throw new IOException("nothing to change; specify a setting, such as --max-bytes 4GiB");
         }
         JsonNode cache = node.changeCache(change);
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         CacheTable.print(cache, out);
         if (change.has("max-bytes") || change.has("max-entries")) {
             out.print(notice(cache));

@@ -1,26 +1,20 @@
 package io.murmur.cli.admin;
 
+import io.murmur.cli.common.Subcommand;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code murmur cache show}: prints a cache's settings and statistics. */
 @Command(
         name = "show",
-        mixinStandardHelpOptions = true,
         description = "Show a cache's settings, one node's usage statistics and the lag of its consumer groups.",
         footer = {"", "Example: ./murmur cache show sessions"})
-final class CacheShowCommand implements Callable<Integer> {
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+final class CacheShowCommand extends Subcommand {
 
     @Parameters(paramLabel = "NAME", description = "the cache")
     private String name = "";
@@ -34,7 +28,7 @@ final class CacheShowCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         JsonNode cache = node.cache(name);
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         if (json) {
             out.println(cache.toPrettyString());
         } else {

@@ -1,5 +1,6 @@
 package io.murmur.cli.admin;
 
+import io.murmur.cli.common.Subcommand;
 import io.murmur.cli.backup.BulkEntryWriter;
 import io.murmur.cli.backup.RdbImporter;
 import io.murmur.client.CacheOptions;
@@ -18,20 +19,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code murmur import}: loads a Redis or Valkey RDB file into a cache. */
 @Command(
         name = "import",
-        mixinStandardHelpOptions = true,
         description = {
             "Import the keys and TTLs of a Redis or Valkey RDB file into a cache.",
             "",
@@ -39,15 +36,12 @@ import picocli.CommandLine.Spec;
                     + " module values and function libraries."
         },
         footer = {"", "Example: ./murmur import /var/lib/redis/dump.rdb --cache sessions"})
-public final class ImportCommand implements Callable<Integer> {
+public final class ImportCommand extends Subcommand {
 
     /** Redis' maximum string size. */
     private static final int MAX_VALUE_BYTES = 512 << 20;
 
     private static final int PART_BYTES = 8 << 20;
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     @Parameters(paramLabel = "FILE", description = "the dump file, as BGSAVE writes it")
     private Path file = Path.of(".");
@@ -80,9 +74,9 @@ public final class ImportCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         if (!Files.isDirectory(tempDirectory) || !Files.isWritable(tempDirectory)) {
             throw new ParameterException(
-                    spec.commandLine(), "--temp-folder must be a writable directory, not " + tempDirectory);
+                    command(), "--temp-folder must be a writable directory, not " + tempDirectory);
         }
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         Map<Long, Long> skippedByDatabase = new TreeMap<>();
         Set<String> databases = new TreeSet<>();
         long written;

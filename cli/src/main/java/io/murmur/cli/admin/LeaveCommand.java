@@ -1,18 +1,15 @@
 package io.murmur.cli.admin;
 
+import io.murmur.cli.common.Subcommand;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code murmur leave}: decommissions a live member. */
 @Command(
         name = "leave",
-        mixinStandardHelpOptions = true,
         description = {
             "Decommission a live member: transfer its partitions and remove it from the ring.",
             "",
@@ -20,10 +17,7 @@ import picocli.CommandLine.Spec;
                     + " directory is not deleted."
         },
         footer = {"", "Example: ./murmur leave d"})
-public final class LeaveCommand implements Callable<Integer> {
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+public final class LeaveCommand extends Subcommand {
 
     @Mixin
     private RingChangeOptions options = new RingChangeOptions();
@@ -35,6 +29,6 @@ public final class LeaveCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         ObjectNode change = AdminHttpClient.JSON.createObjectNode().put("change", "leave");
         change.put("node", node);
-        return options.run(change, spec.commandLine().getOut());
+        return options.run(change, out());
     }
 }

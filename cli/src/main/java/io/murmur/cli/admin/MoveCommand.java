@@ -1,26 +1,20 @@
 package io.murmur.cli.admin;
 
+import io.murmur.cli.common.Subcommand;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code murmur move}: changes a member's zone or weight. */
 @Command(
         name = "move",
-        mixinStandardHelpOptions = true,
         description = "Change a member's zone or weight, and rebalance partitions.",
         footer = {"", "Example: ./murmur move b --zone zone-c --weight 2"})
-public final class MoveCommand implements Callable<Integer> {
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+public final class MoveCommand extends Subcommand {
 
     @Mixin
     private RingChangeOptions options = new RingChangeOptions();
@@ -47,6 +41,6 @@ public final class MoveCommand implements Callable<Integer> {
         if (weight != null) {
             change.put("weight", weight);
         }
-        return options.run(change, spec.commandLine().getOut());
+        return options.run(change, out());
     }
 }

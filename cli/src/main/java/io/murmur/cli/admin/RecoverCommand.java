@@ -1,25 +1,22 @@
 package io.murmur.cli.admin;
 
+import io.murmur.cli.common.Subcommand;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code murmur recover}: fences and removes permanently lost nodes that {@code remove} cannot remove. */
 @Command(
         name = "recover",
-        mixinStandardHelpOptions = true,
         description = {
             "Remove a permanently lost region, or several lost nodes.",
             "",
@@ -28,7 +25,7 @@ import picocli.CommandLine.Spec;
                     + " what may be lost."
         },
         footer = {"", "Example: ./murmur recover --region west"})
-public final class RecoverCommand implements Callable<Integer> {
+public final class RecoverCommand extends Subcommand {
 
     private static final String RISKS = """
             What may be lost, by the columns above:
@@ -41,9 +38,6 @@ public final class RecoverCommand implements Callable<Integer> {
             If the lost nodes are only cut off, everything that they accept from now on is lost too, and
             their locks and fencing tokens can conflict with the survivors'. Stop them and their clients.
             """;
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     @Mixin
     private RingChangeOptions options = new RingChangeOptions();
@@ -63,7 +57,7 @@ public final class RecoverCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (regions.isEmpty() && nodes.isEmpty()) {
-            throw new ParameterException(spec.commandLine(), "name the lost nodes with --region or --node");
+            throw new ParameterException(command(), "name the lost nodes with --region or --node");
         }
         ObjectNode request = AdminHttpClient.JSON.createObjectNode();
         regions.forEach(request.putArray("regions")::add);
@@ -72,7 +66,7 @@ public final class RecoverCommand implements Callable<Integer> {
             request.put("confirm", code);
         }
         JsonNode response = options.node().recover(request);
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         if (response.has("what")) {
             return options.follow(response, out);
         }

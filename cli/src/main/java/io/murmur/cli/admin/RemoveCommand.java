@@ -1,19 +1,16 @@
 package io.murmur.cli.admin;
 
+import io.murmur.cli.common.Subcommand;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code murmur remove}: removes a dead member from the ring. */
 @Command(
         name = "remove",
-        mixinStandardHelpOptions = true,
         description = {
             "Remove a dead member from the ring.",
             "",
@@ -21,10 +18,7 @@ import picocli.CommandLine.Spec;
                     + " node are lost. For a live member, use 'leave' instead."
         },
         footer = {"", "Example: ./murmur remove b"})
-public final class RemoveCommand implements Callable<Integer> {
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+public final class RemoveCommand extends Subcommand {
 
     @Mixin
     private RingChangeOptions options = new RingChangeOptions();
@@ -39,6 +33,6 @@ public final class RemoveCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         ObjectNode change = AdminHttpClient.JSON.createObjectNode().put("change", "remove");
         change.put("node", node).put("evenIfAlive", evenIfAlive);
-        return options.run(change, spec.commandLine().getOut());
+        return options.run(change, out());
     }
 }

@@ -1,25 +1,22 @@
 package io.murmur.cli.admin;
 
+import io.murmur.cli.common.Subcommand;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code murmur repair}: runs anti-entropy repair on demand. */
 @Command(
         name = "repair",
-        mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
             "Compare the replicas of each partition now, and repair any differences.",
@@ -37,10 +34,7 @@ import picocli.CommandLine.Spec;
             "  ./murmur repair --partition 17",
             "  ./murmur repair --cache sessions --key user:4711"
         })
-public final class RepairCommand implements Callable<Integer> {
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+public final class RepairCommand extends Subcommand {
 
     @Mixin
     private AdminHttpClient node = new AdminHttpClient();
@@ -64,13 +58,13 @@ public final class RepairCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (key != null && partition != null) {
-            throw new ParameterException(spec.commandLine(), "--key and --partition are mutually exclusive");
+            throw new ParameterException(command(), "--key and --partition are mutually exclusive");
         }
         ClusterStatus cluster = node.cluster();
         JsonNode ring = node.ring();
         int partitionCount = ring.path("partitions").asInt();
         List<Integer> selectedPartitions = selectedPartitions(partitionCount);
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         if (cache != null && key == null) {
             out.printf("A partition holds keys of all caches, so caches other than '%s' are repaired too.%n", cache);
             out.flush();

@@ -1,19 +1,16 @@
 package io.murmur.cli.admin;
 
+import io.murmur.cli.common.Subcommand;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code murmur replace}: replaces a dead member with a new node. */
 @Command(
         name = "replace",
-        mixinStandardHelpOptions = true,
         description = {
             "Replace a dead member with a running node that has not joined the ring.",
             "",
@@ -21,10 +18,7 @@ import picocli.CommandLine.Spec;
                     + " start it with '--replace', which makes this command unnecessary."
         },
         footer = {"", "Example: ./murmur replace b --by e"})
-public final class ReplaceCommand implements Callable<Integer> {
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+public final class ReplaceCommand extends Subcommand {
 
     @Mixin
     private RingChangeOptions options = new RingChangeOptions();
@@ -39,6 +33,6 @@ public final class ReplaceCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         ObjectNode change = AdminHttpClient.JSON.createObjectNode().put("change", "replace");
         change.put("node", dead).put("by", replacement);
-        return options.run(change, spec.commandLine().getOut());
+        return options.run(change, out());
     }
 }

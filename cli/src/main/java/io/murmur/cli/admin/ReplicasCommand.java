@@ -1,20 +1,17 @@
 package io.murmur.cli.admin;
 
+import io.murmur.cli.common.Subcommand;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code murmur replicas}: changes the replication factor of the cluster or of a cache. */
 @Command(
         name = "replicas",
-        mixinStandardHelpOptions = true,
         description = {
             "Change the replication factor of the cluster or of one cache.",
             "",
@@ -22,10 +19,7 @@ import picocli.CommandLine.Spec;
                     + " change with it. Other caches keep their factor, unless it exceeds the new one."
         },
         footer = {"", "Example: ./murmur replicas 2 --cache sessions"})
-public final class ReplicasCommand implements Callable<Integer> {
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+public final class ReplicasCommand extends Subcommand {
 
     @Mixin
     private RingChangeOptions options = new RingChangeOptions();
@@ -46,6 +40,6 @@ public final class ReplicasCommand implements Callable<Integer> {
         if (cache != null) {
             change.put("cache", cache);
         }
-        return options.run(change, spec.commandLine().getOut());
+        return options.run(change, out());
     }
 }

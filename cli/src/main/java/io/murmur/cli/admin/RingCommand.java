@@ -1,22 +1,19 @@
 package io.murmur.cli.admin;
 
+import io.murmur.cli.common.Subcommand;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code murmur ring}: prints partition ownership. */
 @Command(
         name = "ring",
-        mixinStandardHelpOptions = true,
         description = {
             "Show partition ownership by node.",
             "",
@@ -24,10 +21,7 @@ import picocli.CommandLine.Spec;
                     + " after the current ring change."
         },
         footer = {"", "Example: ./murmur ring --partitions"})
-public final class RingCommand implements Callable<Integer> {
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+public final class RingCommand extends Subcommand {
 
     @Mixin
     private AdminHttpClient node = new AdminHttpClient();
@@ -41,7 +35,7 @@ public final class RingCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         JsonNode ring = node.ring();
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         if (json) {
             out.println(ring.toPrettyString());
             return 0;

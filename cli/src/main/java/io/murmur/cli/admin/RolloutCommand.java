@@ -1,5 +1,6 @@
 package io.murmur.cli.admin;
 
+import io.murmur.cli.common.Subcommand;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.cli.admin.RolloutPlan.Phase;
 import io.murmur.cli.admin.RolloutPlan.Pod;
@@ -14,18 +15,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code murmur rollout}: observes the pods of a cluster and runs the steps of a {@link RolloutPlan}. */
 @Command(
         name = "rollout",
-        mixinStandardHelpOptions = true,
         description = {
             "Scale and restart the pods of a cluster in Kubernetes.",
             "",
@@ -33,14 +30,11 @@ import picocli.CommandLine.Spec;
                     + " restarts outdated pods one at a time. It waits for as long as the next step is unsafe."
         },
         footer = {"", "Example: ./murmur rollout --domain murmur-nodes.default.svc murmur-a=3"})
-public final class RolloutCommand implements Callable<Integer> {
+public final class RolloutCommand extends Subcommand {
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
     /** The time that a new container gets to start joining the ring. */
     private static final Duration JOIN_TIMEOUT = Duration.ofMinutes(2);
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     @Mixin
     private AdminHttpClient nodes = new AdminHttpClient();
@@ -177,7 +171,7 @@ public final class RolloutCommand implements Callable<Integer> {
     /** Prints a message, unless the previous poll had it too. */
     private void report(String message) {
         if (messages.add(message) && !previousMessages.contains(message)) {
-            PrintWriter out = spec.commandLine().getOut();
+            PrintWriter out = out();
             out.println(message);
             out.flush();
         }

@@ -1,21 +1,18 @@
 package io.murmur.cli.admin;
 
+import io.murmur.cli.common.Subcommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code murmur status}: prints the state of every node. */
 @Command(
         name = "status",
-        mixinStandardHelpOptions = true,
         description = {
             "Show the state of all nodes, as seen by one node, and which may be stopped.",
             "",
@@ -27,12 +24,9 @@ import picocli.CommandLine.Spec;
                     + " version. votes: whether it votes on ring changes."
         },
         footer = {"", "Example: ./murmur status --http 127.0.0.1:8101"})
-public final class StatusCommand implements Callable<Integer> {
+public final class StatusCommand extends Subcommand {
 
     private static final int NOT_SAFE_EXIT_CODE = 4;
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     @Mixin
     private AdminHttpClient node = new AdminHttpClient();
@@ -49,10 +43,10 @@ public final class StatusCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (json && nodeToStop != null) {
-            throw new ParameterException(spec.commandLine(), "--json and --safe-to-stop cannot be combined");
+            throw new ParameterException(command(), "--json and --safe-to-stop cannot be combined");
         }
         ClusterStatus status = node.clusterWithProgress();
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         if (nodeToStop != null) {
             return checkStop(StopSafety.query(node, status), nodeToStop, out);
         }

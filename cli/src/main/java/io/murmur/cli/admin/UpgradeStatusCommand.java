@@ -1,37 +1,31 @@
 package io.murmur.cli.admin;
 
+import io.murmur.cli.common.Subcommand;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.model.ring.VersionRange;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code murmur upgrade status}: shows the cluster version and the release of each node. */
 @Command(
         name = "status",
-        mixinStandardHelpOptions = true,
         description = "Show the cluster version, each node's release, and the next step of an upgrade.",
         footer = {"", "Example: ./murmur upgrade status"})
-final class UpgradeStatusCommand implements Callable<Integer> {
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+final class UpgradeStatusCommand extends Subcommand {
 
     @Mixin
     private AdminHttpClient node = new AdminHttpClient();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         print(node.cluster().json(), out);
         out.flush();
         return 0;

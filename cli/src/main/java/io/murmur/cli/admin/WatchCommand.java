@@ -1,34 +1,28 @@
 package io.murmur.cli.admin;
 
+import io.murmur.cli.common.Subcommand;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code murmur watch}: shows the progress of the current ring change. */
 @Command(
         name = "watch",
-        mixinStandardHelpOptions = true,
         description = {
             "Show the progress of the current ring change, such as a join, until it ends.",
             "",
             "Exits with 1 if the change is aborted."
         },
         footer = {"", "Example: ./murmur watch"})
-public final class WatchCommand implements Callable<Integer> {
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+public final class WatchCommand extends Subcommand {
 
     @Mixin
     private AdminHttpClient node = new AdminHttpClient();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         ClusterStatus status = node.cluster();
         ClusterStatus.Change change = status.change();
         if (change == null) {

@@ -1,5 +1,6 @@
 package io.murmur.cli.demo;
 
+import io.murmur.cli.common.Subcommand;
 import io.murmur.cli.demo.NodeCrashStep.Stage;
 import io.murmur.client.AsyncCache;
 import io.murmur.client.Codec;
@@ -10,16 +11,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /**
  * Implements {@code murmur demo}: replays a trace against three local nodes while a fourth joins and one is killed,
@@ -27,7 +25,6 @@ import picocli.CommandLine.Spec;
  */
 @Command(
         name = "demo",
-        mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
             "Run a local cluster under load while one node joins and another crashes.",
@@ -48,16 +45,13 @@ import picocli.CommandLine.Spec;
             "A trace is a sequence of 4-byte big-endian object ids, plain or compressed with xz: the format of the"
                     + " traces that headissue GmbH (Jens Wilke) recorded for the cache2k project (CC BY 4.0)."
         })
-public final class DemoCommand implements Callable<Integer> {
+public final class DemoCommand extends Subcommand {
 
     private static final int FOUNDERS = 3;
     private static final int NODES = FOUNDERS + 1;
     private static final int ZIPF_REQUESTS = 200_000;
     private static final long ZIPF_SEED = 1;
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     @Option(
             names = "--trace",
@@ -120,7 +114,7 @@ public final class DemoCommand implements Callable<Integer> {
         try {
             return run();
         } catch (IOException | IllegalArgumentException e) {
-            spec.commandLine().getErr().println("murmur demo: " + e.getMessage());
+            err().println("murmur demo: " + e.getMessage());
             return 2;
         }
     }
@@ -135,7 +129,7 @@ public final class DemoCommand implements Callable<Integer> {
                 ? AccessTrace.zipf(requests == null ? ZIPF_REQUESTS : requests, objects, ZIPF_SEED)
                 : AccessTrace.read(traceFile, requests == null ? Integer.MAX_VALUE : requests);
         DemoOutput report =
-                new DemoOutput(spec.commandLine().getOut(), Boolean.getBoolean(DemoOutput.TERMINAL_PROPERTY));
+                new DemoOutput(out(), Boolean.getBoolean(DemoOutput.TERMINAL_PROPERTY));
         try (LocalCluster cluster =
                 new LocalCluster(data, basePort, FOUNDERS, NODES, List.of("--set", "shards=1"), List.of())) {
             Thread stop = new Thread(cluster::close, "stop-nodes");

@@ -1,6 +1,7 @@
 package io.murmur.cli.shell;
 
-import io.murmur.cli.login.LoginOptions;
+import io.murmur.cli.common.Subcommand;
+import io.murmur.cli.common.LoginOptions;
 import io.murmur.protocol.WireCredentials;
 import java.io.BufferedReader;
 import java.io.Console;
@@ -10,7 +11,6 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +21,6 @@ import picocli.CommandLine.Option;
 /** Implements {@code murmur shell}: runs Redis commands interactively or from a script. */
 @Command(
         name = "shell",
-        mixinStandardHelpOptions = true,
         description = {
             "Run Redis commands at a prompt with completion, syntax hints and history.",
             "Commands from -c or from redirected standard input run in order. The first failure exits" + " with code 1."
@@ -34,7 +33,7 @@ import picocli.CommandLine.Option;
             "  ./murmur shell",
             "  ./murmur shell --port 6380 --level quorum -c 'SET greeting hello' -c 'GET greeting'"
         })
-public final class ShellCommand implements Callable<Integer> {
+public final class ShellCommand extends Subcommand {
 
     @Option(
             names = "--host",

@@ -1,4 +1,4 @@
-package io.murmur.cli.login;
+package io.murmur.cli.common;
 
 import io.murmur.protocol.WireCredentials;
 import io.murmur.security.PrivateKeys;

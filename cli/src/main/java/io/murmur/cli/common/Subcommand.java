@@ -1,0 +1,44 @@
+package io.murmur.cli.common;
+
+import io.murmur.node.config.Release;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** A command with the options {@code --help} and {@code --version}. {@link #call} returns its exit code. */
+@Command(mixinStandardHelpOptions = true, versionProvider = Subcommand.VersionProvider.class)
+public abstract class Subcommand implements Callable<Integer> {
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    protected final CommandLine command() {
+        return spec.commandLine();
+    }
+
+    /** Returns the arguments as they were typed. */
+    protected final List<String> arguments() {
+        return command().getParseResult().originalArgs();
+    }
+
+    /** Returns the standard output, which tests can redirect. */
+    protected final PrintWriter out() {
+        return command().getOut();
+    }
+
+    /** Returns the standard error output, which tests can redirect. */
+    protected final PrintWriter err() {
+        return command().getErr();
+    }
+
+    static final class VersionProvider implements CommandLine.IVersionProvider {
+        @Override
+        public String[] getVersion() {
+            return new String[] {"murmur " + Release.VERSION};
+        }
+    }
+}
