@@ -8,7 +8,7 @@ import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
 import io.murmur.client.RequestOptions;
-import io.murmur.node.Await;
+import io.murmur.fixtures.Await;
 import io.murmur.node.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -10,7 +10,7 @@ import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
 import io.murmur.client.MurmurException.Effect;
 import io.murmur.client.RequestOptions;
-import io.murmur.node.Await;
+import io.murmur.fixtures.Await;
 import io.murmur.node.TestCluster;
 import io.murmur.simulation.register.LinearizabilityCheck;
 import io.murmur.simulation.register.RegisterAction;

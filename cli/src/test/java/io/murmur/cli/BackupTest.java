@@ -14,7 +14,7 @@ import io.murmur.client.RequestOptions;
 import io.murmur.engine.EngineShard;
 import io.murmur.fixtures.RespClient;
 import io.murmur.model.Key;
-import io.murmur.node.Await;
+import io.murmur.fixtures.Await;
 import io.murmur.node.Http;
 import io.murmur.node.Node;
 import io.murmur.node.TestCluster;

@@ -12,7 +12,7 @@ import io.murmur.client.MurmurClient;
 import io.murmur.client.RequestOptions;
 import io.murmur.engine.EngineShard;
 import io.murmur.fixtures.RespClient;
-import io.murmur.node.Await;
+import io.murmur.fixtures.Await;
 import io.murmur.node.Node;
 import io.murmur.node.TestCluster;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import io.murmur.cli.backup.ChangeArchive;
 import io.murmur.cli.backup.ChangeSegment;
 import io.murmur.cli.backup.TestBucket;
 import io.murmur.fixtures.RespClient;
-import io.murmur.node.Await;
+import io.murmur.fixtures.Await;
 import io.murmur.node.TestCluster;
 import java.io.IOException;
 import java.io.PrintWriter;

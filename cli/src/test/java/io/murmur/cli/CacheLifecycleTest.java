@@ -14,7 +14,7 @@ import io.murmur.client.RequestOptions;
 import io.murmur.client.internal.result.DefaultCacheDescription;
 import io.murmur.fixtures.RespClient;
 import io.murmur.model.CacheSettings;
-import io.murmur.node.Await;
+import io.murmur.fixtures.Await;
 import io.murmur.node.SharedCluster;
 import io.murmur.node.TestCluster;
 import java.io.PrintWriter;

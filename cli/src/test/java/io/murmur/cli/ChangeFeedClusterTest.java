@@ -18,7 +18,7 @@ import io.murmur.cluster.Storage;
 import io.murmur.fixtures.RespClient;
 import io.murmur.model.Key;
 import io.murmur.model.ReservedKey;
-import io.murmur.node.Await;
+import io.murmur.fixtures.Await;
 import io.murmur.node.Http;
 import io.murmur.node.Node;
 import io.murmur.node.SharedCluster;

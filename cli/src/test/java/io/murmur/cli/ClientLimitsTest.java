@@ -7,7 +7,7 @@ import io.murmur.cli.demo.LocalCluster;
 import io.murmur.fixtures.RespClient;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
-import io.murmur.node.Await;
+import io.murmur.fixtures.Await;
 import io.murmur.node.RawConnection;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Handshake;

@@ -6,7 +6,7 @@ import io.murmur.cli.demo.LocalCluster;
 import io.murmur.client.Cache;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
-import io.murmur.node.Await;
+import io.murmur.fixtures.Await;
 import io.murmur.node.Browser;
 import io.murmur.node.TestCluster;
 import java.io.IOException;

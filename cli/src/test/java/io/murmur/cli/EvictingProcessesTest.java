@@ -11,7 +11,7 @@ import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.RequestOptions;
 import io.murmur.client.WriteResult;
-import io.murmur.node.Await;
+import io.murmur.fixtures.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

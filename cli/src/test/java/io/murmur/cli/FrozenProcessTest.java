@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cli.demo.LocalCluster;
 import io.murmur.fixtures.RespClient;
-import io.murmur.node.Await;
+import io.murmur.fixtures.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -12,7 +12,7 @@ import io.murmur.client.MurmurException;
 import io.murmur.client.RequestOptions;
 import io.murmur.client.StorageFailureException;
 import io.murmur.fixtures.RespClient;
-import io.murmur.node.Await;
+import io.murmur.fixtures.Await;
 import io.murmur.node.TestCluster;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cli.demo.LocalCluster;
 import io.murmur.client.Cache;
 import io.murmur.client.MurmurClient;
-import io.murmur.node.Await;
+import io.murmur.fixtures.Await;
 import io.murmur.node.IdentityTest;
 import io.murmur.node.TestCluster;
 import java.io.IOException;

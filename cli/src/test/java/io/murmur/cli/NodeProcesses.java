@@ -49,7 +49,7 @@ final class NodeProcesses {
      * @param settings as {@code key=value}
      */
     static List<String> flags(String... settings) {
-        List<String> flags = new ArrayList<>(List.of("--set", "storage.free-disk-floor=0", "--set", "shards=1"));
+        List<String> flags = new ArrayList<>(List.of("--set", "storage.free-disk-floor=0", "--set", "shards=3"));
         for (String setting : settings) {
             flags.addAll(List.of("--set", setting));
         }

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.client.MurmurClient;
 import io.murmur.model.ring.Ring;
-import io.murmur.node.Await;
+import io.murmur.fixtures.Await;
 import io.murmur.node.Http;
 import io.murmur.node.Node;
 import io.murmur.node.SharedCluster;

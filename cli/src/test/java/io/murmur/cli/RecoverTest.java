@@ -8,7 +8,7 @@ import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
 import io.murmur.cluster.Fatal;
 import io.murmur.model.NodeId;
-import io.murmur.node.Await;
+import io.murmur.fixtures.Await;
 import io.murmur.node.Http;
 import io.murmur.node.Node;
 import io.murmur.node.RawConnection;

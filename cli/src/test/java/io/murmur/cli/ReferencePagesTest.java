@@ -3,7 +3,7 @@ package io.murmur.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.fixtures.RespClient;
-import io.murmur.node.Await;
+import io.murmur.fixtures.Await;
 import io.murmur.node.Http;
 import io.murmur.node.Node;
 import io.murmur.node.TestCluster;
@@ -26,7 +26,7 @@ import picocli.CommandLine;
 class ReferencePagesTest {
 
     private static final String UPDATE_COMMAND =
-            "mvn test -pl node -am -Dtest=ReferencePagesTest -Dreference.update=true";
+            "mvn test -pl cli -am -Dtest=ReferencePagesTest -Dreference.update=true";
     private static final int HELP_WIDTH = 100;
     private static final Pattern METRIC = Pattern.compile("(?m)^# HELP (\\S+) (.+)\\n# TYPE \\1 (\\w+)$");
 

@@ -14,7 +14,7 @@ import io.murmur.client.MurmurClient;
 import io.murmur.client.RequestOptions;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
-import io.murmur.node.Await;
+import io.murmur.fixtures.Await;
 import io.murmur.node.Http;
 import io.murmur.node.Node;
 import io.murmur.node.SharedCluster;

@@ -9,7 +9,7 @@ import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.RequestOptions;
 import io.murmur.fixtures.RespClient;
-import io.murmur.node.Await;
+import io.murmur.fixtures.Await;
 import io.murmur.node.TestCluster;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -12,7 +12,7 @@ import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
 import io.murmur.client.RequestOptions;
 import io.murmur.client.RequestTrace;
-import io.murmur.node.Await;
+import io.murmur.fixtures.Await;
 import io.murmur.node.Node;
 import io.murmur.node.RawConnection;
 import io.murmur.node.Requests;

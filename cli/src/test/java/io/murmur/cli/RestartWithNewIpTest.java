@@ -2,7 +2,7 @@ package io.murmur.cli;
 
 import io.murmur.cli.demo.LocalCluster;
 import io.murmur.fixtures.RespClient;
-import io.murmur.node.Await;
+import io.murmur.fixtures.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.murmur.client.MurmurClient;
 import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
-import io.murmur.node.Await;
+import io.murmur.fixtures.Await;
 import io.murmur.node.RawConnection;
 import io.murmur.node.Requests;
 import io.murmur.node.TestCluster;

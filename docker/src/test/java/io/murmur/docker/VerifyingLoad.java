@@ -2,6 +2,7 @@ package io.murmur.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.fixtures.Await;
 import io.murmur.client.BatchResult;
 import io.murmur.client.Cache;
 import io.murmur.client.Codec;

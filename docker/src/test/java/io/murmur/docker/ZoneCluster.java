@@ -1,5 +1,6 @@
 package io.murmur.docker;
 
+import io.murmur.fixtures.Await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.client.MurmurClient;
 import java.io.IOException;

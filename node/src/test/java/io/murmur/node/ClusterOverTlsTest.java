@@ -3,6 +3,7 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.murmur.fixtures.Await;
 import io.murmur.client.AuthenticationException;
 import io.murmur.client.Cache;
 import io.murmur.client.ConnectionException;

@@ -2,6 +2,7 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.fixtures.Await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.murmur.node.http.HttpAccess;

@@ -2,6 +2,7 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.fixtures.Await;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;

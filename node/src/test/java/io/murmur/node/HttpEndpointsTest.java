@@ -4,6 +4,7 @@ import static io.murmur.node.Http.json;
 import static io.murmur.node.Http.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.fixtures.Await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.client.MurmurClient;
 import io.murmur.model.Key;

@@ -7,6 +7,7 @@ import static io.murmur.node.Http.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.fixtures.Await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;

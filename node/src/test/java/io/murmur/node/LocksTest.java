@@ -3,6 +3,7 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.fixtures.Await;
 import io.murmur.client.Cache;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.Codec;

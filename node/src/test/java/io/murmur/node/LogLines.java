@@ -1,5 +1,6 @@
 package io.murmur.node;
 
+import io.murmur.fixtures.Await;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;

@@ -1,5 +1,6 @@
 package io.murmur.node;
 
+import io.murmur.fixtures.Await;
 import io.murmur.cluster.Network;
 import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.engine.Receiver;

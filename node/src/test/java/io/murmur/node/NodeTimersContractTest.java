@@ -1,5 +1,6 @@
 package io.murmur.node;
 
+import io.murmur.fixtures.Await;
 import io.murmur.cluster.Timers;
 import io.murmur.model.Clock;
 import io.murmur.simulation.contract.TimersContract;

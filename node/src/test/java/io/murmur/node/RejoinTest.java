@@ -3,6 +3,7 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.murmur.fixtures.Await;
 import com.google.common.reflect.Reflection;
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.Fatal;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RespClient;
 import io.murmur.model.Slots;
 import io.murmur.node.config.ConfigurationException;

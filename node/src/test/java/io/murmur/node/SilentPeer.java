@@ -1,5 +1,6 @@
 package io.murmur.node;
 
+import io.murmur.fixtures.Await;
 import io.murmur.cluster.message.ClockMessage;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;

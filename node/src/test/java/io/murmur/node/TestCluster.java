@@ -1,5 +1,6 @@
 package io.murmur.node;
 
+import io.murmur.fixtures.Await;
 import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.ConnectionException;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.murmur.fixtures.Await;
 import io.murmur.client.AuthenticationException;
 import io.murmur.client.Cache;
 import io.murmur.client.Codec;

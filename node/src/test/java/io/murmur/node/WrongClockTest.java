@@ -2,6 +2,7 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.fixtures.Await;
 import io.murmur.client.Cache;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.RequestOptions;

@@ -1,6 +1,6 @@
 package io.murmur.cli.backup;
 
-import io.murmur.node.Await;
+import io.murmur.fixtures.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;

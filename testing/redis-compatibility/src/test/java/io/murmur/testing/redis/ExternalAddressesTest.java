@@ -2,6 +2,7 @@ package io.murmur.testing.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.fixtures.Await;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
@@ -88,7 +89,7 @@ class ExternalAddressesTest {
                 Map.entry("external.http-port", Integer.toString(http.port())),
                 Map.entry("internal-networks", INTERNAL_HOST + "/32"),
                 Map.entry("resp.hold-sockets", "false"),
-                Map.entry("shards", "1"),
+                Map.entry("shards", "3"),
                 Map.entry("partitions", "16"),
                 Map.entry("storage.free-disk-floor", "0"));
         Node node = Node.start(ConfigurationReader.read(null, Map.of(), flags), (reason, cause) -> {

@@ -2,6 +2,7 @@ package io.murmur.testing.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.fixtures.Await;
 import io.murmur.cli.demo.LocalCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -40,7 +41,7 @@ final class FaultInjectingCluster {
     private static final String SOCKET = "socket:[";
 
     private static final LocalCluster CLUSTER =
-            new LocalCluster(Path.of("target", "libraries"), BASE_PORT, NODES, NODES, List.of(), List.of("-Xmx512m"));
+            new LocalCluster(Path.of("target", "libraries"), BASE_PORT, NODES, NODES, MurmurServers.FLAGS, List.of("-Xmx512m"));
 
     private FaultInjectingCluster() {}
 

@@ -1,5 +1,6 @@
 package io.murmur.testing.redis;
 
+import io.murmur.fixtures.Await;
 import io.murmur.cli.demo.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -9,6 +10,9 @@ import redis.clients.jedis.exceptions.JedisException;
 
 /** Three Murmur node processes, each of which serves both standalone and cluster clients. */
 final class MurmurServers implements Servers {
+
+    /** Selects several shards, so that commands cross event loops even on a machine with two cores. */
+    static final List<String> FLAGS = List.of("--set", "shards=3");
 
     private static final int NODES = 3;
     private static final int BASE_PORT = 7501;
@@ -21,7 +25,7 @@ final class MurmurServers implements Servers {
     }
 
     static MurmurServers start(Path folder) throws IOException, InterruptedException {
-        LocalCluster cluster = new LocalCluster(folder, BASE_PORT, NODES, NODES, List.of(), List.of("-Xmx512m"));
+        LocalCluster cluster = new LocalCluster(folder, BASE_PORT, NODES, NODES, FLAGS, List.of("-Xmx512m"));
         Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "stop-nodes"));
         MurmurServers servers = new MurmurServers(cluster);
         servers.startCluster();

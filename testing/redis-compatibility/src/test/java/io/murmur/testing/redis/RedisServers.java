@@ -1,5 +1,6 @@
 package io.murmur.testing.redis;
 
+import io.murmur.fixtures.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,6 +2,7 @@ package io.murmur.testing.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.fixtures.Await;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.murmur.cli.demo.LocalCluster;
@@ -75,7 +76,7 @@ class RollingRestartTest {
     @Test
     void incrementsApplyExactlyOnceDuringRollingRestart() throws Exception {
         try (LocalCluster cluster =
-                new LocalCluster(folder.resolve("cluster"), BASE_PORT, NODES, NODES, List.of(), List.of("-Xmx256m"))) {
+                new LocalCluster(folder.resolve("cluster"), BASE_PORT, NODES, NODES, MurmurServers.FLAGS, List.of("-Xmx256m"))) {
             cluster.checkPorts();
             cluster.prepareFolder();
             cluster.startFounders();

@@ -1,5 +1,6 @@
 package io.murmur.testing.redis;
 
+import io.murmur.fixtures.Await;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
 import java.net.InetSocketAddress;

@@ -2,6 +2,7 @@ package io.murmur.testing.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.fixtures.Await;
 import io.lettuce.core.ReadFrom;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.masterreplica.MasterReplica;
@@ -59,7 +60,7 @@ class SentinelTest {
     }
 
     private final LocalCluster cluster =
-            new LocalCluster(Path.of("target", "sentinel"), BASE_PORT, NODES, NODES, List.of(), List.of("-Xmx512m"));
+            new LocalCluster(Path.of("target", "sentinel"), BASE_PORT, NODES, NODES, MurmurServers.FLAGS, List.of("-Xmx512m"));
     private final List<SteadyWriter> writers = new ArrayList<>();
 
     @BeforeEach

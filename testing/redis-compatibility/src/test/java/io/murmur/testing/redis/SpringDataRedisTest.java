@@ -2,6 +2,7 @@ package io.murmur.testing.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.fixtures.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

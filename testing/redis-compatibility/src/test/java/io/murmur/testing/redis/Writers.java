@@ -1,5 +1,6 @@
 package io.murmur.testing.redis;
 
+import io.murmur.fixtures.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -53,7 +53,7 @@ final class Nodes implements AutoCloseable {
     /** Returns a ready cluster on the given hosts. */
     static Nodes start(String name, int basePort, LocalCluster.Hosts hosts, String... settings)
             throws IOException, InterruptedException {
-        List<String> flags = new ArrayList<>(List.of("--set", "shards=1", "--set", "storage.free-disk-floor=0"));
+        List<String> flags = new ArrayList<>(List.of("--set", "shards=3", "--set", "storage.free-disk-floor=0"));
         for (String setting : settings) {
             flags.addAll(List.of("--set", setting));
         }

@@ -59,7 +59,7 @@ class RollingUpgradeTest {
 
     /** Small memtables make each release read the other's SSTables as well as its commit log. */
     private static final List<String> FLAGS = Stream.of(
-                    "shards=1", "partitions=64", "storage.free-disk-floor=0", "storage.memtable-bytes=256KiB")
+                    "shards=3", "partitions=64", "storage.free-disk-floor=0", "storage.memtable-bytes=256KiB")
             .map(setting -> "--set=" + setting)
             .toList();
 

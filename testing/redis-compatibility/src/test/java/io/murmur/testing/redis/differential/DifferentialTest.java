@@ -99,7 +99,7 @@ class DifferentialTest {
         Normalizer normalizer = new Normalizer();
         try (OriginalRedis redisServer = start("redis-server", "8.8.0", folder);
                 OriginalRedis valkeyServer = start("valkey-server", "9.1.0", folder);
-                EmbeddedMurmur node = EmbeddedMurmur.startWithRedisPort();
+                EmbeddedMurmur node = EmbeddedMurmur.start(Map.of("resp.enabled", "true", "shards", "3"));
                 ServerDriver murmur = new ServerDriver(node.redisPort(), normalizer);
                 ServerDriver redis = new ServerDriver(redisServer.port(), normalizer);
                 ServerDriver valkey = new ServerDriver(valkeyServer.port(), normalizer)) {
