@@ -1,6 +1,5 @@
 package io.murmur.quorum.transaction;
 
-import io.murmur.fixtures.Await;
 import io.murmur.cluster.Timers;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.message.TransactionMessage.Join;

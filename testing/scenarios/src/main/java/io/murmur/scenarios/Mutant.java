@@ -1,6 +1,5 @@
 package io.murmur.scenarios;
 
-import io.murmur.fixtures.Await;
 import io.murmur.cluster.AccessCounters;
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Hints;
