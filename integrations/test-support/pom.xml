@@ -25,6 +25,13 @@
     <dependency>
       <groupId>io.murmur</groupId>
       <artifactId>murmur-node</artifactId>
+      <exclusions>
+        <!-- The embedded node uses the application's logging backend. -->
+        <exclusion>
+          <groupId>ch.qos.logback</groupId>
+          <artifactId>logback-classic</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.murmur</groupId>
