@@ -173,9 +173,9 @@ class RepairAdminTest {
 
             assertThat(out.toString()).contains("16 of 16 partitions compared across all replicas");
             assertThat(allKeysAgree(cluster.node("c"))).isTrue();
-            assertThat(sum(cluster, "/anti-entropy", "/sinceStart/keysMendedByRounds", "a", "b", "c"))
+            assertThat(sum(cluster, "/anti-entropy", "/sinceStart/keysRepairedByRounds", "a", "b", "c"))
                     .isGreaterThanOrEqualTo(KEYS);
-            assertThat(sum(cluster, "/anti-entropy", "/sinceStart/keysMendedHere", "c"))
+            assertThat(sum(cluster, "/anti-entropy", "/sinceStart/keysRepairedHere", "c"))
                     .isGreaterThanOrEqualTo(KEYS);
             for (int partition = 0; partition < 16; partition++) {
                 assertThat(getJson(a, "/partitions/" + partition)

@@ -157,7 +157,7 @@ class HttpTest {
                     "murmur_hints_delivered_total",
                     "murmur_hints_dropped_total{reason=\"expired\"}",
                     "murmur_sync_incomplete_partitions_total",
-                    "murmur_sync_round_mended_keys_total",
+                    "murmur_sync_round_repaired_keys_total",
                     "murmur_store_purged_cells_total",
                     "murmur_store_damaged_slots")) {
                 assertThat(after).containsEntry(zero, 0.0);

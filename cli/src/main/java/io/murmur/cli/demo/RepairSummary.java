@@ -61,7 +61,7 @@ final class RepairSummary {
                 delivered += sum(metrics, "murmur_hints_delivered_total");
                 pendingHints += sum(metrics, "murmur_hints_held");
                 dropped += sum(metrics, "murmur_hints_dropped_total");
-                byAntiEntropy += sum(metrics, "murmur_sync_round_mended_keys_total");
+                byAntiEntropy += sum(metrics, "murmur_sync_round_repaired_keys_total");
                 byReads += sum(metrics, "murmur_read_repairs_total") + sum(metrics, "murmur_background_repairs_total");
             }
         }

@@ -421,7 +421,7 @@ final class Metrics implements HttpEndpointGroup {
                 "Entries served to other nodes for repair or bootstrap.",
                 SyncStatistics::entriesSent);
         series.counter(
-                "murmur_sync_mended_keys_total",
+                "murmur_sync_repaired_keys_total",
                 "Received entries that were missing or stale locally.",
                 SyncStatistics::keysRepaired);
         series.gauge(
@@ -442,7 +442,7 @@ final class Metrics implements HttpEndpointGroup {
                 "Partition repairs coordinated by this node that found differences.",
                 SyncStatistics::partitionsDiffering);
         series.counter(
-                "murmur_sync_round_mended_keys_total",
+                "murmur_sync_round_repaired_keys_total",
                 "Entries repaired by anti-entropy rounds that this node coordinated.",
                 SyncStatistics::keysRepairedByRounds);
         series.counter(

@@ -200,8 +200,8 @@ public final class RepairJson {
         since.put("partitionsCompleted", sums.of(SyncStatistics::partitionsCompleted));
         since.put("partitionsIncomplete", sums.of(SyncStatistics::partitionsIncomplete));
         since.put("partitionsDiffering", sums.of(SyncStatistics::partitionsDiffering));
-        since.put("keysMendedByRounds", sums.of(SyncStatistics::keysRepairedByRounds));
-        since.put("keysMendedHere", sums.of(SyncStatistics::keysRepaired));
+        since.put("keysRepairedByRounds", sums.of(SyncStatistics::keysRepairedByRounds));
+        since.put("keysRepairedHere", sums.of(SyncStatistics::keysRepaired));
         since.put("entriesReceived", sums.of(SyncStatistics::entriesReceived));
         since.put("entriesSent", sums.of(SyncStatistics::entriesSent));
         since.put("entriesPushed", sums.of(SyncStatistics::entriesPushed));
