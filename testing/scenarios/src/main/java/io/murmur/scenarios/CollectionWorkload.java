@@ -14,10 +14,9 @@ import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.scenarios.CheckedLists.Editor;
 import io.murmur.scenarios.CheckedLists.Model;
+import io.murmur.simulation.AbstractWorkload;
 import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.Violation;
-import io.murmur.simulation.Workload;
-import io.murmur.simulation.World;
 import io.murmur.simulation.register.LinearizabilityCheck;
 import io.murmur.simulation.register.RegisterAction;
 import io.murmur.simulation.register.RegisterOperation;
@@ -34,7 +33,6 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
@@ -42,35 +40,25 @@ import java.util.stream.Stream;
  * id of its list's last writer, so the history of a key must be that of a linearizable register. In even seeds, lists are
  * also trimmed, replaced, deleted, cleared and given a TTL. Otherwise every element must remain, unless caches evict.
  */
-final class CollectionWorkload implements Workload {
-    private static final Duration TIMEOUT = ClusterScenario.CLIENT_TIMEOUT.minusMillis(100);
+final class CollectionWorkload extends AbstractWorkload {
     private static final Duration SWEEP_TIMEOUT = Duration.ofMinutes(2);
     private static final int OPERATIONS = 120;
-    private static final int MAX_FINAL_ATTEMPTS = 40;
 
-    private final Context context;
-    private final World world;
-    private final RandomGenerator random;
     private final CheckedLists lists;
     private final List<Key> keys;
     private final boolean isDestructive;
-    private final int clientCount;
-    private final long burstIntervalNanos;
+    private final Bursts clients;
     private final Map<Key, List<RegisterOperation>> histories = new TreeMap<>();
     private final Set<String> acknowledged = new TreeSet<>();
     private final Map<Key, Model> finalLists = new TreeMap<>();
     private List<NodeId> finalNodes = List.of();
     private int lastId;
-    private int runningClients;
 
     CollectionWorkload(Context context) {
-        this.context = context;
-        this.world = context.world();
-        this.random = world.newRandom();
+        super(context);
         this.lists = new CheckedLists(world);
         this.isDestructive = context.seed() % 2 == 0;
-        this.clientCount = random.nextInt(2, 6);
-        this.burstIntervalNanos = random.nextLong(300, 2_000) * 1_000_000 * clientCount;
+        this.clients = new Bursts(random.nextInt(2, 6), random.nextLong(300, 2_000), 6, OPERATIONS);
         this.keys = Stream.of("{jobs}0", "list-1", "{jobs}2", "list-3", "list-4")
                 .limit(random.nextInt(2, 6))
                 .map(name -> Key.of(ClusterScenario.CACHE.name(), name))
@@ -79,26 +67,7 @@ final class CollectionWorkload implements Workload {
 
     @Override
     public void start() {
-        runningClients = clientCount;
-        for (int client = 0; client < clientCount; client++) {
-            scheduleNext();
-        }
-    }
-
-    private void scheduleNext() {
-        long pauseNanos = random.nextInt(6) == 0 ? burstIntervalNanos - world.nowNanos() % burstIntervalNanos : 1;
-        world.after(Duration.ofNanos(pauseNanos + random.nextLong(2_000_000)), this::runNext);
-    }
-
-    private void runNext() {
-        NodeId node = pick(context.coordinators().get());
-        if (lastId >= OPERATIONS) {
-            runningClients--;
-        } else if (!world.isUp(node)) {
-            scheduleNext();
-        } else {
-            run(new Call(node, seen -> scheduleNext()));
-        }
+        clients.start((node, onDone) -> run(new Call(node, seen -> onDone.run())));
     }
 
     private void run(Call call) {
@@ -134,33 +103,19 @@ final class CollectionWorkload implements Workload {
         return list.remove(from, from + count);
     }
 
-    private <T> T pick(List<T> choices) {
-        return choices.get(random.nextInt(choices.size()));
-    }
-
     @Override
     public void startFinalReads(List<NodeId> coordinators) {
         finalNodes = coordinators;
         world.collectProcessCounters();
-        runningClients += keys.size();
-        keys.forEach(key -> readFinally(key, 1));
-    }
-
-    private void readFinally(Key key, int attempt) {
-        new Call(pick(finalNodes), seen -> {
+        for (Key key : keys) {
+            readFinally(Duration.ofSeconds(1), onDone -> {
+                Call call = new Call(pick(finalNodes), seen -> {
                     finalLists.putAll(seen);
-                    if (!seen.isEmpty() || attempt == MAX_FINAL_ATTEMPTS) {
-                        runningClients--;
-                    } else {
-                        world.after(Duration.ofSeconds(1), () -> readFinally(key, attempt + 1));
-                    }
-                })
-                .read(key);
-    }
-
-    @Override
-    public boolean isDone() {
-        return runningClients == 0;
+                    onDone.accept(!seen.isEmpty());
+                });
+                call.read(key);
+            });
+        }
     }
 
     @Override
@@ -193,7 +148,7 @@ final class CollectionWorkload implements Workload {
 
     @Override
     public String toString() {
-        return clientCount + " clients, " + OPERATIONS + " operations on " + keys.size() + " collections";
+        return clients + ", " + OPERATIONS + " operations on " + keys.size() + " collections";
     }
 
     /** One operation of a client. Its callback receives the previous lists, or none after a failure. */

@@ -207,15 +207,11 @@ enum Mutant {
     /** A node that sends no change reports counts as down, although it still serves reads with other nodes. */
     IGNORE_MESSAGES_OF_SILENT_NODES("NearCacheBoundTest#silentNodeThatServesReadsPreventsRenewal") {
         @Override
-        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
-            return environment.withNetwork((to, message) -> environment
-                    .network()
-                    .send(
-                            to,
-                            message instanceof TrackingMessage.Track track
-                                    ? new TrackingMessage.Track(
-                                            track.id(), track.caches(), track.purpose(), track.sequence(), List.of())
-                                    : message));
+        Message mutateSentMessage(Message message) {
+            return message instanceof TrackingMessage.Track track
+                    ? new TrackingMessage.Track(
+                            track.id(), track.caches(), track.purpose(), track.sequence(), List.of())
+                    : message;
         }
     },
 
@@ -245,8 +241,7 @@ enum Mutant {
         @Override
         TrackingMessage.Changes mutateReport(
                 TrackingMessage.@Nullable Changes previous, TrackingMessage.Changes report) {
-            boolean isLost = previous != null && previous.number() % 3 != 0;
-            return renumbered(previous, report, isLost ? List.of() : report.changes());
+            return IGNORE_LOST_INVALIDATIONS.mutateReport(previous, report);
         }
     },
 
@@ -415,11 +410,6 @@ enum Mutant {
                     storage, (key, cell) -> cell.version().later(60_000).timestamp() < lastBallot[0]);
             return new AlteredStorage(expiring) {
                 @Override
-                public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
-                    storage.write(key, cell, durability, callback);
-                }
-
-                @Override
                 public void promise(long timestamp, Consumer<PromiseOutcome> callback) {
                     lastBallot[0] = timestamp;
                     storage.promise(timestamp, callback);
@@ -500,15 +490,11 @@ enum Mutant {
     /** A replica reports that all digests of a batched read match. */
     IGNORE_DIGEST_MISMATCH {
         @Override
-        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
-            return environment.withNetwork((to, message) -> environment
-                    .network()
-                    .send(
-                            to,
-                            message instanceof DigestsCompared compared
-                                    ? new DigestsCompared(
-                                            compared.id(), compared.epoch(), compared.matching() | compared.others(), 0)
-                                    : message));
+        Message mutateSentMessage(Message message) {
+            return message instanceof DigestsCompared compared
+                    ? new DigestsCompared(
+                            compared.id(), compared.epoch(), compared.matching() | compared.others(), 0)
+                    : message;
         }
     },
 
@@ -786,10 +772,8 @@ enum Mutant {
     /** Replicas report a transaction's lock to a key listing as if it were a value. */
     LIST_LOCKS_AS_VALUES("LockedKeyListingTest#mutantListsTheAbsentKey") {
         @Override
-        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
-            return environment.withNetwork((to, message) -> environment
-                    .network()
-                    .send(to, message instanceof SyncReply.HeadsReply page ? unlocked(page) : message));
+        Message mutateSentMessage(Message message) {
+            return message instanceof SyncReply.HeadsReply page ? unlocked(page) : message;
         }
 
         private SyncReply unlocked(SyncReply.HeadsReply page) {
@@ -803,61 +787,53 @@ enum Mutant {
     /** Replicas are taken to agree if they have the same number of keys, even if the keys differ. */
     COMPARE_ONLY_KEY_COUNTS("KeyCountsAndPatternsTest#countsKeysThatEachReplicaHasOnlyPartly") {
         @Override
-        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
-            return withSentMessages(
-                    environment,
-                    message -> message instanceof SyncReply.KeysCounted reply && reply.live() != null
-                            ? new SyncReply.KeysCounted(
-                                    reply.id(),
-                                    reply.epoch(),
-                                    new KeySetDigest(reply.live().count(), 0))
-                            : message);
+        Message mutateSentMessage(Message message) {
+            return message instanceof SyncReply.KeysCounted reply && reply.live() != null
+                    ? new SyncReply.KeysCounted(
+                            reply.id(),
+                            reply.epoch(),
+                            new KeySetDigest(reply.live().count(), 0))
+                    : message;
         }
     },
 
     /** Replicas keep counting values that have expired. */
     COUNT_EXPIRED_KEYS("KeyCountsAndPatternsTest#omitsValuesThatExpiredSinceTheLastCount") {
         @Override
-        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
-            return withSentMessages(
-                    environment,
-                    message -> message instanceof SyncRequest.CountKeys m
-                            ? new SyncRequest.CountKeys(
-                                    m.id(),
-                                    m.epoch(),
-                                    m.deadlineNanos(),
-                                    m.partition(),
-                                    m.cache(),
-                                    m.firstSlot(),
-                                    m.lastSlot(),
-                                    0)
-                            : message);
+        Message mutateSentMessage(Message message) {
+            return message instanceof SyncRequest.CountKeys m
+                    ? new SyncRequest.CountKeys(
+                            m.id(),
+                            m.epoch(),
+                            m.deadlineNanos(),
+                            m.partition(),
+                            m.cache(),
+                            m.firstSlot(),
+                            m.lastSlot(),
+                            0)
+                    : message;
         }
     },
 
     /** A partition with locked keys counts as empty instead of being listed. */
     SKIP_UNCOUNTED_PARTITIONS("LockedKeyListingTest#countsOnlyTheKeyThatHasAValue") {
         @Override
-        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
-            return withSentMessages(
-                    environment,
-                    message -> message instanceof SyncReply.KeysCounted reply && reply.live() == null
-                            ? new SyncReply.KeysCounted(reply.id(), reply.epoch(), new KeySetDigest(0, 0))
-                            : message);
+        Message mutateSentMessage(Message message) {
+            return message instanceof SyncReply.KeysCounted reply && reply.live() == null
+                    ? new SyncReply.KeysCounted(reply.id(), reply.epoch(), new KeySetDigest(0, 0))
+                    : message;
         }
     },
 
     /** A page that ends at a key which does not match the pattern is reported as the last one. */
     END_LISTING_AT_UNMATCHED_KEY("KeyCountsAndPatternsTest#findsMatchesBehindManyOtherEntries") {
         @Override
-        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
-            return withSentMessages(
-                    environment,
-                    message -> message instanceof SyncReply.HeadsReply page
-                                    && page.more()
-                                    && page.heads().getLast().version().equals(Version.ZERO)
-                            ? new SyncReply.HeadsReply(page.id(), page.epoch(), page.cleared(), page.heads(), false)
-                            : message);
+        Message mutateSentMessage(Message message) {
+            return message instanceof SyncReply.HeadsReply page
+                            && page.more()
+                            && page.heads().getLast().version().equals(Version.ZERO)
+                    ? new SyncReply.HeadsReply(page.id(), page.epoch(), page.cleared(), page.heads(), false)
+                    : message;
         }
     },
 
@@ -1168,20 +1144,16 @@ enum Mutant {
     /** A guest does not report the keys that it has assumed to be absent, unless it has changed them. */
     HIDE_GUESSED_KEYS("CrossSlotTransactionTest#jobsWithUndeclaredKeysShareTransactions") {
         @Override
-        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
-            return environment.withNetwork((to, message) -> environment
-                    .network()
-                    .send(
-                            to,
-                            message instanceof TransactionMessage.Changes it
-                                    ? new TransactionMessage.Changes(
-                                            it.id(),
-                                            it.epoch(),
-                                            it.cells(),
-                                            it.guessed().stream()
-                                                    .filter(it.cells()::containsKey)
-                                                    .toList())
-                                    : message));
+        Message mutateSentMessage(Message message) {
+            return message instanceof TransactionMessage.Changes it
+                    ? new TransactionMessage.Changes(
+                            it.id(),
+                            it.epoch(),
+                            it.cells(),
+                            it.guessed().stream()
+                                    .filter(it.cells()::containsKey)
+                                    .toList())
+                    : message;
         }
     },
 
@@ -1222,14 +1194,12 @@ enum Mutant {
     /** A host confirms its guests' requests although a plain write has replaced a lock since the keys were read. */
     HOST_IGNORES_LOST_LOCK("SharedTransactionTest#requestSeesPlainWriteThatReplacedTheLock") {
         @Override
-        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
-            return withSentMessages(
-                    environment,
-                    message -> message instanceof TransactionMessage.Outcome it
-                                    && it.verdict() == TransactionMessage.Verdict.ABORTED
-                            ? new TransactionMessage.Outcome(
-                                    it.id(), it.epoch(), it.transactionId(), TransactionMessage.Verdict.COMMITTED, 0)
-                            : message);
+        Message mutateSentMessage(Message message) {
+            return message instanceof TransactionMessage.Outcome it
+                            && it.verdict() == TransactionMessage.Verdict.ABORTED
+                    ? new TransactionMessage.Outcome(
+                            it.id(), it.epoch(), it.transactionId(), TransactionMessage.Verdict.COMMITTED, 0)
+                    : message;
         }
     },
 
@@ -1382,31 +1352,7 @@ enum Mutant {
 
         @Override
         Storage mutateStorage(Storage storage) {
-            return new AlteredStorage(storage) {
-                @Override
-                public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
-                    storage.write(key, cell, durability, outcome -> {
-                        boolean isTooLate = outcome instanceof WriteOutcome.Stored held
-                                && held.cell().version().isSynthetic();
-                        if (isTooLate && cell instanceof Cell.Live live) {
-                            Version restamped = new Version(
-                                    ((WriteOutcome.Stored) outcome)
-                                                    .cell()
-                                                    .version()
-                                                    .timestamp()
-                                            + 1,
-                                    cell.version().node());
-                            storage.write(
-                                    key,
-                                    new Cell.Live(restamped, live.expiresAtMillis(), live.value()),
-                                    durability,
-                                    ignored -> callback.accept(new WriteOutcome.Stored(cell)));
-                        } else {
-                            callback.accept(outcome);
-                        }
-                    });
-                }
-            };
+            return revivingWrites(storage, (key, stored) -> stored.isSynthetic());
         }
     },
 
@@ -1415,11 +1361,6 @@ enum Mutant {
         @Override
         Storage mutateStorage(Storage storage) {
             return new AlteredStorage(storage) {
-                @Override
-                public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
-                    storage.write(key, cell, durability, callback);
-                }
-
                 @Override
                 public void promise(long timestamp, Consumer<PromiseOutcome> callback) {
                     callback.accept(new PromiseOutcome.Recorded());
@@ -1433,11 +1374,6 @@ enum Mutant {
         @Override
         Storage mutateStorage(Storage storage) {
             return new AlteredStorage(storage) {
-                @Override
-                public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
-                    storage.write(key, cell, durability, callback);
-                }
-
                 @Override
                 public void promise(long timestamp, Consumer<PromiseOutcome> callback) {
                     storage.promise(
@@ -1550,10 +1486,8 @@ enum Mutant {
     PREPARE_FROM_A_STALE_EPOCH(Scenario.ATOMIC_CHANGES) {
         @Override
         PeerRequest mutatePeerRequest(PeerRequest request, RingSource rings) {
-            Ring ring = rings.current();
-            long since = ring.ownershipEpoch(ring.partitionOf(request.key().slot()));
             boolean isPaxosRequest = request instanceof PeerRequest.Prepare || request instanceof PeerRequest.Accept;
-            return isPaxosRequest && request.epoch() < since ? withEpoch(since, request) : request;
+            return isPaxosRequest ? ACCEPT_A_STALE_EPOCH.mutatePeerRequest(request, rings) : request;
         }
     },
 
@@ -1622,8 +1556,8 @@ enum Mutant {
     /** Anti-entropy does not transfer range tombstones. */
     REPAIR_WITHOUT_RANGE_TOMBSTONES {
         @Override
-        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
-            return withoutClears(environment);
+        Message mutateSentMessage(Message message) {
+            return withoutClears(message);
         }
 
         // Hints would deliver the missing range tombstones.
@@ -1636,8 +1570,8 @@ enum Mutant {
     /** A node that joins or takes over slots does not receive their range tombstones. */
     CATCH_UP_WITHOUT_RANGE_TOMBSTONES(Scenario.CHANGES) {
         @Override
-        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
-            return withoutClears(environment);
+        Message mutateSentMessage(Message message) {
+            return withoutClears(message);
         }
     },
 
@@ -1702,11 +1636,6 @@ enum Mutant {
         @Override
         Storage mutateStorage(Storage storage) {
             return new AlteredStorage(storage) {
-                @Override
-                public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
-                    storage.write(key, cell, durability, callback);
-                }
-
                 @Override
                 public AccessCounters uses() {
                     return new AlteredUses(storage.uses()) {
@@ -1777,29 +1706,15 @@ enum Mutant {
         @Override
         Storage mutateStorage(Storage storage) {
             Set<Version> clears = new HashSet<>();
-            return new AlteredStorage(storage) {
+            Storage reviving =
+                    revivingWrites(storage, (key, stored) -> clears.contains(stored) && !RangeTombstone.isKey(key));
+            return new AlteredStorage(reviving) {
                 @Override
                 public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
                     if (RangeTombstone.isKey(key)) {
                         clears.add(cell.version());
                     }
-                    storage.write(key, cell, durability, outcome -> {
-                        if (cell instanceof Cell.Live live
-                                && outcome instanceof WriteOutcome.Stored held
-                                && clears.contains(held.cell().version())
-                                && !RangeTombstone.isKey(key)) {
-                            Version above = new Version(
-                                    held.cell().version().timestamp() + 1,
-                                    cell.version().node());
-                            storage.write(
-                                    key,
-                                    new Cell.Live(above, live.expiresAtMillis(), live.value()),
-                                    durability,
-                                    ignored -> callback.accept(new WriteOutcome.Stored(cell)));
-                        } else {
-                            callback.accept(outcome);
-                        }
-                    });
+                    reviving.write(key, cell, durability, callback);
                 }
             };
         }
@@ -1830,28 +1745,20 @@ enum Mutant {
     /** Finalization counts any reply as support for the new cluster version. */
     FINALIZE_WITH_OUTDATED_NODE("FinalizationTest#mutantFinalizesWithOutdatedMember") {
         @Override
-        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
-            return environment.withNetwork((to, message) -> environment
-                    .network()
-                    .send(
-                            to,
-                            message instanceof VersionMessage.Supported
-                                    ? new VersionMessage.Supported(message.id(), ClusterVersion.KNOWN)
-                                    : message));
+        Message mutateSentMessage(Message message) {
+            return message instanceof VersionMessage.Supported
+                    ? new VersionMessage.Supported(message.id(), ClusterVersion.KNOWN)
+                    : message;
         }
     },
 
     /** The first ring is announced with the newest cluster version, even if a founder does not support it. */
     FOUND_WITH_NEWEST_VERSION("FinalizationTest#mutantSendsNewestVersionToOutdatedFounder") {
         @Override
-        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
-            return environment.withNetwork((to, message) -> environment
-                    .network()
-                    .send(
-                            to,
-                            message instanceof RingMessage.Decided(long id, Ring ring) && ring.epoch() == 1
-                                    ? new RingMessage.Decided(id, ring.withVersion(ClusterVersion.TEST_ONLY))
-                                    : message));
+        Message mutateSentMessage(Message message) {
+            return message instanceof RingMessage.Decided(long id, Ring ring) && ring.epoch() == 1
+                    ? new RingMessage.Decided(id, ring.withVersion(ClusterVersion.TEST_ONLY))
+                    : message;
         }
     },
 
@@ -2332,7 +2239,12 @@ enum Mutant {
 
     /** Returns the environment that the process runs in. */
     NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) throws IOException {
-        return environment;
+        return environment.withNetwork((to, message) -> environment.network().send(to, mutateSentMessage(message)));
+    }
+
+    /** Returns the message that the node sends. Not called if {@link #mutateEnvironment} is overridden. */
+    Message mutateSentMessage(Message message) {
+        return message;
     }
 
     /** Returns the storage that the shard uses. */
@@ -2377,14 +2289,34 @@ enum Mutant {
         return cell instanceof Cell.Tombstone && cell.version().isSynthetic();
     }
 
-    /** Returns a storage that reports the matching cells as absent. */
-    private static Storage hidingCells(Storage storage, BiPredicate<Key, Cell> isHidden) {
+    /** Returns a storage that restamps a value above the stored version, if that version matches. */
+    private static Storage revivingWrites(Storage storage, BiPredicate<Key, Version> isOverridden) {
         return new AlteredStorage(storage) {
             @Override
             public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
-                storage.write(key, cell, durability, callback);
+                storage.write(key, cell, durability, outcome -> {
+                    if (cell instanceof Cell.Live live
+                            && outcome instanceof WriteOutcome.Stored held
+                            && isOverridden.test(key, held.cell().version())) {
+                        Version above = new Version(
+                                held.cell().version().timestamp() + 1,
+                                cell.version().node());
+                        storage.write(
+                                key,
+                                new Cell.Live(above, live.expiresAtMillis(), live.value()),
+                                durability,
+                                ignored -> callback.accept(new WriteOutcome.Stored(cell)));
+                    } else {
+                        callback.accept(outcome);
+                    }
+                });
             }
+        };
+    }
 
+    /** Returns a storage that reports the matching cells as absent. */
+    private static Storage hidingCells(Storage storage, BiPredicate<Key, Cell> isHidden) {
+        return new AlteredStorage(storage) {
             @Override
             public void read(Key key, Consumer<ReadOutcome> callback) {
                 storage.read(
@@ -2481,30 +2413,17 @@ enum Mutant {
         };
     }
 
-    private static NodeEnvironment withSentMessages(NodeEnvironment environment, UnaryOperator<Message> change) {
-        return environment.withNetwork((to, message) -> environment.network().send(to, change.apply(message)));
-    }
-
-    /** Returns an environment whose network removes range tombstones from anti-entropy and catch-up messages. */
-    private static NodeEnvironment withoutClears(NodeEnvironment environment) {
-        return environment.withNetwork((to, message) -> environment
-                .network()
-                .send(
-                        to,
-                        switch (message) {
-                            case SyncReply.Entries page ->
-                                new SyncReply.Entries(
-                                        page.id(), page.epoch(), withoutClears(page.entries()), page.more());
-                            case SyncRequest.Push push
-                            when !withoutClears(push.entries()).isEmpty() ->
-                                new SyncRequest.Push(
-                                        push.id(),
-                                        push.epoch(),
-                                        push.deadlineNanos(),
-                                        push.partition(),
-                                        withoutClears(push.entries()));
-                            default -> message;
-                        }));
+    /** Removes the range tombstones from an anti-entropy or catch-up message. */
+    private static Message withoutClears(Message message) {
+        return switch (message) {
+            case SyncReply.Entries page ->
+                new SyncReply.Entries(page.id(), page.epoch(), withoutClears(page.entries()), page.more());
+            case SyncRequest.Push it
+            when !withoutClears(it.entries()).isEmpty() ->
+                new SyncRequest.Push(
+                        it.id(), it.epoch(), it.deadlineNanos(), it.partition(), withoutClears(it.entries()));
+            default -> message;
+        };
     }
 
     private static List<Storage.KeyedCell> withoutClears(List<Storage.KeyedCell> entries) {
@@ -2681,12 +2600,17 @@ enum Mutant {
         }
     }
 
-    /** Forwards to another storage. Subclasses implement {@code write}. */
+    /** Forwards to another storage. */
     private abstract static class AlteredStorage implements Storage {
         private final Storage storage;
 
         AlteredStorage(Storage storage) {
             this.storage = storage;
+        }
+
+        @Override
+        public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
+            storage.write(key, cell, durability, callback);
         }
 
         @Override

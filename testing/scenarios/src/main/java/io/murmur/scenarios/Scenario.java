@@ -1,45 +1,112 @@
 package io.murmur.scenarios;
 
-import io.murmur.simulation.SeedRunner;
-import java.util.function.Function;
+import static io.murmur.scenarios.SimulationProfile.OLD_MARKS;
+import static io.murmur.scenarios.SimulationProfile.PAGED;
+import static io.murmur.scenarios.SimulationProfile.PAGED_BYTES;
+import static io.murmur.scenarios.SimulationProfile.YOUNG_MARKS;
+import static io.murmur.scenarios.SimulationProfile.bySeed;
+import static io.murmur.scenarios.SimulationProfile.evicting;
 
-/** The scenarios of {@code ./murmur simulate}, and the options that select them. */
+import io.murmur.simulation.AtomicWorkload;
+import io.murmur.simulation.ChangeScenario;
+import io.murmur.simulation.ClusterScenario;
+import io.murmur.simulation.CutsScenario;
+import io.murmur.simulation.HealingScenario;
+import io.murmur.simulation.LockWorkload;
+import io.murmur.simulation.PlainWorkload;
+import io.murmur.simulation.QueueWorkload;
+import io.murmur.simulation.RegionWorkload;
+import io.murmur.simulation.ScenarioSettings;
+import io.murmur.simulation.SeedRunner;
+import io.murmur.simulation.SimulationResult;
+import io.murmur.simulation.TagWorkload;
+import io.murmur.simulation.TransactionWorkload;
+import io.murmur.simulation.Transcript;
+import io.murmur.simulation.UpgradeScenario;
+import io.murmur.simulation.Workload;
+import java.util.function.LongFunction;
+
+/** The scenarios of {@code ./murmur simulate}: their options, and the simulation that each seed selects. */
 enum Scenario {
-    CLUSTER("", SimulationProfile::cluster),
-    CHANGES("--changes", SimulationProfile::changes),
-    HINTS("--healing HINTS_ALONE", mutant -> SimulationProfile.HINTS_ALONE.healing(mutant, false)),
-    ROUNDS("--healing ROUNDS_ALONE", mutant -> SimulationProfile.ROUNDS_ALONE.healing(mutant, false)),
-    CUTS("--cuts", mutant -> SimulationProfile.cuts(mutant, false)),
-    REPLICAS("--replicas", SimulationProfile::replicas),
-    TRANSACTIONS("--transactions", SimulationProfile::transactions),
-    COLLECTIONS("--collections", SimulationProfile::collections),
-    TAGS("--tags", SimulationProfile::tags),
-    REGIONS("--regions", SimulationProfile::regions),
-    ATOMIC("--atomic", SimulationProfile::atomic),
-    LOCKS("--locks", SimulationProfile::locks),
-    QUEUES("--queues", SimulationProfile::queues),
-    BOUNDED("--bounded", SimulationProfile::bounded),
-    UPGRADE("--upgrade", SimulationProfile::upgrade),
-    IDENTITY("--identity", mutant -> (seed, transcript) -> IdentityScenario.run(seed, mutant, transcript)),
-    ATOMIC_BOUNDED("--atomic --bounded", SimulationProfile::atomicBounded),
-    ATOMIC_CHANGES("--atomic --changes", SimulationProfile::atomicChanges),
-    KEPT("--kept", SimulationProfile::clientCaching),
-    FOLLOWED("--followed", mutant -> SimulationProfile.changeFeed(mutant, false, false)),
-    FOLLOWED_ATOMIC("--followed --atomic", mutant -> SimulationProfile.changeFeed(mutant, true, false)),
-    FOLLOWED_BOUNDED("--followed --bounded", mutant -> SimulationProfile.changeFeed(mutant, false, true)),
-    FOLLOWED_ATOMIC_BOUNDED("--followed --atomic --bounded", mutant -> SimulationProfile.changeFeed(mutant, true, true)),
-    FOLLOWED_CUTS("--followed --cuts", mutant -> SimulationProfile.cuts(mutant, true)),
-    FOLLOWED_HINTS("--followed --healing HINTS_ALONE", mutant -> SimulationProfile.HINTS_ALONE.healing(mutant, true)),
-    FOLLOWED_ROUNDS("--followed --healing ROUNDS_ALONE", mutant -> SimulationProfile.ROUNDS_ALONE.healing(mutant, true));
+    CLUSTER("", seed -> new Setup(PlainWorkload::new, bySeed(seed), Nodes.FIXED)),
+    CHANGES("--changes", seed -> new Setup(PlainWorkload::new, bySeed(seed), Nodes.CHANGING)),
+    HINTS("--healing HINTS_ALONE", seed -> healing(SimulationProfile.HINTS_ALONE, false)),
+    ROUNDS("--healing ROUNDS_ALONE", seed -> healing(SimulationProfile.ROUNDS_ALONE, false)),
+    CUTS("--cuts", seed -> cuts(false)),
+    IDENTITY("--identity", seed -> IdentityScenario::run),
+    REPLICAS("--replicas", Scenario::replicas),
+
+    /** Two seeds in five also request changes of replication factors. */
+    UPGRADE(
+            "--upgrade",
+            seed -> new Setup(
+                    seed % 2 == 0 ? AtomicWorkload::new : PlainWorkload::new,
+                    bySeed(seed),
+                    bySeed(seed).settings(false, seed % 5 < 2),
+                    Nodes.UPGRADING)),
+
+    ATOMIC("--atomic", seed -> new Setup(AtomicWorkload::new, bySeed(seed), changingIn(5, seed))),
+    ATOMIC_CHANGES("--atomic --changes", seed -> new Setup(AtomicWorkload::new, bySeed(seed), Nodes.CHANGING)),
+    BOUNDED("--bounded", seed -> new Setup(PlainWorkload::new, evicting(seed), changingIn(5, seed))),
+    ATOMIC_BOUNDED("--atomic --bounded", Scenario::atomicBounded),
+    TRANSACTIONS("--transactions", seed -> new Setup(TransactionWorkload::new, bySeed(seed), mixed(seed))),
+    COLLECTIONS(
+            "--collections",
+            seed -> new Setup(CollectionWorkload::new, seed % 3 == 0 ? PAGED_BYTES : PAGED, mixed(seed))),
+    TAGS("--tags", seed -> new Setup(TagWorkload::new, seed % 4 == 0 ? evicting(seed) : bySeed(seed), changingIn(5, seed))),
+    REGIONS("--regions", seed -> new Setup(RegionWorkload.FACTORY, SimulationProfile.REGIONAL, changingIn(5, seed))),
+    LOCKS("--locks", seed -> new Setup(LockWorkload::new, SimulationProfile.BRIEF, changingIn(3, seed))),
+    QUEUES("--queues", seed -> new Setup(QueueWorkload::new, SimulationProfile.QUEUES, changingIn(3, seed))),
+    KEPT("--kept", seed -> new Setup(PlainWorkload::new, SimulationProfile.KEPT, changingIn(5, seed))),
+    FOLLOWED("--followed", seed -> followed(PlainWorkload::new, feedProfile(seed), seed)),
+    FOLLOWED_ATOMIC("--followed --atomic", seed -> followed(AtomicWorkload::new, feedProfile(seed), seed)),
+    FOLLOWED_BOUNDED("--followed --bounded", seed -> followed(PlainWorkload::new, evicting(seed), seed)),
+    FOLLOWED_ATOMIC_BOUNDED(
+            "--followed --atomic --bounded", seed -> followed(AtomicWorkload::new, evicting(seed), seed)),
+    FOLLOWED_CUTS("--followed --cuts", seed -> cuts(true)),
+    FOLLOWED_HINTS("--followed --healing HINTS_ALONE", seed -> healing(SimulationProfile.HINTS_ALONE, true)),
+    FOLLOWED_ROUNDS("--followed --healing ROUNDS_ALONE", seed -> healing(SimulationProfile.ROUNDS_ALONE, true));
+
+    private interface Simulation {
+        SimulationResult run(long seed, Mutant mutant, Transcript transcript);
+    }
+
+    /** Whether nodes join and leave during a run, and whether they are also upgraded. */
+    private enum Nodes {
+        FIXED,
+        CHANGING,
+        UPGRADING
+    }
+
+    /** A workload under random faults. */
+    private record Setup(Workload.Factory workload, SimulationProfile profile, ScenarioSettings settings, Nodes nodes)
+            implements Simulation {
+
+        Setup(Workload.Factory workload, SimulationProfile profile, Nodes nodes) {
+            this(workload, profile, profile.settings(false, false), nodes);
+        }
+
+        @Override
+        public SimulationResult run(long seed, Mutant mutant, Transcript transcript) {
+            return switch (nodes) {
+                case FIXED ->
+                    ClusterScenario.run(seed, settings, MurmurProcess.with(mutant, profile), workload, transcript);
+                case CHANGING ->
+                    ChangeScenario.run(seed, settings, MurmurProcess.changing(mutant, profile), workload, transcript);
+                case UPGRADING ->
+                    UpgradeScenario.run(seed, settings, MurmurProcess.upgrading(mutant, profile), workload, transcript);
+            };
+        }
+    }
 
     private final String options;
 
     @SuppressWarnings("ImmutableEnumChecker") // The functions have no state.
-    private final Function<Mutant, SeedRunner.Scenario> factory;
+    private final LongFunction<Simulation> simulations;
 
-    Scenario(String options, Function<Mutant, SeedRunner.Scenario> factory) {
+    Scenario(String options, LongFunction<Simulation> simulations) {
         this.options = options;
-        this.factory = factory;
+        this.simulations = simulations;
     }
 
     String options() {
@@ -52,6 +119,60 @@ enum Scenario {
     }
 
     SeedRunner.Scenario with(Mutant mutant) {
-        return factory.apply(mutant);
+        return (seed, transcript) -> simulations.apply(seed).run(seed, mutant, transcript);
+    }
+
+    /** Changes the ring only in one of {@code seeds} seeds, because ring changes are slow. */
+    private static Nodes changingIn(int seeds, long seed) {
+        return seed % seeds == 0 ? Nodes.CHANGING : Nodes.FIXED;
+    }
+
+    /** Of five seeds, one changes the ring, and another also upgrades the nodes. */
+    private static Nodes mixed(long seed) {
+        return seed % 5 == 4 ? Nodes.UPGRADING : changingIn(5, seed);
+    }
+
+    private static Simulation healing(SimulationProfile profile, boolean hasConsumers) {
+        return (seed, mutant, transcript) ->
+                HealingScenario.run(seed, hasConsumers, MurmurProcess.with(mutant, profile), transcript);
+    }
+
+    private static Simulation cuts(boolean hasConsumers) {
+        return (seed, mutant, transcript) ->
+                CutsScenario.run(seed, hasConsumers, MurmurProcess.changing(mutant, bySeed(seed)), transcript);
+    }
+
+    /** Four seeds in eleven use {@link SuddenEvictions}. */
+    private static Simulation atomicBounded(long seed) {
+        SimulationProfile profile = seed % 11 < 2 ? YOUNG_MARKS : seed % 11 < 4 ? OLD_MARKS : evicting(seed);
+        return new Setup(AtomicWorkload::new, profile, changingIn(5, seed));
+    }
+
+    private static Simulation followed(Workload.Factory workload, SimulationProfile profile, long seed) {
+        return new Setup(workload, profile, profile.settings(true, false), changingIn(5, seed));
+    }
+
+    private static SimulationProfile feedProfile(long seed) {
+        return seed % 3 == 0 ? SimulationProfile.FOLLOWED_BRIEFLY : SimulationProfile.FOLLOWED;
+    }
+
+    /** Changes replication factors. The seed modulo 11 selects the workload. */
+    private static Simulation replicas(long seed) {
+        int kind = (int) (seed % 11);
+        SimulationProfile profile = switch (kind) {
+            case 3 -> SimulationProfile.BRIEF;
+            case 5 -> SimulationProfile.KEPT;
+            case 6 -> feedProfile(seed);
+            case 7, 8 -> evicting(seed);
+            case 9 -> seed % 2 == 0 ? YOUNG_MARKS : OLD_MARKS;
+            default -> bySeed(seed);
+        };
+        Workload.Factory workload = switch (kind) {
+            case 2, 8, 9, 10 -> AtomicWorkload::new;
+            case 3 -> LockWorkload::new;
+            case 4 -> TagWorkload::new;
+            default -> PlainWorkload::new;
+        };
+        return new Setup(workload, profile, profile.settings(kind == 6, true), Nodes.CHANGING);
     }
 }

@@ -1,5 +1,7 @@
 package io.murmur.simulation;
 
+import static io.murmur.simulation.Choices.pick;
+
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -11,36 +13,23 @@ import io.murmur.simulation.register.RegisterOperation;
 import io.murmur.simulation.register.RegisterOperation.Result;
 import io.murmur.simulation.register.RegisterOperation.Unknown;
 import java.time.Duration;
-import java.util.List;
-import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A simulated client that runs atomic operations one at a time and records their outcomes.
- *
- * <p>It calls nodes directly, so requests and replies are delayed, but lost only if the node dies. If retries are
- * enabled, about half of the clients resend an operation to a random node when it has not succeeded after a short
- * delay. An operation that times out has an unknown outcome.
+ * A scripted client that runs atomic operations. It calls nodes directly, so requests and replies are delayed, but lost
+ * only if the node dies. It skips an operation whose coordinator is down.
  */
-final class AtomicClient {
+final class AtomicClient extends ScriptedClient<AtomicClient.Call, RegisterOperation> {
 
     private static final long MAX_LATENCY_NANOS = 2_000_000;
     private static final Duration NODE_DOWN_BACKOFF = Duration.ofMillis(50);
-    private static final int MAX_ATTEMPTS = 5;
 
-    private final World world;
-    private final String name;
-    private final Script script;
-    private final RandomGenerator random;
-    private final Supplier<List<NodeId>> coordinators;
-    private final boolean isRetrying;
+    private final BiConsumer<Key, RegisterOperation> history;
     private final long skewMillis;
-    private long lastTimestamp;
     private int attempts;
     private int operationNumber;
     private @Nullable Timer timeoutTimer;
-    private boolean done;
 
     /**
      * An operation to run.
@@ -49,61 +38,22 @@ final class AtomicClient {
      */
     record Call(NodeId coordinator, Key key, RegisterAction action) {}
 
-    /** Generates the client's sequence of operations. */
-    interface Script {
-
-        /** Returns the next operation, or null at the end. Called again if the operation's coordinator is down. */
-        @Nullable
-        Call next();
-
-        /** Returns the delay before the next operation. */
-        long pauseNanos();
-
-        void onComplete(Call call, RegisterOperation operation);
-    }
-
-    /**
-     * Creates a client that runs the operations of {@code script}.
-     *
-     * @param coordinators supplies the nodes currently available for retries
-     * @param allowsRetries whether retries are enabled
-     */
     AtomicClient(
-            World world,
+            Workload.Context context,
             String name,
-            Script script,
-            Supplier<List<NodeId>> coordinators,
-            boolean allowsRetries,
-            RandomGenerator random) {
-        this.world = world;
-        this.name = name;
-        this.script = script;
-        this.coordinators = coordinators;
-        this.random = random;
-        this.isRetrying = random.nextBoolean() && allowsRetries;
+            BiConsumer<Key, RegisterOperation> history,
+            ClientScript<Call, RegisterOperation> script) {
+        super(context.world(), name, script, context.coordinators(), context.settings().allowsRetries());
+        this.history = history;
         this.skewMillis = random.nextLong(-100, 100);
     }
 
-    void start() {
-        world.after(Duration.ofNanos(script.pauseNanos()), this::call);
-    }
-
-    boolean isDone() {
-        return done;
-    }
-
-    private void call() {
-        Call call = script.next();
-        if (call == null) {
-            done = true;
-        } else if (world.isUp(call.coordinator())) {
-            invoke(call);
-        } else {
-            world.after(NODE_DOWN_BACKOFF, this::call);
+    @Override
+    void invoke(Call call) {
+        if (!world.isUp(call.coordinator())) {
+            world.after(NODE_DOWN_BACKOFF, this::next);
+            return;
         }
-    }
-
-    private void invoke(Call call) {
         int number = ++operationNumber;
         long invokedNanos = world.nowNanos();
         Duration timeout = Duration.ofMillis(random.nextLong(
@@ -114,10 +64,8 @@ final class AtomicClient {
                         + world.formatter().of(call.coordinator()));
         timeoutTimer = world.after(
                 ClusterScenario.CLIENT_TIMEOUT, () -> complete(call, number, invokedNanos, new Unknown("no reply")));
-        long millis = SimulatedClock.GENESIS_MILLIS + invokedNanos / 1_000_000 + skewMillis;
-        lastTimestamp = Math.max(lastTimestamp + 1, millis << 16 | 1 << 15 | random.nextInt(1 << 15));
         // As with real clients, the version includes the client's ID, because timestamps may collide.
-        Version version = new Version(lastTimestamp, new NodeId(1, name.hashCode()));
+        Version version = stamp(skewMillis, new NodeId(1, name.hashCode()));
         attempt(new Attempt(call, number, invokedNanos, version, timeout), call.coordinator(), 1);
     }
 
@@ -136,7 +84,7 @@ final class AtomicClient {
                         origin,
                         result -> afterLatency(() -> onReply(attempt, count, result)))));
         if (isRetrying && count < MAX_ATTEMPTS) {
-            world.after(Duration.ofMillis(random.nextLong(50, 400)), () -> retry(attempt, count + 1));
+            world.after(retryDelay(), () -> retry(attempt, count + 1));
         }
     }
 
@@ -154,8 +102,7 @@ final class AtomicClient {
     private void retry(Attempt attempt, int count) {
         if (attempt.number() == operationNumber && timeoutTimer != null) {
             world.count("operations retried");
-            List<NodeId> others = coordinators.get();
-            attempt(attempt, others.get(random.nextInt(others.size())), count);
+            attempt(attempt, pick(random, coordinators.get()), count);
         }
     }
 
@@ -182,8 +129,8 @@ final class AtomicClient {
                     case RegisterOperation.NotDone notDone -> " not done: " + notDone.reason();
                     case Unknown unknown -> " unknown: " + unknown.reason();
                 });
-        script.onComplete(call, operation);
-        start();
+        history.accept(call.key(), operation);
+        finish(call, operation);
     }
 
     private static String counterName(RegisterAction action) {

@@ -1,5 +1,7 @@
 package io.murmur.simulation;
 
+import static io.murmur.simulation.Choices.pick;
+
 import io.murmur.simulation.register.RegisterAction;
 import io.murmur.simulation.register.RegisterAction.Append;
 import io.murmur.simulation.register.RegisterAction.CompareAndSet;
@@ -95,7 +97,7 @@ record AtomicMix(List<Kind> kinds, double reads, double plain, double expiring) 
                     ? new Delete(false)
                     : new Write(values.next(), timeToLiveMillis(random), false);
         }
-        return switch (kinds.get(random.nextInt(kinds.size()))) {
+        return switch (pick(random, kinds)) {
             case INCREMENT -> new Increment(random.nextInt(1, 4));
             case APPEND ->
                 lastSeen != null && lastSeen.length() > MAX_APPEND_LENGTH

@@ -1,5 +1,7 @@
 package io.murmur.simulation;
 
+import static io.murmur.simulation.Choices.pick;
+
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.simulation.register.LinearizabilityCheck;
@@ -8,9 +10,7 @@ import io.murmur.simulation.register.RegisterAction.Read;
 import io.murmur.simulation.register.RegisterOperation;
 import io.murmur.simulation.register.Verdict;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The history of each key must be linearizable, so no acknowledged operation is lost and no atomic operation is
  * applied twice.
  */
-final class AtomicWorkload implements Workload {
+public final class AtomicWorkload implements Workload {
 
     /** The tolerance for expiry times, which covers clock skew and rounding to milliseconds. */
     private static final Duration DRIFT = ClusterScenario.MAX_CLOCK_DRIFT.plusMillis(2);
@@ -35,7 +35,6 @@ final class AtomicWorkload implements Workload {
     private static final int FINAL_READS_WITH_EVICTION = 6;
 
     private static final int MAX_TRIES = 40;
-    private static final long PAUSE_MILLIS = 100;
 
     /** One in this many seeds includes cache clears. */
     private static final int CLEAR_SEED_INTERVAL = 3;
@@ -60,7 +59,7 @@ final class AtomicWorkload implements Workload {
     private final List<AtomicClient> clients = new ArrayList<>();
     private final List<SimulatedFeedConsumer> consumers = new ArrayList<>();
 
-    AtomicWorkload(Context context) {
+    public AtomicWorkload(Context context) {
         this.context = context;
         RandomGenerator random = context.random();
         this.keys =
@@ -100,17 +99,16 @@ final class AtomicWorkload implements Workload {
     @Override
     public void startFinalReads(List<NodeId> coordinators) {
         context.world().collectProcessCounters();
-        start("auditor", new Audit(coordinators, context.world().newRandom()));
+        FinalReads<AtomicClient.Call, RegisterOperation> reads = new FinalReads<>(
+                context.world(), coordinators, MAX_TRIES, read -> !(read.result() instanceof RegisterOperation.Done));
+        for (int i = 0; i < (context.settings().areValuesEvicted() ? FINAL_READS_WITH_EVICTION : FINAL_READS); i++) {
+            keys.forEach(key -> reads.add(node -> new AtomicClient.Call(node, key, new Read())));
+        }
+        start("auditor", reads);
     }
 
-    private void start(String name, AtomicClient.Script script) {
-        AtomicClient client = new AtomicClient(
-                context.world(),
-                name,
-                script,
-                context.coordinators(),
-                context.settings().allowsRetries(),
-                context.world().newRandom());
+    private void start(String name, ClientScript<AtomicClient.Call, RegisterOperation> script) {
+        AtomicClient client = new AtomicClient(context, name, this::add, script);
         clients.add(client);
         client.start();
     }
@@ -158,7 +156,7 @@ final class AtomicWorkload implements Workload {
         return clientCount + " clients, " + operationCount + " atomic operations on " + keys.size() + " keys, " + mix;
     }
 
-    private final class Calls implements AtomicClient.Script {
+    private final class Calls implements ClientScript<AtomicClient.Call, RegisterOperation> {
         private final RandomGenerator random;
         private final AtomicMix.Values values;
         private final Map<Key, @Nullable String> lastSeen = new LinkedHashMap<>();
@@ -175,13 +173,12 @@ final class AtomicWorkload implements Workload {
             if (remaining == 0) {
                 return null;
             }
-            List<NodeId> candidates = context.coordinators().get();
             Key key = keys.get(
                     context.settings().areValuesEvicted()
                             ? (int) (context.world().nowNanos() / NANOS_PER_KEY % keys.size())
                             : random.nextInt(keys.size()));
             return new AtomicClient.Call(
-                    candidates.get(random.nextInt(candidates.size())), key, action(values, lastSeen.get(key), random));
+                    pick(random, context.coordinators().get()), key, action(values, lastSeen.get(key), random));
         }
 
         /** Returns a delay that is usually very short, so that operations overlap, and occasionally long. */
@@ -193,7 +190,6 @@ final class AtomicWorkload implements Workload {
         @Override
         public void onComplete(AtomicClient.Call call, RegisterOperation operation) {
             remaining--;
-            add(call.key(), operation);
             if (operation.result() instanceof RegisterOperation.Done done && !isBlind(operation.action())) {
                 lastSeen.put(call.key(), done.returnValue());
             }
@@ -203,50 +199,6 @@ final class AtomicWorkload implements Workload {
             return action instanceof RegisterAction.Write
                     || action instanceof RegisterAction.Delete
                     || action instanceof RegisterAction.Clear;
-        }
-    }
-
-    /** Reads each key a few times at the end of the run, and retries failed reads. */
-    private final class Audit implements AtomicClient.Script {
-        private final List<NodeId> coordinators;
-        private final RandomGenerator random;
-        private final Deque<Key> remaining = new ArrayDeque<>();
-        private int tries;
-
-        Audit(List<NodeId> coordinators, RandomGenerator random) {
-            this.coordinators = coordinators;
-            this.random = random;
-            int reads = context.settings().areValuesEvicted() ? FINAL_READS_WITH_EVICTION : FINAL_READS;
-            for (int i = 0; i < reads; i++) {
-                remaining.addAll(keys);
-            }
-        }
-
-        @Override
-        public AtomicClient.@Nullable Call next() {
-            Key key = remaining.peek();
-            return key == null
-                    ? null
-                    : new AtomicClient.Call(coordinators.get(random.nextInt(coordinators.size())), key, new Read());
-        }
-
-        @Override
-        public long pauseNanos() {
-            return tries == 0 ? 0 : PAUSE_MILLIS * 1_000_000;
-        }
-
-        @Override
-        public void onComplete(AtomicClient.Call call, RegisterOperation operation) {
-            add(call.key(), operation);
-            boolean isRead = operation.result() instanceof RegisterOperation.Done;
-            tries = isRead ? 0 : tries + 1;
-            if (tries >= MAX_TRIES) {
-                context.world().violation(new Violation("after faults end, reads succeed", operation.toString()));
-            }
-            if (isRead || tries >= MAX_TRIES) {
-                remaining.poll();
-                tries = 0;
-            }
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.murmur.simulation;
 
+import static io.murmur.simulation.Choices.pick;
+
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import java.time.Duration;
@@ -45,8 +47,7 @@ final class CachingClients {
     void start() {
         world.after(Duration.ofMillis(random.nextLong(MAX_PAUSE_MILLIS)), () -> {
             if (!isStopped) {
-                List<NodeId> all = nodes.get();
-                NodeId node = all.get(random.nextInt(all.size()));
+                NodeId node = pick(random, nodes.get());
                 int first = random.nextInt(keys.size());
                 world.runInProcess(node, process -> {
                     for (int i = 0; i < KEYS_PER_SAMPLE; i++) {

@@ -1,5 +1,7 @@
 package io.murmur.simulation;
 
+import static io.murmur.simulation.Choices.pick;
+
 import io.murmur.cluster.message.RingMessage;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
@@ -39,8 +41,6 @@ public final class ChangeScenario {
     private static final int MAX_NODES = 15;
     private static final int REPLICAS = 3;
     private static final Duration FOUNDING_TIMEOUT = Duration.ofMinutes(2);
-    private static final Duration RUN_TIMEOUT = Duration.ofMinutes(30);
-    private static final Duration RESTART_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration RING_CONVERGENCE_TIMEOUT = Duration.ofMinutes(10);
     private static final Duration CLEANUP_TIMEOUT = Duration.ofMinutes(3);
     private static final Duration MAX_STALE_RING_TIME = Duration.ofMinutes(2);
@@ -192,17 +192,6 @@ public final class ChangeScenario {
         return coordinators;
     }
 
-    /** Runs the scenario for one random seed, with plain reads and writes and the default settings. */
-    public static SimulationResult run(long seed, ClusterFactory factory, Transcript transcript) {
-        return run(seed, ScenarioSettings.DEFAULT, factory, transcript);
-    }
-
-    /** Runs the scenario for one random seed, with plain reads and writes. */
-    public static SimulationResult run(
-            long seed, ScenarioSettings settings, ClusterFactory factory, Transcript transcript) {
-        return run(seed, settings, factory, PlainWorkload::new, transcript);
-    }
-
     /** Runs the scenario for one random seed, with the given workload. */
     public static SimulationResult run(
             long seed,
@@ -228,13 +217,10 @@ public final class ChangeScenario {
             new Operator(number).start();
         }
         load.start();
-        awaitClients("the workload");
+        world.awaitClients(load::isDone, MAX_EVENTS, "the workload");
         isWorkloadDone = true;
         faults.end();
-        world.heal();
-        if (!world.runUntil(() -> world.nodes().stream().allMatch(world::isUp), RESTART_TIMEOUT)) {
-            violate("after faults end, nodes return", "not all nodes could be started");
-        }
+        world.healAndAwaitNodes();
         if (!world.runUntil(this::hasRingConverged, RING_CONVERGENCE_TIMEOUT)) {
             violate("after faults end, all nodes converge on one ring (invariant 7)", describeRings());
         }
@@ -246,7 +232,7 @@ public final class ChangeScenario {
         if (ring != null) {
             List<NodeId> members = ring.members().stream().map(Member::id).toList();
             load.startFinalReads(members);
-            awaitClients("the final reads");
+            world.awaitClients(load::isDone, MAX_EVENTS, "the final reads");
         }
         return outcome(scenario);
     }
@@ -275,14 +261,6 @@ public final class ChangeScenario {
                     .append(ring == null ? 0 : ring.epoch());
         }
         return text.toString();
-    }
-
-    private void awaitClients(String phase) {
-        long maxEvents = world.events() + MAX_EVENTS;
-        boolean ended = world.runUntil(() -> load.isDone() || world.events() > maxEvents, RUN_TIMEOUT);
-        if (!ended || world.events() > maxEvents) {
-            violate("the run terminates", phase + " did not finish");
-        }
     }
 
     private void violate(String invariant, String evidence) {
@@ -328,7 +306,7 @@ public final class ChangeScenario {
                 List<Member> members = ring.members();
                 if (members.size() > REPLICAS) {
                     leaveWithStaleRing(
-                            members.get(operatorRandom.nextInt(members.size())).id());
+                            pick(operatorRandom, members).id());
                 } else {
                     startSpare(null);
                 }
@@ -363,8 +341,7 @@ public final class ChangeScenario {
         }
 
         private void requestChange(RingChange change) {
-            List<NodeId> nodes = world.nodes();
-            NodeId node = nodes.get(operatorRandom.nextInt(nodes.size()));
+            NodeId node = pick(operatorRandom, world.nodes());
             world.count("asked to " + change.getClass().getSimpleName());
             environment.network().send(node, new RingMessage.Change(++lastId, change));
         }
@@ -385,7 +362,7 @@ public final class ChangeScenario {
                 return;
             }
             List<Member> members = ring.members();
-            Member target = members.get(operatorRandom.nextInt(members.size()));
+            Member target = pick(operatorRandom, members);
             long regionSize = members.stream()
                     .filter(member -> member.region().equals(target.region()))
                     .count();

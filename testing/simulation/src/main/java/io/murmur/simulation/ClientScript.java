@@ -1,19 +1,21 @@
 package io.murmur.simulation;
 
-import io.murmur.simulation.Operation.Result;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Generates the sequence of requests that a simulated client sends. */
-interface ClientScript {
+/**
+ * Generates the sequence of requests that a {@link ScriptedClient} sends.
+ *
+ * @param <C> the type of a request
+ * @param <R> the type of its result
+ */
+interface ClientScript<C, R> {
 
     /** Returns the next request, or null at the end of the script. */
     @Nullable
-    SimulatedCall next();
+    C next();
 
     /** Returns the delay before the next request. */
     long pauseNanos();
 
-    /** Receives the results of a request, in the order of its targets. */
-    void onComplete(SimulatedCall call, List<Result> results);
+    void onComplete(C call, R result);
 }

@@ -48,8 +48,6 @@ public final class ClusterScenario {
     /** The time allowed for replicas to converge after the faults end, given repair rounds every few seconds. */
     static final Duration CONVERGENCE_TIMEOUT = Duration.ofMinutes(1);
 
-    private static final Duration RUN_TIMEOUT = Duration.ofMinutes(30);
-    private static final Duration RESTART_TIMEOUT = Duration.ofSeconds(60);
     private static final long MAX_EVENTS = 5_000_000;
 
     private final long seed;
@@ -89,17 +87,6 @@ public final class ClusterScenario {
         this.faults = new FaultSchedule(world, world.newRandom(), maxSkewMillis, false);
     }
 
-    /** Runs the scenario for one random seed, with plain reads and writes and the default settings. */
-    public static SimulationResult run(long seed, ProcessFactory factory, Transcript transcript) {
-        return run(seed, ScenarioSettings.DEFAULT, factory, transcript);
-    }
-
-    /** Runs the scenario for one random seed, with plain reads and writes. */
-    public static SimulationResult run(
-            long seed, ScenarioSettings settings, ProcessFactory factory, Transcript transcript) {
-        return run(seed, settings, factory, PlainWorkload::new, transcript);
-    }
-
     /** Runs the scenario for one random seed, with the given workload. */
     public static SimulationResult run(
             long seed,
@@ -116,12 +103,9 @@ public final class ClusterScenario {
         faults.start();
         world.startAll();
         load.start();
-        awaitClients("the workload");
+        world.awaitClients(load::isDone, MAX_EVENTS, "the workload");
         faults.end();
-        world.heal();
-        if (!world.runUntil(this::allAreUp, RESTART_TIMEOUT)) {
-            world.violation(new Violation("after faults end, nodes return", "not all nodes could be started"));
-        }
+        world.healAndAwaitNodes();
         new ConvergenceCheck(world, topology::ring).await(CONVERGENCE_TIMEOUT);
         if (!settings.areValuesEvicted()) {
             new KeyCountCheck(world).run();
@@ -129,20 +113,8 @@ public final class ClusterScenario {
         world.run(settings.finalReadDelay());
         long healedNanos = world.nowNanos();
         load.startFinalReads(topology.ids());
-        awaitClients("the final reads");
+        world.awaitClients(load::isDone, MAX_EVENTS, "the final reads");
         load.check(healedNanos).forEach(world::violation);
         return new SimulationResult(seed, scenario, world.violations(), world.digest(), world.counts());
-    }
-
-    private void awaitClients(String phase) {
-        long maxEvents = world.events() + MAX_EVENTS;
-        boolean ended = world.runUntil(() -> load.isDone() || world.events() > maxEvents, RUN_TIMEOUT);
-        if (!ended || world.events() > maxEvents) {
-            world.violation(new Violation("the run terminates", phase + " did not finish"));
-        }
-    }
-
-    private boolean allAreUp() {
-        return world.nodes().stream().allMatch(world::isUp);
     }
 }

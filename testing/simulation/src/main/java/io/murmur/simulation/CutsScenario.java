@@ -1,5 +1,7 @@
 package io.murmur.simulation;
 
+import static io.murmur.simulation.Choices.pick;
+
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -100,7 +102,7 @@ public final class CutsScenario {
         if (world.runUntil(this::isFounded, FOUNDING_TIMEOUT)) {
             world.run(GOSSIP_WARMUP);
             List<NodeId> nodes = List.copyOf(members.keySet());
-            NodeId node = nodes.get(random.nextInt(nodes.size()));
+            NodeId node = pick(random, nodes);
             List<SimulatedFeedConsumer> consumers =
                     hasConsumers ? SimulatedFeedConsumer.startAll(world, nodes, KEYS) : List.of();
             for (int i = 0; i < cuts; i++) {
@@ -147,7 +149,7 @@ public final class CutsScenario {
     }
 
     private void requireService(NodeId node) {
-        Key key = KEYS.get(random.nextInt(KEYS.size()));
+        Key key = pick(random, KEYS);
         byte[] value = "value".getBytes(StandardCharsets.UTF_8);
         long deadline = client.clock().monotonicNanos() + ClusterScenario.CLIENT_TIMEOUT.toNanos();
         long epoch = world.ringEpoch();

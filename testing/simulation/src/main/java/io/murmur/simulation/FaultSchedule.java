@@ -1,5 +1,7 @@
 package io.murmur.simulation;
 
+import static io.murmur.simulation.Choices.pick;
+
 import io.murmur.model.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -110,7 +112,7 @@ final class FaultSchedule {
     private void scheduleNext() {
         world.after(Duration.ofNanos(random.nextLong(2 * meanIntervalNanos)), () -> {
             if (!isStopped) {
-                inject(kinds.get(random.nextInt(kinds.size())));
+                inject(pick(random, kinds));
                 scheduleNext();
             }
         });
@@ -118,7 +120,7 @@ final class FaultSchedule {
 
     private void inject(Kind kind) {
         List<NodeId> nodes = world.nodes();
-        NodeId node = nodes.get(random.nextInt(nodes.size()));
+        NodeId node = pick(random, nodes);
         world.count("fault " + kind);
         switch (kind) {
             case KILL -> {

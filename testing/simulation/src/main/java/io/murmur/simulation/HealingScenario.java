@@ -1,5 +1,7 @@
 package io.murmur.simulation;
 
+import static io.murmur.simulation.Choices.pick;
+
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -63,7 +65,7 @@ public final class HealingScenario {
 
     private SimulationResult run(boolean hasConsumers) {
         List<NodeId> nodes = topology.ids();
-        NodeId downNode = nodes.get(random.nextInt(nodes.size()));
+        NodeId downNode = pick(random, nodes);
         List<NodeId> others =
                 nodes.stream().filter(node -> !node.equals(downNode)).toList();
         String scenario =
@@ -103,7 +105,6 @@ public final class HealingScenario {
                 name,
                 new History(),
                 new Writes(coordinators, name, 20 + random.nextInt(80)),
-                ClusterScenario.CLIENT_TIMEOUT,
                 () -> coordinators,
                 true);
         client.start();
@@ -112,7 +113,7 @@ public final class HealingScenario {
         }
     }
 
-    private final class Writes implements ClientScript {
+    private final class Writes implements ClientScript<SimulatedCall, List<Result>> {
         private final List<NodeId> coordinators;
         private final String name;
         private int remaining;
@@ -128,8 +129,8 @@ public final class HealingScenario {
             if (remaining-- == 0) {
                 return null;
             }
-            NodeId coordinator = coordinators.get(random.nextInt(coordinators.size()));
-            Key key = KEYS.get(random.nextInt(KEYS.size()));
+            NodeId coordinator = pick(random, coordinators);
+            Key key = pick(random, KEYS);
             return SimulatedCall.of(
                     coordinator,
                     random.nextInt(4) == 0 ? Consistency.ONE : Consistency.QUORUM,

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * coordinator. That node then handles many concurrent requests while the replicas disagree. Requests through other
  * coordinators expose replies that it sends too early.
  */
-final class HotKeyBursts implements ClientScript {
+final class HotKeyBursts implements ClientScript<SimulatedCall, List<Result>> {
 
     private static final long BURST_INTERVAL_NANOS = 3_000_000_000L;
     private static final int BURSTS = 4;

@@ -1,5 +1,7 @@
 package io.murmur.simulation;
 
+import static io.murmur.simulation.Choices.pick;
+
 import io.murmur.model.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,9 +47,8 @@ final class KeyListingClient {
     }
 
     private void list() {
-        List<NodeId> candidates = coordinators.get();
-        NodeId node = candidates.get(random.nextInt(candidates.size()));
-        String cache = caches.get(random.nextInt(caches.size()));
+        NodeId node = pick(random, coordinators.get());
+        String cache = pick(random, caches);
         long invokedNanos = world.nowNanos();
         // From now on, the replicas update their counts incrementally. KeyCountCheck verifies them at the end.
         world.runInProcess(node, process -> process.countInCluster(cache, TIMEOUT, ignored -> {}));

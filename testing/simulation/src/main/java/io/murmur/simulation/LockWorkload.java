@@ -4,6 +4,8 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.AtomicOperation.PermitOperation;
 import io.murmur.protocol.AtomicOperation.TakePermits;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.lock.LeaseClaim;
 import io.murmur.protocol.lock.LeaseClaim.Reply;
 import io.murmur.protocol.lock.PermitResult;
@@ -13,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Valid leases must never exceed the number of permits, the lock's tokens must increase, and the limiter must keep
  * its limit in every interval. After the faults end, all permits must be available again.
  */
-final class LockWorkload implements Workload {
+public final class LockWorkload extends AbstractWorkload {
     private static final long SECOND = 1_000_000_000;
     private static final int LEASE_MILLIS = 1500;
     private static final int PERMITS_PER_SECOND = 3;
@@ -35,9 +36,6 @@ final class LockWorkload implements Workload {
     /** Permits of the limiter, which became usable at some time in an interval. */
     private record Grant(long fromNanos, long toNanos, int permits) {}
 
-    private final Context context;
-    private final World world;
-    private final RandomGenerator random;
     private final int clientCount;
     private final long durationNanos;
 
@@ -49,12 +47,9 @@ final class LockWorkload implements Workload {
     private final List<Grant> grants = new ArrayList<>();
     private long lastToken;
     private long endNanos;
-    private int running;
 
-    LockWorkload(Context context) {
-        this.context = context;
-        this.world = context.world();
-        this.random = world.newRandom();
+    public LockWorkload(Context context) {
+        super(context);
         this.clientCount = random.nextInt(3, 6);
         this.durationNanos = random.nextLong(15, 30) * SECOND;
         this.strayFraction = random.nextBoolean() ? 1 : 0.2;
@@ -98,6 +93,21 @@ final class LockWorkload implements Workload {
         }
     }
 
+    private void submit(RetryingClient client, Key key, PermitOperation operation, Consumer<Reply> callback) {
+        client.call(
+                (id, deadline, origin) ->
+                        new ClientRequest.AtomicUpdate(id, world.ringEpoch(), deadline, key, operation, false, origin),
+                (result, wasRetried) -> {
+                    if (result instanceof ClientReply.Changed changed) {
+                        callback.accept(new Reply.Decided(PermitResult.of(changed), wasRetried));
+                    } else {
+                        String reason = result instanceof ClientReply.Failed it ? it.failure().name() : "no reply";
+                        world.count("requests failed: " + reason);
+                        callback.accept(new Reply.Failed(new IllegalStateException(reason), false, true));
+                    }
+                });
+    }
+
     private void pause(RetryingClient client) {
         client.pause(Duration.ofMillis(random.nextInt(2 * LEASE_MILLIS)));
     }
@@ -106,7 +116,7 @@ final class LockWorkload implements Workload {
         long sentNanos = world.nowNanos();
         int permits = random.nextInt(1, 3);
         long maxWaitNanos = random.nextInt(4) == 0 ? SECOND / 2 : 0;
-        client.send(LIMITER, new TakePermits(permits, PERMITS_PER_SECOND, SECOND, maxWaitNanos), reply -> {
+        submit(client, LIMITER, new TakePermits(permits, PERMITS_PER_SECOND, SECOND, maxWaitNanos), reply -> {
             if (reply instanceof Reply.Decided(PermitResult result, boolean ignored)) {
                 world.count(result.isGranted() ? "limiter grants" : "limiter rejections");
                 if (result.isGranted()) {
@@ -133,11 +143,6 @@ final class LockWorkload implements Workload {
             });
             all.claim.acquire(world.nowNanos() + 20 * SECOND);
         }
-    }
-
-    @Override
-    public boolean isDone() {
-        return running == 0;
     }
 
     @Override
@@ -192,7 +197,7 @@ final class LockWorkload implements Workload {
 
         @Override
         public void send(PermitOperation operation, Consumer<Reply> callback) {
-            client.send(resource.key(), operation, callback);
+            submit(client, resource.key(), operation, callback);
         }
 
         @Override

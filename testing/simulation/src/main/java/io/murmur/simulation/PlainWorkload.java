@@ -1,7 +1,11 @@
 package io.murmur.simulation;
 
+import static io.murmur.simulation.Choices.pick;
+
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.simulation.Operation.Result;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * A workload of non-atomic reads and writes at various consistency levels. Checks the history for invariants 1, 2, 3, 5
  * and 6, for lost acknowledged writes, and for values that were never written or were resurrected.
  */
-final class PlainWorkload implements Workload {
+public final class PlainWorkload implements Workload {
 
     /** One in this many seeds adds bursts of requests for a hot key. */
     private static final int BURST_SEED_INTERVAL = 4;
@@ -33,6 +37,8 @@ final class PlainWorkload implements Workload {
     /** One in this many seeds with client-side caching also has a near cache. */
     private static final int NEAR_SEED_INTERVAL = 2;
 
+    private static final int MAX_TRIES = 20;
+
     private final Context context;
     private final RequestGenerator workload;
     private final History history = new History();
@@ -42,7 +48,7 @@ final class PlainWorkload implements Workload {
     private @Nullable CachingClients cachingClients;
     private @Nullable SimulatedNearCache nearCache;
 
-    PlainWorkload(Context context) {
+    public PlainWorkload(Context context) {
         this.context = context;
         this.workload = RequestGenerator.draw(
                 context.random(),
@@ -85,12 +91,9 @@ final class PlainWorkload implements Workload {
 
     private void startNearCache() {
         RandomGenerator random = context.world().newRandom();
-        Supplier<NodeId> anyNode = () -> {
-            List<NodeId> nodes = context.coordinators().get();
-            return nodes.get(random.nextInt(nodes.size()));
-        };
+        Supplier<NodeId> anyNode = () -> pick(random, context.coordinators().get());
         String cache =
-                workload.keys().get(random.nextInt(workload.keys().size())).cache();
+                pick(random, workload.keys()).cache();
         List<Key> keys = workload.keys().stream()
                 .filter(key -> key.cache().equals(cache))
                 .toList();
@@ -118,17 +121,24 @@ final class PlainWorkload implements Workload {
         lister.stop();
         World world = context.world();
         world.collectProcessCounters();
-        start("auditor", new FinalReads(world, coordinators, workload.keys(), world.newRandom()));
+        FinalReads<SimulatedCall, List<Result>> reads =
+                new FinalReads<>(world, coordinators, MAX_TRIES, read -> read.getFirst() instanceof Operation.Failed);
+        for (Key key : workload.keys()) {
+            // A read at ALL intersects every write quorum, so it must reflect every acknowledged write.
+            for (Consistency level : List.of(Consistency.QUORUM, Consistency.ALL)) {
+                reads.add(node -> SimulatedCall.of(node, level, key, new Operation.Get()));
+            }
+        }
+        start("auditor", reads);
     }
 
-    private void start(String name, ClientScript script) {
+    private void start(String name, ClientScript<SimulatedCall, List<Result>> script) {
         SimulatedClient client = new SimulatedClient(
                 context.world(),
                 Topology.idOf("~", clients.size() + 1),
                 name,
                 history,
                 script,
-                ClusterScenario.CLIENT_TIMEOUT,
                 context.coordinators(),
                 context.settings().allowsRetries());
         clients.add(client);

@@ -17,7 +17,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,21 +25,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each message must be stored once, and must stay in the queue until its latest delivery is acknowledged.
  */
-public final class QueueWorkload implements Workload {
+public final class QueueWorkload extends AbstractWorkload {
     private static final Key QUEUE = Key.of(ClusterScenario.CACHE.name(), "queue");
     private static final long SECOND = 1_000_000_000;
     private static final int CLIENTS = 3;
     private static final int VISIBILITY_MILLIS = 700;
 
-    private final Context context;
-    private final World world;
-    private final RandomGenerator random;
-
     /** All messages. A body starts with the index of its message. */
     private final List<Job> jobs = new ArrayList<>();
 
     private long endNanos;
-    private int running;
 
     /** The observations about one message. */
     private static final class Job {
@@ -67,24 +61,17 @@ public final class QueueWorkload implements Workload {
     }
 
     public QueueWorkload(Context context) {
-        this.context = context;
-        this.world = context.world();
-        this.random = world.newRandom();
+        super(context);
     }
 
     @Override
     public void start() {
         endNanos = world.nowNanos() + 10 * SECOND;
         for (int number = 1; number <= CLIENTS; number++) {
-            RetryingClient client = new RetryingClient(
-                    world, number, () -> choose(context.coordinators().get()));
+            RetryingClient client = new RetryingClient(world, number, this::pickCoordinator);
             repeat(client, () -> produce(client));
             repeat(client, () -> receive(client, 2, messages -> messages.forEach(message -> process(client, message))));
         }
-    }
-
-    private NodeId choose(List<NodeId> nodes) {
-        return nodes.get(random.nextInt(nodes.size()));
     }
 
     private void repeat(RetryingClient client, Runnable action) {
@@ -189,11 +176,6 @@ public final class QueueWorkload implements Workload {
                 });
             }
         });
-    }
-
-    @Override
-    public boolean isDone() {
-        return running == 0;
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.murmur.simulation;
 
+import static io.murmur.simulation.Choices.pick;
+
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -102,7 +104,7 @@ record RequestGenerator(
         return keys;
     }
 
-    ClientScript script(String client, RandomGenerator random) {
+    ClientScript<SimulatedCall, List<Result>> script(String client, RandomGenerator random) {
         return new Calls(client, random, requests / clients);
     }
 
@@ -111,7 +113,7 @@ record RequestGenerator(
         return clients + " clients, " + requests + " requests, " + levels;
     }
 
-    private final class Calls implements ClientScript {
+    private final class Calls implements ClientScript<SimulatedCall, List<Result>> {
         private final String client;
         private final RandomGenerator random;
         private final Deque<Key> inDoubt = new ArrayDeque<>();
@@ -129,8 +131,7 @@ record RequestGenerator(
             if (remaining-- == 0) {
                 return null;
             }
-            List<NodeId> candidates = coordinators.get();
-            NodeId coordinator = candidates.get(random.nextInt(candidates.size()));
+            NodeId coordinator = pick(random, coordinators.get());
             Key doubtful = inDoubt.poll();
             if (doubtful != null) {
                 return SimulatedCall.of(coordinator, levels.read(random), doubtful, new Get());
@@ -175,15 +176,15 @@ record RequestGenerator(
         }
 
         private Key keyFor(WriteLevel level) {
-            return level.countsHints() ? sloppyKeys.get(random.nextInt(sloppyKeys.size())) : key();
+            return level.countsHints() ? pick(random, sloppyKeys) : key();
         }
 
         private Key key() {
             if (!sloppyKeys.isEmpty() && random.nextDouble() < levels.sloppyFraction()) {
-                return sloppyKeys.get(random.nextInt(sloppyKeys.size()));
+                return pick(random, sloppyKeys);
             }
             List<Key> from = random.nextDouble() < HOT_KEY_FRACTION ? hotKeys : coldKeys;
-            return from.get(random.nextInt(from.size()));
+            return pick(random, from);
         }
 
         /** Returns a delay that is usually very short, so that requests overlap, and occasionally long. */

@@ -29,18 +29,6 @@ public record ScenarioSettings(
         boolean hasConsumers,
         boolean changesReplicas) {
 
-    /** Settings for processes without hints, purging, idempotent retries, clears or eviction. */
-    public static final ScenarioSettings DEFAULT = new ScenarioSettings(
-            0,
-            Duration.ofSeconds(3),
-            Duration.ofHours(1),
-            false,
-            false,
-            CacheSizeLimit.Eviction.NONE,
-            false,
-            false,
-            false);
-
     boolean areValuesEvicted() {
         return eviction != CacheSizeLimit.Eviction.NONE;
     }

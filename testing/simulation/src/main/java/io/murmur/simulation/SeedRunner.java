@@ -43,29 +43,6 @@ public final class SeedRunner {
         this.out = out;
     }
 
-    /** Returns a runner for {@link ClusterScenario} with default settings. */
-    public static SeedRunner of(String command, ProcessFactory factory, PrintStream out) {
-        return of(command, ScenarioSettings.DEFAULT, factory, out);
-    }
-
-    /** Returns a runner for {@link ClusterScenario}. */
-    public static SeedRunner of(String command, ScenarioSettings settings, ProcessFactory factory, PrintStream out) {
-        return new SeedRunner(
-                command, (seed, transcript) -> ClusterScenario.run(seed, settings, factory, transcript), out);
-    }
-
-    /** Returns a runner for {@link ChangeScenario} with default settings. */
-    public static SeedRunner of(String command, ChangeScenario.ClusterFactory factory, PrintStream out) {
-        return of(command, ScenarioSettings.DEFAULT, factory, out);
-    }
-
-    /** Returns a runner for {@link ChangeScenario}. */
-    public static SeedRunner of(
-            String command, ScenarioSettings settings, ChangeScenario.ClusterFactory factory, PrintStream out) {
-        return new SeedRunner(
-                command, (seed, transcript) -> ChangeScenario.run(seed, settings, factory, transcript), out);
-    }
-
     /**
      * Runs the seeds that the command-line arguments select. Returns the number of failed seeds, or 1 on a usage error.
      */

@@ -1,5 +1,8 @@
 package io.murmur.simulation;
 
+import static io.murmur.simulation.Choices.pick;
+import static io.murmur.simulation.ClusterScenario.CLIENT_TIMEOUT;
+
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
@@ -16,39 +19,20 @@ import io.murmur.simulation.Operation.Read;
 import io.murmur.simulation.Operation.Result;
 import io.murmur.simulation.Operation.Written;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A client that sends the requests of a script one at a time, and records their start times, end times and results.
- *
- * <p>If retries are enabled, about half of the clients retry through a random node after a failure or a short delay. A
- * retried write must still take effect only once. A request that times out has an unknown outcome.
- */
-final class SimulatedClient {
+/** A scripted client that sends plain reads and writes over the simulated network. It also retries after a failure. */
+final class SimulatedClient extends ScriptedClient<SimulatedCall, List<Result>> {
 
-    private static final int MAX_ATTEMPTS = 5;
-    private static final long MIN_WAIT_MILLIS = 50;
-    private static final long MAX_WAIT_MILLIS = 400;
-
-    private final String name;
-    private final World world;
     private final ClientEnvironment environment;
     private final History history;
-    private final ClientScript script;
-    private final Duration timeout;
-    private final Supplier<List<NodeId>> coordinators;
-    private final RandomGenerator random;
-    private final boolean isRetrying;
     /** The offset of the client's clock from the simulated time. */
     private final long skewMillis;
 
-    private long lastTimestamp;
     private long lastId;
     private long firstId;
     private long invokedNanos;
@@ -57,76 +41,41 @@ final class SimulatedClient {
     private @Nullable Timer retryTimer;
     private @Nullable SimulatedCall current;
     private @Nullable Timer timeoutTimer;
-    private boolean done;
 
-    /**
-     * Creates a client and connects it to the simulated network.
-     *
-     * @param timeout how long to wait for a reply, which must exceed the coordinator's timeout
-     * @param coordinators supplies the nodes currently available for retries
-     * @param allowsRetries whether retries are enabled
-     */
     SimulatedClient(
             World world,
             NodeId id,
             String name,
             History history,
-            ClientScript script,
-            Duration timeout,
+            ClientScript<SimulatedCall, List<Result>> script,
             Supplier<List<NodeId>> coordinators,
             boolean allowsRetries) {
-        this.world = world;
-        this.name = name;
+        super(world, name, script, coordinators, allowsRetries);
         this.history = history;
-        this.script = script;
-        this.timeout = timeout;
-        this.coordinators = coordinators;
-        this.random = world.newRandom();
-        this.isRetrying = random.nextBoolean() && allowsRetries;
         long maxSkew = ClusterScenario.MAX_CLOCK_DRIFT.toMillis() / 2;
         this.skewMillis = random.nextBoolean() ? random.nextLong(20) : random.nextLong(-maxSkew, maxSkew);
         this.environment = world.addClient(id, name, this::receive);
     }
 
-    void start() {
-        long pauseNanos = script.pauseNanos();
-        environment.timers().after(Duration.ofNanos(pauseNanos), this::call);
-    }
-
-    boolean isDone() {
-        return done;
-    }
-
-    private void call() {
-        SimulatedCall call = script.next();
-        if (call == null) {
-            done = true;
-            return;
-        }
+    @Override
+    void invoke(SimulatedCall call) {
         current = call;
         firstId = lastId + 1;
         invokedNanos = world.nowNanos();
         wasRetried = false;
-        version = stamp(call.coordinator());
-        timeoutTimer = environment.timers().after(timeout, this::onTimeout);
+        version = stamp(skewMillis, call.coordinator());
+        timeoutTimer = environment.timers().after(CLIENT_TIMEOUT, this::onTimeout);
         send(call, call.coordinator());
-    }
-
-    private Version stamp(NodeId node) {
-        long millis = environment.clock().wallMillis() + skewMillis;
-        lastTimestamp = Math.max(lastTimestamp + 1, millis << 16 | 1 << 15 | random.nextInt(1 << 15));
-        return new Version(lastTimestamp, node);
     }
 
     private void send(SimulatedCall call, NodeId coordinator) {
         lastId++;
         long deadlineNanos =
-                environment.clock().monotonicNanos() + timeout.toNanos() - (world.nowNanos() - invokedNanos);
+                environment.clock().monotonicNanos() + CLIENT_TIMEOUT.toNanos() - (world.nowNanos() - invokedNanos);
         IdempotencyKey origin = new IdempotencyKey(Objects.requireNonNull(version), invokedNanos, wasRetried);
         environment.network().send(coordinator, call.request(lastId, world.ringEpoch(), deadlineNanos, origin));
         if (isRetrying && lastId - firstId + 1 < MAX_ATTEMPTS) {
-            Duration wait = Duration.ofMillis(random.nextLong(MIN_WAIT_MILLIS, MAX_WAIT_MILLIS));
-            retryTimer = environment.timers().after(wait, () -> retry(call));
+            retryTimer = environment.timers().after(retryDelay(), () -> retry(call));
         }
     }
 
@@ -139,7 +88,7 @@ final class SimulatedClient {
         List<NodeId> others = coordinators.get().stream()
                 .filter(node -> isSameRegion(node, call.coordinator()))
                 .toList();
-        send(call, others.isEmpty() ? call.coordinator() : others.get(random.nextInt(others.size())));
+        send(call, others.isEmpty() ? call.coordinator() : pick(random, others));
     }
 
     /** Returns whether two nodes share a region. Retries stay in the region, because the LOCAL levels depend on it. */
@@ -200,15 +149,11 @@ final class SimulatedClient {
         return switch (result) {
             case ClientReply.Value value -> read(value);
             case ClientReply.Written written -> new Written(written.version(), written.hintedAcks());
-            case ClientReply.Changed ignored -> throw new IllegalStateException("not used in this simulation");
-            case ClientReply.Keys ignored -> throw new IllegalStateException("not used in this simulation");
-            case ClientReply.ChangedKeys ignored -> throw new IllegalStateException("not used in this simulation");
-            case ClientReply.Elements ignored -> throw new IllegalStateException("not used in this simulation");
-            case ClientReply.Invalidations ignored -> throw new IllegalStateException("not used in this simulation");
             case ClientReply.Failed failed ->
                 new Failed(
                         failed.failure().name(),
                         wasRetried ? Effect.UNKNOWN : failed.failure().effect());
+            default -> throw new IllegalStateException("not a reply to a plain request: " + result);
         };
     }
 
@@ -241,8 +186,7 @@ final class SimulatedClient {
             history.add(operation);
             count(operation);
         }
-        script.onComplete(call, results);
-        start();
+        finish(call, results);
     }
 
     private void count(Operation operation) {

@@ -1,6 +1,7 @@
 package io.murmur.simulation;
 
-import io.murmur.cluster.Timers.Timer;
+import static io.murmur.simulation.Choices.pick;
+
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -8,13 +9,11 @@ import io.murmur.model.Version;
 import io.murmur.protocol.ChangePosition;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
-import io.murmur.protocol.Message;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -41,7 +40,7 @@ final class SimulatedFeedConsumer {
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(5);
 
     private final World world;
-    private final ClientEnvironment environment;
+    private final ClientProcess client;
     private final String cache;
     private final List<Key> keys;
     private final Supplier<List<NodeId>> nodes;
@@ -57,8 +56,6 @@ final class SimulatedFeedConsumer {
 
     private @Nullable ChangePosition next;
     private @Nullable NodeId node;
-    private @Nullable Timer timeoutTimer;
-    private long lastId;
     private long requestNanos;
     private boolean isCaughtUp;
     private boolean isComparing;
@@ -75,7 +72,7 @@ final class SimulatedFeedConsumer {
         this.world = world;
         this.reads = reads;
         this.random = world.newRandom();
-        this.environment = world.addClient(id, "consumer of " + cache, this::receive);
+        this.client = new ClientProcess(world, id, "consumer of " + cache);
         this.cache = cache;
         this.keys = keys.stream().filter(key -> key.cache().equals(cache)).toList();
         this.nodes = nodes;
@@ -111,7 +108,7 @@ final class SimulatedFeedConsumer {
             NodeId id = Topology.idOf("=", all.size() + 1);
             SimulatedFeedConsumer consumer =
                     new SimulatedFeedConsumer(world, nodes, areValuesEvicted, id, cache, keys, reads);
-            consumer.environment.timers().after(POLL_INTERVAL, consumer::poll);
+            world.after(POLL_INTERVAL, consumer::poll);
             all.add(consumer);
         }
         return all;
@@ -122,39 +119,26 @@ final class SimulatedFeedConsumer {
             return;
         }
         List<NodeId> all = nodes.get();
-        NodeId target = node == null || !all.contains(node) ? all.get(random.nextInt(all.size())) : node;
+        NodeId target = node == null || !all.contains(node) ? pick(random, all) : node;
         node = target;
         requestNanos = world.nowNanos();
-        lastId++;
-        long deadlineNanos = environment.clock().monotonicNanos() + TIMEOUT.toNanos();
-        environment
-                .network()
-                .send(
-                        target,
-                        unread.isEmpty()
-                                ? position.request(
-                                        lastId,
-                                        world.ringEpoch(),
-                                        deadlineNanos,
-                                        cache,
-                                        MAX_KEYS_PER_PAGE,
-                                        ClientRequest.GetChanges.ALL_SHARES)
-                                : new ClientRequest.GetAll(
-                                        lastId, world.ringEpoch(), deadlineNanos, unread, Consistency.QUORUM, false));
-        timeoutTimer = environment.timers().after(TIMEOUT, this::failOver);
+        client.send(target, TIMEOUT, this::request, reply -> receive(target, reply));
     }
 
-    private void failOver() {
-        node = null;
-        poll();
+    private ClientRequest request(long id, long deadlineNanos) {
+        long epoch = world.ringEpoch();
+        return unread.isEmpty()
+                ? position.request(
+                        id, epoch, deadlineNanos, cache, MAX_KEYS_PER_PAGE, ClientRequest.GetChanges.ALL_SHARES)
+                : new ClientRequest.GetAll(id, epoch, deadlineNanos, unread, Consistency.QUORUM, false);
     }
 
-    private void receive(NodeId from, Message message) {
-        if (message.id() != lastId || isStopped) {
+    private void receive(NodeId from, @Nullable ClientReply message) {
+        if (message == null || isStopped) {
+            node = null;
+            poll();
             return;
         }
-        Objects.requireNonNull(timeoutTimer).cancel();
-        lastId++;
         if (message instanceof ClientReply.Many many) {
             handle(many.results());
         } else if (((ClientReply.One) message).result() instanceof ClientReply.Failed) {
@@ -162,7 +146,7 @@ final class SimulatedFeedConsumer {
         } else if (!isComparing) {
             handle(from, ((ClientReply.One) message).result());
         }
-        environment.timers().after(unread.isEmpty() && isCaughtUp ? POLL_INTERVAL : Duration.ZERO, this::poll);
+        world.after(unread.isEmpty() && isCaughtUp ? POLL_INTERVAL : Duration.ZERO, this::poll);
     }
 
     private void handle(NodeId from, ClientReply.Result result) {

@@ -6,17 +6,13 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
-import io.murmur.protocol.Failure;
-import io.murmur.protocol.Message;
 import io.murmur.protocol.feed.LocalCopies;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,15 +29,13 @@ public final class SimulatedNearCache {
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
     private final World world;
-    private final ClientEnvironment environment;
+    private final ClientProcess client;
     private final List<Key> keys;
     private final Supplier<NodeId> feedNodes;
     private final Supplier<NodeId> coordinators;
     private final LocalCopies copies;
     private final Map<Key, CachedCopy> entries = new HashMap<>();
     private final Map<CachedCopy, Operation> lastHits = new LinkedHashMap<>();
-    private final Map<Long, Consumer<ClientReply.Result>> callbacks = new HashMap<>();
-    private long lastId;
     private int reads;
 
     private final class CachedCopy extends LocalCopies.Copy {
@@ -68,18 +62,18 @@ public final class SimulatedNearCache {
         this.feedNodes = feedNodes;
         this.coordinators = coordinators;
         this.copies = new LocalCopies(keys.getFirst().cache(), MAX_STALENESS);
-        this.environment = world.addClient(Topology.idOf("^", 1), "near cache", this::receive);
+        this.client = new ClientProcess(world, Topology.idOf("^", 1), "near cache");
         pollAnotherNode();
     }
 
     private void pollAnotherNode() {
-        environment.timers().after(RETRY_DELAY, () -> poll(feedNodes.get()));
+        world.after(RETRY_DELAY, () -> poll(feedNodes.get()));
     }
 
     private void poll(NodeId node) {
         long sentNanos = world.nowNanos();
-        send(node, copies.request(++lastId, world.ringEpoch(), deadline()), result -> {
-            if (result instanceof ClientReply.Invalidations reply) {
+        client.send(node, TIMEOUT, (id, deadline) -> copies.request(id, world.ringEpoch(), deadline), answer -> {
+            if (ClientProcess.resultOf(answer) instanceof ClientReply.Invalidations reply) {
                 copies.apply(reply, sentNanos, world.nowNanos());
                 poll(node);
             } else {
@@ -131,14 +125,13 @@ public final class SimulatedNearCache {
         CachedCopy entry = new CachedCopy(copies, key, world.nowNanos());
         entries.put(key, entry);
         reads++;
-        ClientRequest get =
-                new ClientRequest.Get(++lastId, world.ringEpoch(), deadline(), key, Consistency.LOCAL_QUORUM);
-        send(entry.coordinator, get, result -> {
-            if (result instanceof ClientReply.Value value) {
+        ClientProcess.RequestFactory get =
+                (id, deadline) -> new ClientRequest.Get(id, world.ringEpoch(), deadline, key, Consistency.LOCAL_QUORUM);
+        client.send(entry.coordinator, TIMEOUT, get, reply -> {
+            if (ClientProcess.resultOf(reply) instanceof ClientReply.Value value) {
                 Cell.Live cell = value.cell();
                 entry.complete(value.seen(), cell == null ? Cell.NEVER : cell.expiresAtMillis(), world.nowNanos());
-                entry.result = new Operation.Read(
-                        cell == null ? null : new String(cell.value(), StandardCharsets.UTF_8), value.seen());
+                entry.result = SimulatedClient.read(value);
             } else {
                 entry.release();
                 entries.remove(key);
@@ -154,28 +147,5 @@ public final class SimulatedNearCache {
     /** Returns the last hit of each renewed copy, as a read that started at the time from which its age counted. */
     List<Operation> hits() {
         return new ArrayList<>(lastHits.values());
-    }
-
-    private long deadline() {
-        return environment.clock().monotonicNanos() + TIMEOUT.toNanos();
-    }
-
-    private void send(NodeId node, ClientRequest request, Consumer<ClientReply.Result> callback) {
-        callbacks.put(request.id(), callback);
-        environment.network().send(node, request);
-        environment
-                .timers()
-                .after(TIMEOUT, () -> complete(request.id(), new ClientReply.Failed(new Failure.Unavailable(0, 1))));
-    }
-
-    private void receive(NodeId from, Message message) {
-        complete(message.id(), ((ClientReply.One) message).result());
-    }
-
-    private void complete(long id, ClientReply.Result result) {
-        Consumer<ClientReply.Result> callback = callbacks.remove(id);
-        if (callback != null) {
-            callback.accept(result);
-        }
     }
 }

@@ -5,12 +5,10 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
-import io.murmur.model.Version;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientRequest;
-import io.murmur.protocol.IdempotencyKey;
 import io.murmur.simulation.TagHistory.Interval;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -20,8 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
-import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * A workload of tagged writes, tag invalidations, reads, key listings and atomic operations, through random
  * coordinators and with retries. {@link TagHistory} checks the results.
  */
-final class TagWorkload implements Workload {
+public final class TagWorkload extends AbstractWorkload {
 
     private static final String CACHE = ClusterScenario.CACHE.name();
     private static final List<Key> KEYS =
@@ -37,19 +33,14 @@ final class TagWorkload implements Workload {
     private static final List<String> TAGS = List.of("red", "green", "blue");
     private static final int CLIENTS = 4;
     private static final int OPERATIONS_PER_CLIENT = 70;
-    private static final int MAX_ATTEMPTS = 3;
-    private static final Duration ATTEMPT_TIMEOUT = ClusterScenario.CLIENT_TIMEOUT.dividedBy(MAX_ATTEMPTS);
+    private static final int MAX_RETRIES = 2;
 
-    private final Context context;
-    private final World world;
     private final TagHistory history = new TagHistory();
     private final Map<String, Map<String, Interval>> tagsByValue = new HashMap<>();
     private final Map<Key, String> lastSeen = new HashMap<>();
-    private int runningClients;
 
-    TagWorkload(Context context) {
-        this.context = context;
-        this.world = context.world();
+    public TagWorkload(Context context) {
+        super(context);
     }
 
     @Override
@@ -62,11 +53,6 @@ final class TagWorkload implements Workload {
         for (int index = 0; index < KEYS.size(); index++) {
             new Client(CLIENTS + 1 + index, 0).read(KEYS.get(index));
         }
-    }
-
-    @Override
-    public boolean isDone() {
-        return runningClients == 0;
     }
 
     @Override
@@ -94,49 +80,41 @@ final class TagWorkload implements Workload {
         }
     }
 
-    private static byte[] bytes(String value) {
-        return value.getBytes(StandardCharsets.UTF_8);
+    private static boolean hasFailed(@Nullable Result result) {
+        return result == null || result instanceof ClientReply.Failed;
     }
 
-    private interface RequestFactory {
-        ClientRequest of(long id, long deadlineNanos, IdempotencyKey origin);
+    private static byte[] bytes(String value) {
+        return value.getBytes(StandardCharsets.UTF_8);
     }
 
     /** Runs one random operation at a time. */
     private final class Client {
 
-        private final RandomGenerator random = world.newRandom();
-        private final Map<Long, Consumer<@Nullable Result>> pending = new HashMap<>();
-        private final ClientEnvironment environment;
+        private final RetryingClient process;
         private int remaining;
-        private long lastId;
 
         Client(int number, int operations) {
-            this.environment = world.addClient(
-                    new NodeId(-1, number),
-                    "client-" + number,
-                    (from, reply) -> complete(reply.id(), ((ClientReply.One) reply).result()));
+            this.process = new RetryingClient(world, number, TagWorkload.this::pickCoordinator);
             this.remaining = operations;
-            runningClients++;
+            running++;
         }
 
         void next() {
             if (remaining-- == 0) {
-                runningClients--;
+                running--;
                 return;
             }
-            environment
-                    .timers()
-                    .after(Duration.ofMillis(1 + random.nextInt(random.nextInt(8) == 0 ? 3_000 : 3)), () -> {
-                        Key key = pick(KEYS);
-                        switch (random.nextInt(10)) {
-                            case 0 -> invalidate(pick(TAGS));
-                            case 1, 2, 3 -> acquireAndWrite(key, new TreeMap<>(), new ArrayList<>());
-                            case 4, 5 -> compareAndSet(key);
-                            case 6 -> list(key);
-                            default -> read(key);
-                        }
-                    });
+            world.after(Duration.ofMillis(1 + random.nextInt(random.nextInt(8) == 0 ? 3_000 : 3)), () -> {
+                Key key = pick(KEYS);
+                switch (random.nextInt(10)) {
+                    case 0 -> invalidate(pick(TAGS));
+                    case 1, 2, 3 -> acquireAndWrite(key, new TreeMap<>(), new ArrayList<>());
+                    case 4, 5 -> compareAndSet(key);
+                    case 6 -> list(key);
+                    default -> read(key);
+                }
+            });
         }
 
         private void invalidate(String tag) {
@@ -254,46 +232,13 @@ final class TagWorkload implements Workload {
                     });
         }
 
-        /** Sends a request with retries. The result is null if all attempts fail. */
-        private void send(RequestFactory request, BiConsumer<@Nullable Result, Interval> callback) {
+        /** Sends a request with retries. If all attempts fail, the interval has no end. */
+        private void send(RetryingClient.AttemptFactory request, BiConsumer<@Nullable Result, Interval> callback) {
             long startNanos = world.nowNanos();
-            Version version = new Version(environment.clock().wallMillis() << 16, environment.id());
-            attempt(
-                    request,
-                    new IdempotencyKey(version, startNanos, false),
-                    1,
-                    result -> callback.accept(
-                            result, new Interval(startNanos, result == null ? Long.MAX_VALUE : world.nowNanos())));
-        }
-
-        private void attempt(
-                RequestFactory request, IdempotencyKey origin, int number, Consumer<@Nullable Result> callback) {
-            long id = ++lastId;
-            pending.put(id, result -> {
-                if (result == null && number < MAX_ATTEMPTS) {
-                    attempt(
-                            request,
-                            new IdempotencyKey(origin.version(), origin.sinceNanos(), true),
-                            number + 1,
-                            callback);
-                } else {
-                    callback.accept(result);
-                }
+            process.call(request, MAX_RETRIES, TagWorkload::hasFailed, (result, wasRetried) -> {
+                long endNanos = hasFailed(result) ? Long.MAX_VALUE : world.nowNanos();
+                callback.accept(result, new Interval(startNanos, endNanos));
             });
-            environment.timers().after(ATTEMPT_TIMEOUT, () -> complete(id, null));
-            long deadlineNanos = origin.sinceNanos() + ClusterScenario.CLIENT_TIMEOUT.toNanos();
-            environment.network().send(pick(context.coordinators().get()), request.of(id, deadlineNanos, origin));
-        }
-
-        private void complete(long id, @Nullable Result result) {
-            Consumer<@Nullable Result> callback = pending.remove(id);
-            if (callback != null) {
-                callback.accept(result instanceof ClientReply.Failed ? null : result);
-            }
-        }
-
-        private <T> T pick(List<T> choices) {
-            return choices.get(random.nextInt(choices.size()));
         }
     }
 }

@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,33 +25,21 @@ import org.jspecify.annotations.Nullable;
  * operations. Some transactions do not declare all their keys. In odd seeds, they also write a key that is overwritten
  * and cleared meanwhile. {@link TransactionHistory} checks the results.
  */
-final class TransactionWorkload implements Workload {
+public final class TransactionWorkload extends AbstractWorkload {
 
     private static final Key SCRATCH = Key.of(ClusterScenario.SMALL.name(), "scratch");
-    private static final Duration TIMEOUT = ClusterScenario.CLIENT_TIMEOUT.minusMillis(100);
     private static final int OPERATIONS = 240;
-    private static final int MAX_AUDITS = 40;
 
-    private final Context context;
-    private final World world;
-    private final RandomGenerator random;
     private final TransactionHistory history = new TransactionHistory();
     private final List<Key> accounts = new ArrayList<>();
-    private final int clientCount;
-
-    /** Clients start their bursts at multiples of this time, so that they overlap. */
-    private final long burstIntervalNanos;
+    private final Bursts clients;
 
     private @Nullable Map<Key, String> audited;
     private int lastId;
-    private int runningClients;
 
-    TransactionWorkload(Context context) {
-        this.context = context;
-        this.world = context.world();
-        this.random = world.newRandom();
-        this.clientCount = random.nextInt(3, 9);
-        this.burstIntervalNanos = random.nextLong(200, 1_200) * 1_000_000 * clientCount;
+    public TransactionWorkload(Context context) {
+        super(context);
+        this.clients = new Bursts(random.nextInt(3, 9), random.nextLong(200, 1_200), 8, OPERATIONS);
         int count = random.nextInt(4, 10);
         for (int index = 0; index < count; index++) {
             String cache = index == 2 ? ClusterScenario.coldCache(context.seed()) : ClusterScenario.CACHE.name();
@@ -62,27 +49,10 @@ final class TransactionWorkload implements Workload {
 
     @Override
     public void start() {
-        runningClients = clientCount;
-        for (int client = 0; client < clientCount; client++) {
-            scheduleNext();
-        }
+        clients.start(this::run);
     }
 
-    private void scheduleNext() {
-        long pauseNanos = random.nextInt(8) == 0 ? burstIntervalNanos - world.nowNanos() % burstIntervalNanos : 1;
-        world.after(Duration.ofNanos(pauseNanos + random.nextLong(2_000_000)), this::runNext);
-    }
-
-    private void runNext() {
-        NodeId node = pick(context.coordinators().get());
-        if (lastId >= OPERATIONS) {
-            runningClients--;
-            return;
-        }
-        if (!world.isUp(node)) {
-            scheduleNext();
-            return;
-        }
+    private void run(NodeId node, Runnable onDone) {
         List<Key> shuffled = new ArrayList<>(accounts);
         Collections.shuffle(shuffled, random);
         List<Key> keys = new ArrayList<>(shuffled.subList(0, random.nextInt(2, 5)));
@@ -103,7 +73,7 @@ final class TransactionWorkload implements Workload {
             amounts.put(SCRATCH, 0);
             disturbScratch();
         }
-        Call call = new Call(amounts, seen -> scheduleNext());
+        Call call = new Call(amounts, seen -> onDone.run());
         if (kind == 1) {
             call.append(node, keys.getFirst());
         } else {
@@ -116,35 +86,19 @@ final class TransactionWorkload implements Workload {
         world.after(
                 Duration.ofMillis(random.nextInt(20)),
                 () -> world.runInProcess(
-                        pick(context.coordinators().get()),
+                        pickCoordinator(),
                         process -> process.change(SCRATCH, action, TIMEOUT, null, result -> {})));
-    }
-
-    private NodeId pick(List<NodeId> nodes) {
-        return nodes.get(random.nextInt(nodes.size()));
     }
 
     @Override
     public void startFinalReads(List<NodeId> coordinators) {
-        runningClients++;
-        audit(coordinators, 1);
-    }
-
-    private void audit(List<NodeId> coordinators, int attempt) {
-        Call call = new Call(Map.of(), seen -> {
-            audited = seen;
-            if (seen != null || attempt == MAX_AUDITS) {
-                runningClients--;
-            } else {
-                world.after(Duration.ofMillis(100), () -> audit(coordinators, attempt + 1));
-            }
+        readFinally(Duration.ofMillis(100), onDone -> {
+            Call call = new Call(Map.of(), seen -> {
+                audited = seen;
+                onDone.accept(seen != null);
+            });
+            call.transact(pick(coordinators), accounts);
         });
-        call.transact(pick(coordinators), accounts);
-    }
-
-    @Override
-    public boolean isDone() {
-        return runningClients == 0;
     }
 
     @Override
@@ -156,7 +110,7 @@ final class TransactionWorkload implements Workload {
 
     @Override
     public String toString() {
-        return clientCount + " clients, " + OPERATIONS + " transactions on " + accounts.size() + " accounts";
+        return clients + ", " + OPERATIONS + " transactions on " + accounts.size() + " accounts";
     }
 
     /** One operation of a client. */

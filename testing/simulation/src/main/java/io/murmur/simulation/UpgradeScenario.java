@@ -1,5 +1,7 @@
 package io.murmur.simulation;
 
+import static io.murmur.simulation.Choices.pick;
+
 import io.murmur.model.NodeId;
 import java.time.Duration;
 import java.util.List;
@@ -9,8 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a {@link ChangeScenario} during a rolling upgrade. Mixed builds found the cluster. An operator upgrades the nodes,
- * rolls them back, upgrades them again and finalizes, while also rolling nodes back at the worst moment. Odd seeds use
- * {@link PlainWorkload}, and even seeds {@link AtomicWorkload}.
+ * rolls them back, upgrades them again and finalizes, while also rolling nodes back at the worst moment.
  */
 public final class UpgradeScenario {
 
@@ -22,12 +23,6 @@ public final class UpgradeScenario {
     private @Nullable InstalledBuilds installed;
 
     private UpgradeScenario() {}
-
-    /** Runs the scenario for one random seed. */
-    public static SimulationResult run(
-            long seed, ScenarioSettings settings, InstalledBuilds.Factory factory, Transcript transcript) {
-        return run(seed, settings, factory, seed % 2 == 0 ? AtomicWorkload::new : PlainWorkload::new, transcript);
-    }
 
     /** Runs the scenario for one random seed, with the given workload. */
     public static SimulationResult run(
@@ -73,7 +68,7 @@ public final class UpgradeScenario {
             this.load = load;
             this.random = world.newRandom();
             this.maxPauseMillis = random.nextInt(300, 2_000);
-            NodeId outdated = pick(world.nodes());
+            NodeId outdated = pick(random, world.nodes());
             world.nodes().forEach(node -> builds.install(node, !node.equals(outdated) && random.nextBoolean()));
         }
 
@@ -98,7 +93,7 @@ public final class UpgradeScenario {
                     .toList();
             isComplete = pending.isEmpty() && builds.isFinalized();
             if (!pending.isEmpty()) {
-                restart(pick(pending), !isRollback);
+                restart(pick(random, pending), !isRollback);
             } else if (phase != Phase.FINALIZE) {
                 phase = isRollback ? Phase.FINALIZE : Phase.BACK;
                 return;
@@ -110,11 +105,11 @@ public final class UpgradeScenario {
 
         private void finalizeUpgrade() {
             builds.finalizeThrough(
-                    pick(world.nodes()),
+                    pick(random, world.nodes()),
                     rejection -> world.count(rejection == null ? "finalizations" : "finalizations rejected"));
             if (lateRollbacks < MAX_LATE_ROLLBACKS && random.nextBoolean()) {
                 lateRollbacks++;
-                world.after(Duration.ofMillis(random.nextInt(30)), () -> restart(pick(world.nodes()), false));
+                world.after(Duration.ofMillis(random.nextInt(30)), () -> restart(pick(random, world.nodes()), false));
             }
         }
 
@@ -123,10 +118,6 @@ public final class UpgradeScenario {
             builds.install(node, isCurrent);
             world.kill(node);
             world.start(node);
-        }
-
-        private NodeId pick(List<NodeId> nodes) {
-            return nodes.get(random.nextInt(nodes.size()));
         }
 
         @Override

@@ -397,6 +397,22 @@ public final class World {
         startAll();
     }
 
+    /** Heals the world, and records a violation unless all nodes are up within a minute. */
+    void healAndAwaitNodes() {
+        heal();
+        if (!runUntil(() -> nodes().stream().allMatch(this::isUp), Duration.ofMinutes(1))) {
+            violation(new Violation("after faults end, nodes return", "not all nodes could be started"));
+        }
+    }
+
+    /** Runs until the clients are done, and records a violation if that takes 30 minutes or too many events. */
+    void awaitClients(BooleanSupplier isDone, long maxEvents, String phase) {
+        long limit = events() + maxEvents;
+        if (!runUntil(() -> isDone.getAsBoolean() || events() > limit, Duration.ofMinutes(30)) || events() > limit) {
+            violation(new Violation("the run terminates", phase + " did not finish"));
+        }
+    }
+
     // ---- time
 
     /** Returns the simulated time since the start of the run. */

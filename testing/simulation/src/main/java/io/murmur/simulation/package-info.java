@@ -10,8 +10,8 @@
  *       real store.
  *   <li>{@link ClusterScenario} (fixed ring) and {@link ChangeScenario} (changing ring) generate a cluster, a workload
  *       and a {@link FaultSchedule} from a seed, and return an {@link SimulationResult}.
- *   <li>{@link PlainWorkload} and {@link AtomicWorkload} are the workloads. They run instances of {@link SimulatedClient} and
- *       {@link AtomicClient}.
+ *   <li>A {@link Workload} runs the clients. {@link PlainWorkload} and {@link AtomicWorkload} use instances of
+ *       {@link ScriptedClient}, and the others extend {@link AbstractWorkload}.
  *   <li>{@link OrderCheck}, {@link ValueCheck} and {@link LostWriteCheck} check the recorded {@link History}, and
  *       report each {@link Violation}.
  *   <li>{@link Transcript}, {@link TraceDigest} and {@link Counts} record the events of a run.

@@ -65,7 +65,7 @@ class AtomicScenarioTest {
         Map<Key, StoredValue> shared = new HashMap<>();
         Map<Version, RegisterEffect> done = new HashMap<>();
         ProcessFactory factory = environment -> new SharedMapProcess(environment, shared, done, isLost, isDoneTwice);
-        return AtomicScenario.run(seed, ScenarioSettings.DEFAULT, factory, Transcript.NONE);
+        return ClusterScenario.run(seed, ToyRegister.SETTINGS, factory, AtomicWorkload::new, Transcript.NONE);
     }
 
     private record StoredValue(@Nullable String value, long expiresAtMillis) {

@@ -25,7 +25,7 @@ class SeedRunnerTest {
 
     private static List<String> transcript(long seed) {
         List<String> lines = new ArrayList<>();
-        ClusterScenario.run(seed, ToyRegister.factory(Bug.NONE), Transcript.to(lines::add));
+        ToyRegister.scenario(ToyRegister.factory(Bug.NONE)).run(seed, Transcript.to(lines::add));
         return lines;
     }
 
@@ -44,7 +44,7 @@ class SeedRunnerTest {
             return toy.start(environment);
         };
 
-        int failed = SeedRunner.of("toy", nondeterministic, out).run(1, 8);
+        int failed = new SeedRunner("toy", ToyRegister.scenario(nondeterministic), out).run(1, 8);
 
         assertThat(failed).isEqualTo(2);
         assertThat(printed()).contains("seed 4 FAILED", "two runs differ", "replay it: toy replay 4");
@@ -55,7 +55,7 @@ class SeedRunnerTest {
         ProcessFactory broken = environment -> (from, message) -> {
             throw new IllegalStateException("cannot");
         };
-        SeedRunner seeds = SeedRunner.of("toy", broken, out);
+        SeedRunner seeds = new SeedRunner("toy", ToyRegister.scenario(broken), out);
 
         assertThat(seeds.execute("1")).isOne();
         assertThat(printed()).contains("no uncaught exceptions", "cannot", "replay it: toy replay 1");
@@ -67,7 +67,7 @@ class SeedRunnerTest {
 
     @Test
     void printsUsageForInvalidArguments() {
-        SeedRunner seeds = SeedRunner.of("toy", ToyRegister.factory(Bug.NONE), out);
+        SeedRunner seeds = new SeedRunner("toy", ToyRegister.scenario(ToyRegister.factory(Bug.NONE)), out);
 
         assertThat(seeds.execute("many")).isOne();
         assertThat(seeds.execute()).isOne();
@@ -89,7 +89,7 @@ class SeedRunnerTest {
     private void assertAllFaultsAreExercised(int seeds) {
         List<SimulationResult> outcomes = new ArrayList<>();
         for (int seed = 1; seed <= seeds; seed++) {
-            outcomes.add(ClusterScenario.run(seed, ToyRegister.factory(Bug.NONE), Transcript.NONE));
+            outcomes.add(ToyRegister.scenario(ToyRegister.factory(Bug.NONE)).run(seed, Transcript.NONE));
         }
 
         for (FaultSchedule.Kind kind : EnumSet.complementOf(EnumSet.of(FaultSchedule.Kind.BLOCKED_RING_UPDATES))) {

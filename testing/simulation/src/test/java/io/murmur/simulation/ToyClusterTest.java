@@ -30,7 +30,7 @@ class ToyClusterTest {
     }
 
     private void assertCorrectProtocolPasses(int count) {
-        SeedRunner seeds = SeedRunner.of("toy", ToyRegister.factory(Bug.NONE), out);
+        SeedRunner seeds = new SeedRunner("toy", ToyRegister.scenario(ToyRegister.factory(Bug.NONE)), out);
 
         int failed = seeds.run(1, count);
 
@@ -49,6 +49,6 @@ class ToyClusterTest {
     }
 
     private static SimulationResult outcome(long seed, Bug bug) {
-        return ClusterScenario.run(seed, ToyRegister.factory(bug), Transcript.NONE);
+        return ToyRegister.scenario(ToyRegister.factory(bug)).run(seed, Transcript.NONE);
     }
 }

@@ -4,6 +4,7 @@ import io.murmur.cluster.Storage;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
+import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Durability;
@@ -39,6 +40,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class ToyRegister implements SimulatedProcess {
 
+    /** The toy has no hints, purging, idempotent retries, clears or eviction. */
+    static final ScenarioSettings SETTINGS = new ScenarioSettings(
+            0,
+            Duration.ofSeconds(3),
+            Duration.ofHours(1),
+            false,
+            false,
+            CacheSizeLimit.Eviction.NONE,
+            false,
+            false,
+            false);
+
     enum Bug {
         NONE,
         ACKNOWLEDGES_BEFORE_DURABLE,
@@ -62,6 +75,11 @@ final class ToyRegister implements SimulatedProcess {
 
     static ProcessFactory factory(Bug bug) {
         return environment -> new ToyRegister(environment, bug);
+    }
+
+    /** Returns the scenario with a fixed ring and plain reads and writes. */
+    static SeedRunner.Scenario scenario(ProcessFactory factory) {
+        return (seed, transcript) -> ClusterScenario.run(seed, SETTINGS, factory, PlainWorkload::new, transcript);
     }
 
     private ToyRegister(NodeEnvironment environment, Bug bug) throws IOException {

@@ -25,7 +25,7 @@ class WorkloadTest {
                 ClusterScenario.SMALL.name(),
                 0,
                 0);
-        ClientScript script = workload.script("client", random);
+        ClientScript<SimulatedCall, ?> script = workload.script("client", random);
         List<SimulatedCall> calls = new ArrayList<>();
         for (SimulatedCall call = script.next(); call != null; call = script.next()) {
             calls.add(call);
