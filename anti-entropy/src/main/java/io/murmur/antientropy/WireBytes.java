@@ -39,7 +39,7 @@ final class WireBytes {
                 + FINGERPRINT
                 + (cell.isRewrite() ? FINGERPRINT : 0)
                 + switch (cell) {
-                    case Cell.Live live -> EXPIRY_AND_LENGTH + live.value().length;
+                    case Cell.Live live -> EXPIRY_AND_LENGTH + live.value().length();
                     case Cell.Tombstone ignored -> 0;
                 };
     }

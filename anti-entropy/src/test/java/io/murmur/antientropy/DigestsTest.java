@@ -7,6 +7,7 @@ import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -26,7 +27,7 @@ class DigestsTest {
     }
 
     private static Cell live(long timestamp, long expiresAtMillis, String value) {
-        return new Cell.Live(new Version(timestamp, NODE), expiresAtMillis, value.getBytes(StandardCharsets.UTF_8));
+        return new Cell.Live(new Version(timestamp, NODE), expiresAtMillis, TypedValue.string(value.getBytes(StandardCharsets.UTF_8)));
     }
 
     private static SlotDigest sum(List<KeyedCell> entries) {

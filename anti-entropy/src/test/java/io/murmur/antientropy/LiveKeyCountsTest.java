@@ -92,7 +92,7 @@ class LiveKeyCountsTest {
     @Test
     void hasNoCountWhileAKeyIsLockedOrHasTags() {
         for (TypedValue.Kind kind : List.of(TypedValue.Kind.LOCK, TypedValue.Kind.TAG_ENVELOPE)) {
-            write(KEYS.getFirst(), new Cell.Live(Version.ZERO, Cell.NEVER, TypedValue.header(kind)));
+            write(KEYS.getFirst(), new Cell.Live(Version.ZERO, Cell.NEVER, new TypedValue(kind, new byte[0])));
             assertThat(count("cache", 1)).isNull();
             write(KEYS.getFirst(), value(Cell.NEVER));
             assertThat(count("cache", 1)).isEqualTo(expected(1));
@@ -101,7 +101,7 @@ class LiveKeyCountsTest {
 
     @Test
     void spreadsLongScanOverSeveralRequests() {
-        Cell large = new Cell.Live(Version.ZERO, Cell.NEVER, new byte[(int) LiveKeyCounts.MAX_SCANNED_BYTES / 32]);
+        Cell large = new Cell.Live(Version.ZERO, Cell.NEVER, TypedValue.string(new byte[(int) LiveKeyCounts.MAX_SCANNED_BYTES / 32]));
         KEYS.forEach(key -> write(key, large));
         assertThat(count("cache", 1)).isNull();
         assertThat(count("cache", 1)).isEqualTo(expected(1));
@@ -120,7 +120,7 @@ class LiveKeyCountsTest {
     }
 
     private static Cell value(long expiresAtMillis) {
-        return new Cell.Live(Version.ZERO, expiresAtMillis, new byte[0]);
+        return new Cell.Live(Version.ZERO, expiresAtMillis, TypedValue.string(new byte[0]));
     }
 
     private void write(Key key, Cell cell) {

@@ -13,6 +13,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingSteps;
@@ -194,8 +195,8 @@ class RandomizedCatchUpTest {
             Version version = new Version(++written, Rings.A);
             return switch (random.nextInt(4)) {
                 case 0 -> new Cell.Tombstone(version);
-                case 1 -> new Cell.Live(version, 1, new byte[random.nextInt(100)]);
-                default -> new Cell.Live(version, Cell.NEVER, new byte[random.nextInt(400)]);
+                case 1 -> new Cell.Live(version, 1, TypedValue.string(new byte[random.nextInt(100)]));
+                default -> new Cell.Live(version, Cell.NEVER, TypedValue.string(new byte[random.nextInt(400)]));
             };
         }
 

@@ -20,6 +20,7 @@ import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.Message;
@@ -308,7 +309,7 @@ class RepairSessionTest {
         long now = nowMillis();
         sync.write(B, old, new Cell.Tombstone(writtenAt(now - 60_000)));
         sync.write(C, recent, new Cell.Tombstone(writtenAt(now - 1_000)));
-        sync.write(A, alive, new Cell.Live(writtenAt(now - 60_000), Cell.NEVER, new byte[1]));
+        sync.write(A, alive, new Cell.Live(writtenAt(now - 60_000), Cell.NEVER, TypedValue.string(new byte[1])));
         sync.awaitWrites();
 
         assertThat(repair(A).completed()).containsExactly(partition);
@@ -329,7 +330,7 @@ class RepairSessionTest {
         sync.awaitWrites();
         assertThat(repair(A).completed()).containsExactly(partition);
 
-        sync.write(B, key, new Cell.Live(writtenAt(now - 60_000), Cell.NEVER, new byte[1]));
+        sync.write(B, key, new Cell.Live(writtenAt(now - 60_000), Cell.NEVER, TypedValue.string(new byte[1])));
         sync.awaitWrites();
 
         assertThat(repair(A).completed()).containsExactly(partition);
@@ -366,10 +367,10 @@ class RepairSessionTest {
         Key gone = threeReplicaKey(1);
         Key kept = threeReplicaKey(2);
         long now = nowMillis();
-        sync.write(D, gone, new Cell.Live(writtenAt(now - 60_000), Cell.NEVER, new byte[1]));
-        sync.write(D, kept, new Cell.Live(writtenAt(now - 60_000), Cell.NEVER, new byte[1]));
+        sync.write(D, gone, new Cell.Live(writtenAt(now - 60_000), Cell.NEVER, TypedValue.string(new byte[1])));
+        sync.write(D, kept, new Cell.Live(writtenAt(now - 60_000), Cell.NEVER, TypedValue.string(new byte[1])));
         writeToAll(gone, new Cell.Tombstone(writtenAt(now - 50_000)));
-        writeToAll(kept, new Cell.Live(writtenAt(now - 60_000), Cell.NEVER, new byte[1]));
+        writeToAll(kept, new Cell.Live(writtenAt(now - 60_000), Cell.NEVER, TypedValue.string(new byte[1])));
         sync.awaitWrites();
         assertThat(repair(A).completed()).containsExactly(partition);
         assertThat(sync.storedCells(A, partition)).containsOnlyKeys(kept);
@@ -394,7 +395,7 @@ class RepairSessionTest {
     }
 
     private void writeMinuteOldCell(NodeId owner, Key key) {
-        sync.write(owner, key, new Cell.Live(writtenAt(nowMillis() - 60_000), Cell.NEVER, new byte[1]));
+        sync.write(owner, key, new Cell.Live(writtenAt(nowMillis() - 60_000), Cell.NEVER, TypedValue.string(new byte[1])));
     }
 
     @Test
@@ -493,7 +494,7 @@ class RepairSessionTest {
         long now = nowMillis();
         Key gone = threeReplicaKey(0);
         writeRandomly(300, 6);
-        writeToAll(gone, new Cell.Live(writtenAt(now - 60_000), Cell.NEVER, new byte[1]));
+        writeToAll(gone, new Cell.Live(writtenAt(now - 60_000), Cell.NEVER, TypedValue.string(new byte[1])));
         sync.awaitWrites();
         assertThat(repair(A).completed()).containsExactly(partition);
         var before = sync.storedCells(A, partition);

@@ -20,6 +20,7 @@ import io.murmur.model.Digest;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
@@ -392,7 +393,7 @@ class SyncRequestHandlerTest {
         Key three = key(partition, 3);
         storage.stored.put(one, live(1, 1));
         storage.stored.put(two, tombstone(2));
-        storage.stored.put(three, new Cell.Live(live(3, 3).version(), 77, new byte[9]));
+        storage.stored.put(three, new Cell.Live(live(3, 3).version(), 77, TypedValue.string(new byte[9])));
         List<Key> inOrder = List.copyOf(storage.stored.keySet());
 
         SyncReply.HeadsReply all = headsOf(heads(one.cache(), null, 10));
@@ -422,7 +423,7 @@ class SyncRequestHandlerTest {
         Key expired = key(partition, 2);
         Key written = key(partition, 3);
         storage.stored.put(old, live(1, 1));
-        storage.stored.put(expired, new Cell.Live(live(2, 2).version(), 5_000, new byte[9]));
+        storage.stored.put(expired, new Cell.Live(live(2, 2).version(), 5_000, TypedValue.string(new byte[9])));
         storage.stored.put(
                 written,
                 new Cell.Tombstone(
@@ -439,7 +440,7 @@ class SyncRequestHandlerTest {
         Key evicted = key(partition, 1);
         Version written = new Version(5_000L << 16, live(1, 1).version().node());
         storage.stored.put(
-                evicted, new Cell.Live(written.later(1_000), Cell.evictionTombstoneExpiry(written), new byte[0]));
+                evicted, new Cell.Live(written.later(1_000), Cell.evictionTombstoneExpiry(written), TypedValue.string(new byte[0])));
 
         assertThat(headsOf(heads(evicted.cache(), null, 10, 5_000)).heads()).hasSize(1);
         assertThat(headsOf(heads(evicted.cache(), null, 10, 5_001)).heads()).isEmpty();

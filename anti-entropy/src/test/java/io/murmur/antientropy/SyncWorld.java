@@ -13,6 +13,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.Message;
@@ -206,7 +207,7 @@ final class SyncWorld {
     static Cell live(long timestamp, int bytes) {
         byte[] value = new byte[bytes];
         new Random(timestamp).nextBytes(value);
-        return new Cell.Live(new Version(timestamp, Rings.A), Cell.NEVER, value);
+        return new Cell.Live(new Version(timestamp, Rings.A), Cell.NEVER, TypedValue.string(value));
     }
 
     static Cell tombstone(long timestamp) {
@@ -214,7 +215,7 @@ final class SyncWorld {
     }
 
     static Cell expired(long timestamp, int bytes) {
-        return new Cell.Live(new Version(timestamp, Rings.A), 1, new byte[bytes]);
+        return new Cell.Live(new Version(timestamp, Rings.A), 1, TypedValue.string(new byte[bytes]));
     }
 
     static Cell any(Random random, int maxBytes) {

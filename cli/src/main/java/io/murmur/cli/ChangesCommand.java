@@ -1,5 +1,6 @@
 package io.murmur.cli;
 
+import io.murmur.cli.backup.BulkEntryWriter;
 import io.murmur.cli.common.Subcommand;
 import io.murmur.client.Cache;
 import io.murmur.client.ChangeEvent;
@@ -7,6 +8,7 @@ import io.murmur.client.ChangeFeed;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
+import io.murmur.model.TypedValue;
 import io.murmur.node.http.endpoints.ChangeEventJson;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -72,7 +74,7 @@ final class ChangesCommand extends Subcommand {
         CountDownLatch hasEnded = new CountDownLatch(1);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(hasEnded)));
         try (MurmurClient client = connection.client(POLL_TIMEOUT)) {
-            Cache<byte[], byte[]> source = client.cache(cache, Codec.bytes(), Codec.raw());
+            Cache<byte[], TypedValue> source = client.cache(cache, Codec.bytes(), BulkEntryWriter.RAW);
             return deletesGroup ? deleteGroup(source) : follow(source);
         } finally {
             hasEnded.countDown();
@@ -97,7 +99,7 @@ final class ChangesCommand extends Subcommand {
         }
     }
 
-    private int deleteGroup(Cache<byte[], byte[]> source) throws IOException {
+    private int deleteGroup(Cache<byte[], TypedValue> source) throws IOException {
         if (group == null) {
             throw new ParameterException(command(), "--forget needs --group NAME");
         }
@@ -109,11 +111,11 @@ final class ChangesCommand extends Subcommand {
         }
     }
 
-    private int follow(Cache<byte[], byte[]> source) {
+    private int follow(Cache<byte[], TypedValue> source) {
         PrintWriter out = out();
-        try (ChangeFeed<byte[], byte[]> changes = group == null ? source.changes() : source.changes(group)) {
+        try (ChangeFeed<byte[], TypedValue> changes = group == null ? source.changes() : source.changes(group)) {
             for (long printed = 0; printed < limit && !isStopping; ) {
-                List<ChangeEvent<byte[], byte[]>> batch = next(changes);
+                List<ChangeEvent<byte[], TypedValue>> batch = next(changes);
                 batch.forEach(change -> out.println(line(change)));
                 printed += batch.size();
                 // The process that reads standard output may have exited.
@@ -127,7 +129,7 @@ final class ChangesCommand extends Subcommand {
     }
 
     /** Polls the feed. Returns an empty list after a transient failure, so that the caller retries. */
-    private List<ChangeEvent<byte[], byte[]>> next(ChangeFeed<byte[], byte[]> changes) {
+    private List<ChangeEvent<byte[], TypedValue>> next(ChangeFeed<byte[], TypedValue> changes) {
         try {
             return changes.poll(POLL_TIMEOUT);
         } catch (MurmurException e) {
@@ -139,16 +141,16 @@ final class ChangesCommand extends Subcommand {
         }
     }
 
-    private static String line(ChangeEvent<byte[], byte[]> change) {
+    private static String line(ChangeEvent<byte[], TypedValue> change) {
         return switch (change) {
-            case ChangeEvent.Put<byte[], byte[]> put ->
+            case ChangeEvent.Put<byte[], TypedValue> put ->
                 ChangeEventJson.put(put.key(), put.value(), put.version().writtenAt(), put.expiresAt());
-            case ChangeEvent.Delete<byte[], byte[]> removed -> ChangeEventJson.removed(removed.key());
-            case ChangeEvent.Unreadable<byte[], byte[]> unreadable ->
+            case ChangeEvent.Delete<byte[], TypedValue> removed -> ChangeEventJson.removed(removed.key());
+            case ChangeEvent.Unreadable<byte[], TypedValue> unreadable ->
                 ChangeEventJson.unreadable(
                         unreadable.key().getBytes(StandardCharsets.UTF_8),
                         String.valueOf(unreadable.cause().getMessage()));
-            case ChangeEvent.SnapshotStart<byte[], byte[]> start -> ChangeEventJson.startedOver(start.reason());
+            case ChangeEvent.SnapshotStart<byte[], TypedValue> start -> ChangeEventJson.startedOver(start.reason());
         };
     }
 }

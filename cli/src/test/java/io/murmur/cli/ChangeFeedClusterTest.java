@@ -283,7 +283,7 @@ class ChangeFeedClusterTest {
         assertThat(received.get(0)).isInstanceOf(ChangeEvent.SnapshotStart.class);
 
         Cache<Key, byte[]> stored =
-                connected.get().cache(cacheName, Codec.of(Key::bytes, bytes -> new Key(cacheName, bytes)), Codec.raw());
+                connected.get().cache(cacheName, Codec.of(Key::bytes, bytes -> new Key(cacheName, bytes)), Codec.bytes());
         Key group = ConsumerStateEntry.group(cacheName, "subscriber").key();
         byte[] before = stored.get(group).orElseThrow();
         Await.until(

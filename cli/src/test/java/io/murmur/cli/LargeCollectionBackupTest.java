@@ -20,6 +20,7 @@ import io.murmur.fixtures.OriginalRedis;
 import io.murmur.fixtures.RespClient;
 import io.murmur.model.Cell;
 import io.murmur.model.ReservedKey;
+import io.murmur.model.TypedValue;
 import io.murmur.node.Node;
 import io.murmur.node.TestCluster;
 import java.io.IOException;
@@ -238,7 +239,7 @@ class LargeCollectionBackupTest {
     void missingOrDamagedPageRejectsTheKeyAndKeepsItsValue() throws Exception {
         redis.execute("RPUSH", "list", "x".repeat(10_000));
         redis.run("SET target old");
-        byte[] root = root("list").without(name -> true);
+        TypedValue root = root("list").without(name -> true);
         BulkEntryWriter writer = new BulkEntryWriter(client);
 
         writer.write("default", "target".getBytes(UTF_8), root, Cell.NEVER, BackupPageSource.NONE);
@@ -252,8 +253,8 @@ class LargeCollectionBackupTest {
     @Test
     void clientsSeeOneKeyWhoseRootTheyCannotCopy() throws Exception {
         redis.execute("RPUSH", "list", "x".repeat(2 << 20));
-        Cache<String, byte[]> raw = client.cache("default", Codec.string(), Codec.raw());
-        byte[] root = raw.get("list").orElseThrow();
+        Cache<String, TypedValue> raw = client.cache("default", Codec.string(), BulkEntryWriter.RAW);
+        TypedValue root = raw.get("list").orElseThrow();
 
         assertThatThrownBy(() -> raw.put("copy", root)).hasMessageContaining("lacks its elements");
         assertThatThrownBy(() -> raw.putIfAbsent("copy", root)).hasMessageContaining("lacks its elements");
@@ -309,7 +310,7 @@ class LargeCollectionBackupTest {
 
     private StoredRoot root(String key) {
         return StoredRoot.of(
-                client.cache("default", Codec.string(), Codec.raw()).get(key).orElseThrow());
+                client.cache("default", Codec.string(), BulkEntryWriter.RAW).get(key).orElseThrow());
     }
 
     private String murmur(String... words) {

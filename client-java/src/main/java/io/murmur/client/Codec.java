@@ -6,7 +6,9 @@ import io.murmur.client.internal.codec.RawCodec;
 import io.murmur.client.internal.json.JsonCodecs;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
 
 /**
  * Converts keys or values to and from bytes. Implementations must be thread-safe.
@@ -52,12 +54,20 @@ public interface Codec<T> {
     }
 
     /**
-     * Returns a codec for raw stored values, including Redis hashes, sets and lists. Use it to copy values between
-     * caches. The raw value of a stream or of a collection above 4 KiB only refers to its elements, and
-     * cannot be written.
+     * Returns a codec for stored values of every kind, including Redis collections and the placeholders of loading
+     * caches. It is meant for tools that copy values. Each value is a pair of a code for its kind and its bytes. Code 0
+     * is a string, as all other codecs write it; treat other values as opaque.
+     *
+     * <p>Writing a collection needs the admin permission. The raw value of a stream or of a collection above 4 KiB only
+     * refers to its elements, and cannot be written.
+     *
+     * @param kindOf returns the code of a value's kind
+     * @param bytesOf returns the bytes of a value
+     * @param create creates a value from the code of its kind and its bytes
      */
-    static Codec<byte[]> raw() {
-        return RawCodec.INSTANCE;
+    static <T> Codec<T> raw(
+            ToIntFunction<T> kindOf, Function<T, byte[]> bytesOf, BiFunction<Integer, byte[], T> create) {
+        return RawCodec.of(kindOf, bytesOf, create);
     }
 
     /** Returns a codec for UTF-8 strings. */

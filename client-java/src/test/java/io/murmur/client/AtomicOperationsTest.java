@@ -9,6 +9,7 @@ import io.murmur.client.internal.connection.SimulatedClock;
 import io.murmur.client.internal.result.DefaultConditionalResult;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
@@ -161,10 +162,10 @@ class AtomicOperationsTest {
                 .extracting(ClientRequest.AtomicUpdate::operation)
                 .usingRecursiveFieldByFieldElementComparator()
                 .containsExactly(
-                        new AtomicOperation.PutIfAbsent(bytes("v"), 3000),
-                        new AtomicOperation.Replace(bytes("v"), 3000),
-                        new AtomicOperation.CompareAndSet(bytes("v"), bytes("1"), 3000),
-                        new AtomicOperation.GetAndPut(bytes("2"), ClientRequest.TTL_NONE),
+                        new AtomicOperation.PutIfAbsent(TypedValue.string(bytes("v")), 3000),
+                        new AtomicOperation.Replace(TypedValue.string(bytes("v")), 3000),
+                        new AtomicOperation.CompareAndSet(TypedValue.string(bytes("v")), TypedValue.string(bytes("1")), 3000),
+                        new AtomicOperation.GetAndPut(TypedValue.string(bytes("2")), ClientRequest.TTL_NONE),
                         new AtomicOperation.Increment(1, 3000),
                         new AtomicOperation.Increment(1, ClientRequest.TTL_CACHE_DEFAULT));
     }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Value;
@@ -57,7 +58,7 @@ class ChangeFeedTest {
     }
 
     private static Optional<Value> value(String text) {
-        return Optional.of(new Value(new Cell.Live(VERSION, Cell.NEVER, text.getBytes(UTF_8)), VERSION, 2));
+        return Optional.of(new Value(new Cell.Live(VERSION, Cell.NEVER, TypedValue.string(text.getBytes(UTF_8))), VERSION, 2));
     }
 
     private static String text(ChangeEvent<String, Long> change) {

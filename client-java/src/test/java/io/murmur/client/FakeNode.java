@@ -5,6 +5,7 @@ import io.murmur.model.Clock;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
@@ -34,7 +35,6 @@ import io.netty.channel.EventLoopGroup;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -282,7 +282,7 @@ public final class FakeNode implements AutoCloseable {
 
     /** Returns a key's stored value as text. */
     String text(Key key) {
-        return new String(Objects.requireNonNull(cells.get(key)).value(), StandardCharsets.UTF_8);
+        return new String(Objects.requireNonNull(cells.get(key)).bytes(), StandardCharsets.UTF_8);
     }
 
     private long epoch() {
@@ -381,7 +381,7 @@ public final class FakeNode implements AutoCloseable {
     }
 
     /** Stores a value. For a sloppy write, one of the two reported acknowledgements is from a fallback node. */
-    private Result write(Key key, byte[] value, long timeToLiveMillis, boolean sloppy) {
+    private Result write(Key key, TypedValue value, long timeToLiveMillis, boolean sloppy) {
         Version version = new Version(++stamps << 16, id);
         long expiresAt = timeToLiveMillis > 0 ? clock.wallMillis() + timeToLiveMillis : Cell.NEVER;
         cells.put(key, new Cell.Live(version, expiresAt, value));
@@ -390,7 +390,7 @@ public final class FakeNode implements AutoCloseable {
 
     private Result change(Key key, AtomicOperation operation) {
         Cell.Live live = live(key);
-        byte[] held = live == null ? null : live.value();
+        TypedValue held = live == null ? null : live.value();
         return switch (operation) {
             case AtomicOperation.PermitOperation it -> throw new UnsupportedOperationException(it.toString());
             case AtomicOperation.PutIfAbsent it ->
@@ -398,11 +398,11 @@ public final class FakeNode implements AutoCloseable {
             case AtomicOperation.Replace it ->
                 held == null ? unchanged(null) : changed(key, it.value(), it.timeToLiveMillis(), null);
             case AtomicOperation.CompareAndSet it ->
-                Arrays.equals(held, it.expected())
+                it.expected().equals(held)
                         ? changed(key, it.value(), it.timeToLiveMillis(), null)
                         : unchanged(live);
             case AtomicOperation.CompareAndRemove it ->
-                Arrays.equals(held, it.expected()) ? removed(key, null) : unchanged(live);
+                it.expected().equals(held) ? removed(key, null) : unchanged(live);
             case AtomicOperation.GetAndPut it -> changed(key, it.value(), it.timeToLiveMillis(), held);
             case AtomicOperation.Expire it ->
                 held == null ? unchanged(null) : changed(key, held, it.timeToLiveMillis(), null);
@@ -410,20 +410,20 @@ public final class FakeNode implements AutoCloseable {
                 held == null ? unchanged(null) : changed(key, held, it.timeToLiveMillis(), held);
             case AtomicOperation.GetAndRemove ignored -> removed(key, held);
             case AtomicOperation.Increment it -> {
-                long before = held == null ? 0 : Long.parseLong(new String(held, StandardCharsets.UTF_8));
-                byte[] sum = Long.toString(before + it.delta()).getBytes(StandardCharsets.UTF_8);
+                long before = held == null ? 0 : Long.parseLong(new String(held.bytes(), StandardCharsets.UTF_8));
+                TypedValue sum = TypedValue.string(Long.toString(before + it.delta()).getBytes(StandardCharsets.UTF_8));
                 yield changed(key, sum, it.timeToLiveMillis(), sum);
             }
         };
     }
 
-    private Result changed(Key key, byte[] value, long timeToLiveMillis, byte @Nullable [] returnedValue) {
+    private Result changed(Key key, TypedValue value, long timeToLiveMillis, @Nullable TypedValue returnedValue) {
         write(key, value, timeToLiveMillis, false);
         return new ClientReply.Changed(
                 true, returnedValue, Objects.requireNonNull(cells.get(key)).version());
     }
 
-    private Result removed(Key key, byte @Nullable [] returnedValue) {
+    private Result removed(Key key, @Nullable TypedValue returnedValue) {
         cells.remove(key);
         return new ClientReply.Changed(true, returnedValue, new Version(++stamps << 16, id));
     }

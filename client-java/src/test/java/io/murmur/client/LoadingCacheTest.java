@@ -3,8 +3,9 @@ package io.murmur.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.client.internal.codec.RawCodec;
 import io.murmur.model.Key;
-import io.murmur.model.Placeholder;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientRequest;
 import java.io.IOException;
@@ -183,9 +184,9 @@ class LoadingCacheTest {
     /** Simulates a process that died during a load. */
     @Test
     void abandonedLeaseExpires() {
-        Cache<String, byte[]> bytes = cluster.client().cache("texts", Codec.string(), Codec.bytes());
-        bytes.async()
-                .put("k", Placeholder.lease(UUID.randomUUID()), Duration.ofMillis(100))
+        Cache<String, TypedValue> raw = cluster.client().cache("texts", Codec.string(), RawCodec.ALL);
+        raw.async()
+                .put("k", TypedValue.placeholder(TypedValue.Kind.LOAD_LEASE, UUID.randomUUID()), Duration.ofMillis(100))
                 .join();
 
         assertThat(loading.get("k")).contains("k1");
@@ -407,8 +408,8 @@ class LoadingCacheTest {
     @Test
     void interruptEndsOnlyTheWaitForAnotherCaller() {
         cluster.client()
-                .cache("texts", Codec.string(), Codec.bytes())
-                .put("leased", Placeholder.lease(UUID.randomUUID()));
+                .cache("texts", Codec.string(), RawCodec.ALL)
+                .put("leased", TypedValue.placeholder(TypedValue.Kind.LOAD_LEASE, UUID.randomUUID()));
         Thread.currentThread().interrupt();
         try {
             assertThat(loading.get("k")).contains("k1");

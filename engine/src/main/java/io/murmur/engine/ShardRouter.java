@@ -340,7 +340,7 @@ final class ShardRouter {
         /** Enforces the reply size limit across all shards. Each shard enforces it only for its own part. */
         private Result bounded(Result result) {
             if (result instanceof ClientReply.Value value && value.cell() != null) {
-                bytesLeft -= value.cell().value().length;
+                bytesLeft -= value.cell().value().length();
                 if (bytesLeft < 0) {
                     return ClientReply.Failed.REPLY_FULL;
                 }

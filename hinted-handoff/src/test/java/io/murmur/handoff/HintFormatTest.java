@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import java.nio.ByteBuffer;
 import java.util.Base64;
@@ -17,7 +18,7 @@ class HintFormatTest {
     void writesReleasedFormat() {
         byte[] hint = new HintFormat.Payload(
                         Key.of("cache", "key"),
-                        new Cell.Live(new Version(7, new NodeId(1, 2)), 9, new byte[] {4}),
+                        new Cell.Live(new Version(7, new NodeId(1, 2)), 9, TypedValue.string(new byte[] {4})),
                         5,
                         true)
                 .toBytes();

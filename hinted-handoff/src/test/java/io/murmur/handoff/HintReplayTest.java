@@ -3,6 +3,7 @@ package io.murmur.handoff;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.Cell;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -104,7 +105,7 @@ class HintReplayTest {
             Version version = new Version(random.nextLong() >>> 1, Rings.B);
             Cell cell = random.nextBoolean()
                     ? new Cell.Tombstone(version)
-                    : new Cell.Live(version, random.nextInt(), new byte[random.nextInt(40)]);
+                    : new Cell.Live(version, random.nextInt(), TypedValue.string(new byte[random.nextInt(40)]));
             HintFormat.Payload payload =
                     new HintFormat.Payload(Rings.key(i), cell, random.nextInt(100), random.nextBoolean());
             hints.add(payload);

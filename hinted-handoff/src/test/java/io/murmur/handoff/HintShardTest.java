@@ -8,6 +8,7 @@ import io.murmur.handoff.HintWorld.StoreResult;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.Failure;
 import io.murmur.simulation.NetworkConditions;
 import java.io.IOException;
@@ -201,7 +202,7 @@ class HintShardTest {
     void dropsDifferentCellWithSameVersion() {
         cluster.takeDown(Rings.D);
         Cell cell = cluster.newCell();
-        Cell another = new Cell.Live(cell.version(), Cell.NEVER, new byte[3]);
+        Cell another = new Cell.Live(cell.version(), Cell.NEVER, TypedValue.string(new byte[3]));
 
         assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), cell)).isTrue();
         assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), cell)).isTrue();

@@ -11,6 +11,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.Failure;
@@ -254,7 +255,7 @@ final class HintWorld {
         for (int i = 0; i < bytes; i++) {
             value[i] = (byte) (timestamp * 31 + i);
         }
-        return new Cell.Live(new Version(timestamp, Rings.B), Cell.NEVER, value);
+        return new Cell.Live(new Version(timestamp, Rings.B), Cell.NEVER, TypedValue.string(value));
     }
 
     Cell newCell() {

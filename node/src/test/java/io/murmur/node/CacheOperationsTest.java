@@ -9,7 +9,7 @@ import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.InvalidRequestException;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.RequestOptions;
-import io.murmur.model.Placeholder;
+import io.murmur.model.TypedValue;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -95,15 +95,15 @@ class CacheOperationsTest {
     @Test
     void loadLeaseIsNotAValueAndDoesNotPassOnItsTtl() {
         List<String> keys = List.of("loaded", "added", "merged", "swapped", "counted");
-        Cache<String, byte[]> raw = client.cache(cache.name(), Codec.string(), Codec.raw());
-        byte[] lease = Placeholder.lease(new UUID(1, 2));
+        Cache<String, TypedValue> raw = client.cache(cache.name(), Codec.string(), Codec.raw(TypedValue::kindCode, TypedValue::bytes, TypedValue::of));
+        TypedValue lease = TypedValue.placeholder(TypedValue.Kind.LOAD_LEASE, new UUID(1, 2));
         keys.forEach(key -> raw.put(key, lease, HOUR));
 
         assertThat(cache.ttl("loaded").exists()).isFalse();
         assertThat(cache.replace("loaded", "2").applied()).isFalse();
         assertThat(cache.persist("loaded")).isFalse();
 
-        raw.compareAndSet("loaded", lease, new byte[] {'1'});
+        raw.compareAndSet("loaded", lease, TypedValue.string(new byte[] {'1'}));
         cache.putIfAbsent("added", "1");
         cache.merge("merged", "1", String::concat);
         cache.getAndPut("swapped", "1");

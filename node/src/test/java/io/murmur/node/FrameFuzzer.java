@@ -14,6 +14,7 @@ import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TagGeneration;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
@@ -58,8 +59,8 @@ final class FrameFuzzer {
         Key key = Key.of("default", "key{7}");
         NodeId node = new NodeId(5, 6);
         Version version = new Version(1L << 40, node);
-        Cell.Live live = new Cell.Live(version, Cell.NEVER, new byte[] {1, 2, 3});
-        ClientRequest.PutEntry entry = new ClientRequest.PutEntry(key, new byte[] {4, 5});
+        Cell.Live live = new Cell.Live(version, Cell.NEVER, TypedValue.string(new byte[] {1, 2, 3}));
+        ClientRequest.PutEntry entry = new ClientRequest.PutEntry(key, TypedValue.string(new byte[] {4, 5}));
         return List.of(
                 RawConnection.hello(null, "fuzz"),
                 RawConnection.hello(node, "fuzz"),
@@ -112,10 +113,10 @@ final class FrameFuzzer {
                         1,
                         deadline,
                         key,
-                        new AtomicOperation.CompareAndSet(new byte[] {1}, new byte[] {2}, 0),
+                        new AtomicOperation.CompareAndSet(TypedValue.string(new byte[] {1}), TypedValue.string(new byte[] {2}), 0),
                         true,
                         new IdempotencyKey(version, 0, true)),
-                new ClientReply.One(24, 1, new ClientReply.Changed(false, new byte[] {1, 2}, version)),
+                new ClientReply.One(24, 1, new ClientReply.Changed(false, TypedValue.string(new byte[] {1, 2}), version)),
                 new ClientReply.One(7, 1, new ClientReply.Written(version, 1, 2, 0)),
                 new ClientReply.One(21, 1, new ClientReply.Written(version, 1, 2, 0), trace(key, node)),
                 new ClientReply.Many(8, 1, List.of(new ClientReply.Value(live, version, 2))),

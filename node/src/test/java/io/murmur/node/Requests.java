@@ -2,6 +2,7 @@ package io.murmur.node;
 
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientRequest;
@@ -26,7 +27,7 @@ public final class Requests {
 
     public static ClientRequest.Put put(long id, String key, byte[] value, Consistency level) {
         return new ClientRequest.Put(
-                id, 1, inFiveSeconds(), Key.of("default", key), value, ClientRequest.TTL_CACHE_DEFAULT, level);
+                id, 1, inFiveSeconds(), Key.of("default", key), TypedValue.string(value), ClientRequest.TTL_CACHE_DEFAULT, level);
     }
 
     /** Returns a write at ALL whose deadline no test reaches. */
@@ -37,7 +38,7 @@ public final class Requests {
                 1,
                 deadline,
                 Key.of("default", key),
-                new byte[] {1},
+                TypedValue.string(new byte[] {1}),
                 ClientRequest.TTL_CACHE_DEFAULT,
                 Consistency.ALL);
     }
@@ -69,7 +70,7 @@ public final class Requests {
     public static String text(Result result) {
         return switch (result) {
             case ClientReply.Value value ->
-                value.cell() == null ? "" : new String(value.cell().value(), StandardCharsets.UTF_8);
+                value.cell() == null ? "" : new String(value.cell().bytes(), StandardCharsets.UTF_8);
             case ClientReply.Written written -> "written at " + written.acknowledged();
             case ClientReply.Changed changed -> changed.applied() ? "changed" : "unchanged";
             case ClientReply.Keys keys -> keys.live().size() + " keys";

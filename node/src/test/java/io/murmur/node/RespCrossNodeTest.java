@@ -3,14 +3,12 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.fixtures.Await;
 import io.murmur.client.Cache;
 import io.murmur.client.MurmurClient;
+import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RespClient;
-import io.murmur.model.TypedValue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -271,19 +269,6 @@ class RespCrossNodeTest {
             Cache<String, String> cache = TestCluster.strings(client);
             assertThat(cache.get("text")).contains("value");
             assertThatThrownBy(() -> cache.get("hash")).hasMessageContaining("this key holds a Redis collection");
-        }
-    }
-
-    @Test
-    void rejectsStringWithReservedCollectionPrefix() throws Exception {
-        String hash = new String(TypedValue.header(TypedValue.Kind.HASH), StandardCharsets.ISO_8859_1);
-        for (List<String> command :
-                List.of(List.of("SET", "a", hash, "NX"), List.of("GETSET", "a", hash), List.of("APPEND", "a", hash))) {
-            StringBuilder request = new StringBuilder("*" + command.size() + "\r\n");
-            command.forEach(word -> request.append("$" + word.length() + "\r\n" + word + "\r\n"));
-            clientA.sendRaw(request.toString().getBytes(StandardCharsets.ISO_8859_1));
-            assertThat(clientA.receive())
-                    .isEqualTo("(error) ERR value starts with a prefix reserved for collections; prepend a byte");
         }
     }
 

@@ -2,7 +2,6 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.fixtures.Await;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
@@ -14,10 +13,12 @@ import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.MemoryPages;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.datatypes.tree.TreeShape;
+import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RespClient;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -209,7 +210,7 @@ class RespLargeCollectionsTest {
         for (int index = 0; index < 100; index++) {
             list.push(new BinaryString(new byte[300]), false);
         }
-        byte[] root = list.encode();
+        TypedValue root = list.encode();
         changeList((current, now) -> new Update.Put<>(root, Cell.NEVER, true));
     }
 

@@ -271,13 +271,14 @@ class TagsTest {
     }
 
     @Test
-    void rejectsValueThatLooksLikeAnEnvelope() {
-        byte[] envelope = TagEnvelope.wrap(new byte[1], List.of(new TagGeneration(TAG, 1)));
-        Cache<String, byte[]> bytes = client.cache(name, Codec.string(), Codec.bytes());
-        assertThatThrownBy(() -> bytes.put("k", envelope)).hasMessageContaining("reserved");
-        assertThatThrownBy(() -> bytes.putIfAbsent("k", envelope, TAGGED)).hasMessageContaining("reserved");
-        byte[] collection = TypedValue.header(TypedValue.Kind.LIST);
-        assertThatThrownBy(() -> bytes.put("k", collection, TAGGED)).hasMessageContaining("cannot have tags");
+    void rejectsEnvelopeFromClientAndTagsOnCollection() {
+        TypedValue envelope = TagEnvelope.wrap(TypedValue.string(new byte[1]), List.of(new TagGeneration(TAG, 1)));
+        Cache<String, TypedValue> raw = client.cache(name, Codec.string(), Codec.raw(TypedValue::kindCode, TypedValue::bytes, TypedValue::of));
+
+        assertThatThrownBy(() -> raw.put("k", envelope)).hasMessageContaining("only nodes may write");
+        assertThatThrownBy(() -> raw.putIfAbsent("k", envelope, TAGGED)).hasMessageContaining("only nodes may write");
+        TypedValue collection = new TypedValue(TypedValue.Kind.LIST, new byte[0]);
+        assertThatThrownBy(() -> raw.put("k", collection, TAGGED)).hasMessageContaining("cannot have tags");
     }
 
     @Test

@@ -51,7 +51,7 @@ final class MultiKeyReply {
 
     private Result enforceSizeLimit(Result result) {
         if (result instanceof ClientReply.Value value && value.cell() != null) {
-            bytesLeft -= value.cell().value().length;
+            bytesLeft -= value.cell().value().length();
             if (bytesLeft < 0) {
                 return Failed.REPLY_FULL;
             }

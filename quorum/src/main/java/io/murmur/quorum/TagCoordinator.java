@@ -7,6 +7,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.TagRecord;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -18,7 +19,6 @@ import io.murmur.quorum.paxos.CasCoordinator;
 import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.read.ReadCoordinator;
 import java.time.Duration;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,7 +65,7 @@ final class TagCoordinator {
                 boolean isLocal = isRegional
                         && (found.cell() == null || !context.plans().isAvailable(plan, Consistency.EACH_QUORUM));
                 Cell.Live discarded = isLocal ? found.cell() : null;
-                atomics.<byte[]>update(
+                atomics.<TypedValue>update(
                         key,
                         isLocal ? Consistency.LOCAL_SERIAL : context.plans().rewriteLevel(plan),
                         context.now(),
@@ -79,25 +79,25 @@ final class TagCoordinator {
     }
 
     private static boolean isSameGeneration(Cell.@Nullable Live one, Cell.@Nullable Live other) {
-        return one != null && other != null && Arrays.equals(one.value(), other.value());
+        return one != null && other != null && one.value().equals(other.value());
     }
 
-    private UpdateFunction.Update<byte[]> createOrExtend(Cell.@Nullable Live record, long minExpiry, long wallMillis) {
+    private UpdateFunction.Update<TypedValue> createOrExtend(Cell.@Nullable Live record, long minExpiry, long wallMillis) {
         if (record != null && record.expiresAtMillis() >= minExpiry) {
             return new UpdateFunction.Update.Keep<>(record.value());
         }
         // Each attempt draws a new number, so that no retry can restore an invalidated generation.
-        byte[] value = record != null
+        TypedValue value = record != null
                 ? record.value()
                 : TagRecord.value(context.environment().random().nextLong());
         long expiry = minExpiry == Cell.NEVER ? Cell.NEVER : minExpiry + Math.max(0, minExpiry - wallMillis);
         return new UpdateFunction.Update.Put<>(value, expiry, value);
     }
 
-    private static ClientReply.Result result(CasOutcome<byte[]> outcome) {
+    private static ClientReply.Result result(CasOutcome<TypedValue> outcome) {
         return switch (outcome) {
-            case CasOutcome.Done<byte[]> done -> new ClientReply.Changed(true, done.result(), done.version());
-            case CasOutcome.Failed<byte[]> failed ->
+            case CasOutcome.Done<TypedValue> done -> new ClientReply.Changed(true, done.result(), done.version());
+            case CasOutcome.Failed<TypedValue> failed ->
                 new ClientReply.Failed(QuorumFailures.withoutEffect(failed.failure()));
         };
     }

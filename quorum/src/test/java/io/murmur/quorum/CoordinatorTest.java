@@ -18,6 +18,7 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientReply.Result;
@@ -43,7 +44,7 @@ class CoordinatorTest {
     @Test
     void rejectsUnknownCacheAndNamesIt() {
         bench.submit(new ClientRequest.Get(1, 1, bench.inFiveSeconds(), FOREIGN, null));
-        bench.submit(new ClientRequest.Put(2, 1, bench.inFiveSeconds(), FOREIGN, new byte[1], 0, null));
+        bench.submit(new ClientRequest.Put(2, 1, bench.inFiveSeconds(), FOREIGN, TypedValue.string(new byte[1]), 0, null));
         bench.submit(new ClientRequest.Delete(3, 1, bench.inFiveSeconds(), FOREIGN, null));
 
         assertThat(bench.replies)
@@ -82,7 +83,7 @@ class CoordinatorTest {
     void rejectsTtlOutOfRange() {
         for (long millis :
                 new long[] {-2, Long.MIN_VALUE, Duration.ofDays(40_000).toMillis(), Long.MAX_VALUE}) {
-            bench.submit(new ClientRequest.Put(1, 1, bench.inFiveSeconds(), KEY, new byte[1], millis, null));
+            bench.submit(new ClientRequest.Put(1, 1, bench.inFiveSeconds(), KEY, TypedValue.string(new byte[1]), millis, null));
         }
 
         assertThat(bench.replies)
@@ -226,9 +227,9 @@ class CoordinatorTest {
                 1,
                 bench.inFiveSeconds(),
                 List.of(
-                        new PutEntry(KEY, bytes("one")),
-                        new PutEntry(FOREIGN, bytes("two")),
-                        new PutEntry(ANOTHER, bytes("three"))),
+                        new PutEntry(KEY, TypedValue.string(bytes("one"))),
+                        new PutEntry(FOREIGN, TypedValue.string(bytes("two"))),
+                        new PutEntry(ANOTHER, TypedValue.string(bytes("three")))),
                 1_000,
                 Consistency.QUORUM));
         List<Write> writes = bench.sentTo(SECOND, Write.class);
@@ -339,7 +340,7 @@ class CoordinatorTest {
 
     private void putBrief(Key key, long timeToLiveMillis) {
         bench.submit(new ClientRequest.Put(
-                1, 1, bench.inFiveSeconds(), key, new byte[1], timeToLiveMillis, Consistency.ONE));
+                1, 1, bench.inFiveSeconds(), key, TypedValue.string(new byte[1]), timeToLiveMillis, Consistency.ONE));
     }
 
     private long expiresAt(Key key) {

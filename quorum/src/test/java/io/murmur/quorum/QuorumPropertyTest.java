@@ -10,6 +10,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientReply.Value;
@@ -72,8 +73,8 @@ class QuorumPropertyTest {
                 case 0 -> null;
                 case 1 -> new Cell.Tombstone(version);
                 // Two cells with the same version, as after a node's clock went back across a restart.
-                case 2 -> new Cell.Live(version, Cell.NEVER, ShardTestBench.bytes("value" + random.nextInt(2)));
-                default -> new Cell.Live(version, Cell.NEVER, ShardTestBench.bytes("value"));
+                case 2 -> new Cell.Live(version, Cell.NEVER, TypedValue.string(ShardTestBench.bytes("value" + random.nextInt(2))));
+                default -> new Cell.Live(version, Cell.NEVER, TypedValue.string(ShardTestBench.bytes("value")));
             };
         }
 

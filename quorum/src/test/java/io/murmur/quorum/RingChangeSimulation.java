@@ -18,6 +18,7 @@ import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
@@ -287,7 +288,7 @@ final class RingChangeSimulation {
             case 0, 1 -> new ClientRequest.Get(++calls, 1, deadline, key, readLevel);
             case 2 -> new ClientRequest.Delete(++calls, 1, deadline, key, writeLevel);
             default ->
-                new ClientRequest.Put(++calls, 1, deadline, key, ShardTestBench.bytes("value " + calls), 0, writeLevel);
+                new ClientRequest.Put(++calls, 1, deadline, key, TypedValue.string(ShardTestBench.bytes("value " + calls)), 0, writeLevel);
         };
         pending++;
         if (areLevelsLinearizable() && random.nextInt(3) == 0) {
@@ -309,7 +310,7 @@ final class RingChangeSimulation {
     private void change(Node node, @Nullable Version before, long deadline) {
         byte[] value = ShardTestBench.bytes("change " + calls);
         UpdateFunction<Optional<Cell.Live>> change =
-                (current, now) -> new UpdateFunction.Update.Put<>(value, Cell.NEVER, Optional.ofNullable(current));
+                (current, now) -> new UpdateFunction.Update.Put<>(TypedValue.string(value), Cell.NEVER, Optional.ofNullable(current));
         if (random.nextInt(3) == 0) {
             runTransaction(node, value, before, deadline);
             return;
@@ -352,7 +353,7 @@ final class RingChangeSimulation {
      */
     private void runTransaction(Node node, byte[] value, @Nullable Version before, long deadline) {
         TransactionFunction<List<Optional<Cell.Live>>> change = (current, now) -> {
-            Cell.Live next = new Cell.Live(new Version(1, node.id), Cell.NEVER, value);
+            Cell.Live next = new Cell.Live(new Version(1, node.id), Cell.NEVER, TypedValue.string(value));
             return new TransactionFunction.Changed<>(
                     List.of(next, next),
                     current.stream()

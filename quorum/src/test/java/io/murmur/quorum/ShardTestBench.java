@@ -20,6 +20,7 @@ import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
@@ -225,7 +226,7 @@ public class ShardTestBench {
         public List<String> valuesFor(NodeId owner) {
             return requested.stream()
                     .filter(hinted -> hinted.owner().equals(owner))
-                    .map(hinted -> new String(((Cell.Live) hinted.cell()).value(), StandardCharsets.UTF_8))
+                    .map(hinted -> new String(((Cell.Live) hinted.cell()).bytes(), StandardCharsets.UTF_8))
                     .toList();
         }
     }
@@ -363,17 +364,17 @@ public class ShardTestBench {
     }
 
     public void put(String value, @Nullable Consistency level) {
-        submit(new ClientRequest.Put(++lastRequestId, 1, inFiveSeconds(), KEY, bytes(value), 0, level));
+        submit(new ClientRequest.Put(++lastRequestId, 1, inFiveSeconds(), KEY, TypedValue.string(bytes(value)), 0, level));
     }
 
     public void putSloppy(String value, @Nullable Consistency level) {
         submit(new ClientRequest.Put(
-                ++lastRequestId, 1, inFiveSeconds(), KEY, bytes(value), 0, level, true, false, null));
+                ++lastRequestId, 1, inFiveSeconds(), KEY, TypedValue.string(bytes(value)), 0, level, true, false, null));
     }
 
     public void putTraced(String value, @Nullable Consistency level, boolean sloppy) {
         submit(new ClientRequest.Put(
-                ++lastRequestId, 1, inFiveSeconds(), KEY, bytes(value), 0, level, sloppy, true, null));
+                ++lastRequestId, 1, inFiveSeconds(), KEY, TypedValue.string(bytes(value)), 0, level, sloppy, true, null));
     }
 
     public void getTraced(@Nullable Consistency level) {
@@ -482,7 +483,7 @@ public class ShardTestBench {
     /** Returns the value of the only reply, or null for a miss. */
     public @Nullable String value() {
         Cell.Live live = result(ClientReply.Value.class).cell();
-        return live == null ? null : new String(live.value(), StandardCharsets.UTF_8);
+        return live == null ? null : new String(live.bytes(), StandardCharsets.UTF_8);
     }
 
     /** Asserts that the only reply is a failure of this type, and returns it. */
@@ -550,6 +551,6 @@ public class ShardTestBench {
 
     /** Returns a live cell stamped by node 2. */
     public static Cell.Live live(long wallMillis, String value) {
-        return new Cell.Live(version(wallMillis, SECOND), Cell.NEVER, bytes(value));
+        return new Cell.Live(version(wallMillis, SECOND), Cell.NEVER, TypedValue.string(bytes(value)));
     }
 }

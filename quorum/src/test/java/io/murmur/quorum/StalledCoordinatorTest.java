@@ -9,6 +9,7 @@ import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -37,7 +38,7 @@ class StalledCoordinatorTest {
     static Stream<LongFunction<ClientRequest>> writes() {
         return Stream.of(
                 deadline ->
-                        new ClientRequest.Put(1, 1, deadline, ShardTestBench.KEY, new byte[1], 0, Consistency.QUORUM),
+                        new ClientRequest.Put(1, 1, deadline, ShardTestBench.KEY, TypedValue.string(new byte[1]), 0, Consistency.QUORUM),
                 deadline -> new ClientRequest.Delete(1, 1, deadline, ShardTestBench.KEY, Consistency.QUORUM));
     }
 
@@ -76,7 +77,7 @@ class StalledCoordinatorTest {
                 Consistency.SERIAL,
                 arrivedNanos,
                 deadlineNanos,
-                (current, now) -> new UpdateFunction.Update.Put<>(new byte[1], Cell.NEVER, true),
+                (current, now) -> new UpdateFunction.Update.Put<>(TypedValue.string(new byte[1]), Cell.NEVER, true),
                 outcomes::add);
         bench.shard.transact(
                 keys,

@@ -9,6 +9,7 @@ import io.murmur.model.Clock;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.storage.ReplicaStore;
 import io.murmur.storage.StoreSettings;
@@ -88,7 +89,7 @@ final class BenchmarkStore {
         new Burst(count, inFlight) {
             @Override
             void call(int index, IntConsumer callback) {
-                Cell cell = new Cell.Live(new Version(++timestamp, new NodeId(1, 1)), Cell.NEVER, value);
+                Cell cell = new Cell.Live(new Version(++timestamp, new NodeId(1, 1)), Cell.NEVER, TypedValue.string(value));
                 shardStore().write(key(first + index), cell, durability, outcome -> {
                     if (outcome instanceof WriteOutcome.Refused refused) {
                         fail(refused.toString());

@@ -4,12 +4,12 @@ import io.murmur.cli.common.Subcommand;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.cli.backup.Backup;
+import io.murmur.cli.backup.BackupCells;
 import io.murmur.cli.backup.BackupPageSource;
 import io.murmur.cli.backup.BackupRepository;
 import io.murmur.cli.backup.BulkEntryWriter;
 import io.murmur.cli.backup.ChangeArchive;
 import io.murmur.client.MurmurClient;
-import io.murmur.model.Cell;
 import io.murmur.model.Database;
 import io.murmur.model.Key;
 import io.murmur.model.ReservedKey;
@@ -19,7 +19,6 @@ import io.murmur.model.TagRecord;
 import io.murmur.model.ring.Caches;
 import io.murmur.protocol.feed.ConsumerStateEntry;
 import io.murmur.quorum.call.TagEnvelope;
-import io.murmur.quorum.transaction.BackupValueResolver;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -106,19 +105,16 @@ final class BackupRestoreCommand extends Subcommand {
             createMissingCaches(backup);
             try (MurmurClient client = node.client()) {
                 BulkEntryWriter writer = new BulkEntryWriter(client);
-                tables.forEach(entry -> {
-                    if (!isRestored(entry.key(), startedOver)) {
-                        return;
-                    }
-                    Cell.Live value = BackupValueResolver.of(entry.key(), entry.cell(), tables::get);
+                BackupCells cells = new BackupCells(backup, tables);
+                cells.forEach((key, value) -> {
                     List<TagGeneration> tags = TagEnvelope.tags(value);
-                    if (value != null && areValid(tags, entry.key().cache(), tables::get)) {
+                    if (isRestored(key, startedOver) && areValid(tags, key.cache(), cells)) {
                         writer.write(
-                                entry.key().cache(),
-                                entry.key().bytes(),
+                                key.cache(),
+                                key.bytes(),
                                 TagEnvelope.unwrap(value).value(),
                                 value.expiresAtMillis(),
-                                BackupPageSource.of(tables, entry.key().cache()),
+                                BackupPageSource.of(tables, key.cache()),
                                 tags.stream().map(TagGeneration::tag).toArray(String[]::new));
                     }
                 });
@@ -157,7 +153,7 @@ final class BackupRestoreCommand extends Subcommand {
     }
 
     /** Returns whether all tags are known to be valid. The change archive does not record invalidations. */
-    private boolean areValid(List<TagGeneration> tags, String cacheName, BackupValueResolver.Cells backup)
+    private boolean areValid(List<TagGeneration> tags, String cacheName, BackupCells backup)
             throws IOException {
         for (TagGeneration tag : tags) {
             if (targetTime != null || !TagRecord.matches(backup.get(TagRecord.key(cacheName, tag.tag())), tag)) {

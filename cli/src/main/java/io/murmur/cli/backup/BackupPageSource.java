@@ -18,6 +18,6 @@ public interface BackupPageSource {
 
     /** Returns the pages of a cache in a backup. */
     static BackupPageSource of(BackupSsTables tables, String cache) {
-        return name -> tables.get(PageKeys.of(cache, name)) instanceof Cell.Live live ? live.value() : null;
+        return name -> tables.get(PageKeys.of(cache, name)) instanceof Cell.Live live ? live.bytes() : null;
     }
 }

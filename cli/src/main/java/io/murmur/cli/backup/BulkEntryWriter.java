@@ -43,8 +43,11 @@ public final class BulkEntryWriter {
     /** Uses a long timeout to survive short node outages. The latency of a single write does not matter here. */
     private static final RequestOptions LONG_TIMEOUT = RequestOptions.defaults().timeout(Duration.ofSeconds(30));
 
+    /** Reads and writes values of every kind. */
+    public static final Codec<TypedValue> RAW = Codec.raw(TypedValue::kindCode, TypedValue::bytes, TypedValue::of);
+
     private final MurmurClient client;
-    private final Map<String, AsyncCache<byte[], byte[]>> caches = new HashMap<>();
+    private final Map<String, AsyncCache<byte[], TypedValue>> caches = new HashMap<>();
     private final Semaphore availablePermits = new Semaphore(MAX_IN_FLIGHT);
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private final AtomicLong rejected = new AtomicLong();
@@ -58,20 +61,20 @@ public final class BulkEntryWriter {
     /**
      * Writes an entry asynchronously, unless it has already expired.
      *
-     * @param value a string or collection in its stored encoding
+     * @param value a string, a placeholder or a collection
      * @param expiresAtMillis expiry time since the Unix epoch, or {@link Cell#NEVER}
      * @param pages has the pages of a paged collection; if one is missing or damaged, the entry is rejected
      * @return false if the entry has expired
      * @throws IOException if an earlier write has failed
      */
     public boolean write(
-            String cache, byte[] key, byte[] value, long expiresAtMillis, BackupPageSource pages, String... tags)
+            String cache, byte[] key, TypedValue value, long expiresAtMillis, BackupPageSource pages, String... tags)
             throws IOException, InterruptedException {
         long ttlMillis = expiresAtMillis - System.currentTimeMillis();
         if (ttlMillis <= 0) {
             return false;
         }
-        if (TypedValue.isPaged(value)) {
+        if (value.isPaged()) {
             upload(cache, key, upload -> {
                 copyPages(StoredRoot.of(value), pages, upload);
                 return new ExpiringValue(value, expiresAtMillis);
@@ -80,7 +83,7 @@ public final class BulkEntryWriter {
             RequestOptions options = expiresAtMillis == Cell.NEVER
                     ? LONG_TIMEOUT.noExpiry()
                     : LONG_TIMEOUT.ttl(Duration.ofMillis(ttlMillis));
-            send(cache, key, value.length, to -> to.put(key, value, options.tags(tags)));
+            send(cache, key, value.length(), to -> to.put(key, value, options.tags(tags)));
         }
         return true;
     }
@@ -110,7 +113,7 @@ public final class BulkEntryWriter {
         try {
             CollectionUpload upload = new CollectionUpload(new TransferClient(client, new Key(cache, key)));
             ExpiringValue value = source.writeTo(upload);
-            StoredRoot root = StoredRoot.of(value.bytes());
+            StoredRoot root = StoredRoot.of(value.value());
             for (Page page : root.inlinePages()) {
                 upload.add(page);
             }
@@ -135,14 +138,14 @@ public final class BulkEntryWriter {
     }
 
     private void send(
-            String cache, byte[] key, long bytes, Function<AsyncCache<byte[], byte[]>, CompletableFuture<?>> call)
+            String cache, byte[] key, long bytes, Function<AsyncCache<byte[], TypedValue>, CompletableFuture<?>> call)
             throws IOException, InterruptedException {
         int permits = (int) Math.min(MAX_IN_FLIGHT, 1 + bytes / BYTES_PER_PERMIT);
         throwIfFailed();
         availablePermits.acquire(permits);
         call.apply(caches.computeIfAbsent(
                         cache,
-                        name -> client.cache(name, Codec.bytes(), Codec.bytes()).async()))
+                        name -> client.cache(name, Codec.bytes(), RAW).async()))
                 .whenComplete((result, thrown) -> {
                     if (cause(thrown) instanceof InvalidRequestException reason) {
                         recordRejected(key, String.valueOf(reason.getMessage()));

@@ -12,6 +12,7 @@ import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.ChangePosition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -40,11 +41,11 @@ public final class ChangeArchiver implements AutoCloseable {
     private static final long MAX_BYTES = 16 << 20;
 
     private final ChangeArchive archive;
-    private final Cache<byte[], byte[]> cache;
+    private final Cache<byte[], TypedValue> cache;
     private final PageDownloader downloader;
     private final Consumer<String> onWarning;
     private final BackupStore.Lock lock;
-    private final ChangeFeed<byte[], byte[]> feed;
+    private final ChangeFeed<byte[], TypedValue> feed;
     private final Map<ByteBuffer, ChangeSegment.State> unsaved = new LinkedHashMap<>();
     private final List<Page> unsavedPages = new ArrayList<>();
     private ChangeSegment last;
@@ -60,7 +61,7 @@ public final class ChangeArchiver implements AutoCloseable {
      * @throws IOException if another process holds the archive's lock, or the last segment is damaged
      */
     public ChangeArchiver(MurmurClient client, ChangeArchive archive, Consumer<String> onWarning) throws IOException {
-        this.cache = client.cache(archive.cache(), Codec.bytes(), Codec.raw());
+        this.cache = client.cache(archive.cache(), Codec.bytes(), BulkEntryWriter.RAW);
         this.downloader = new PageDownloader(client, this::bufferPage);
         this.onWarning = onWarning;
         this.archive = archive;
@@ -84,8 +85,8 @@ public final class ChangeArchiver implements AutoCloseable {
      *     resume
      */
     public boolean step() throws IOException {
-        List<ChangeEvent<byte[], byte[]>> changes = feed.poll(Duration.ZERO);
-        for (ChangeEvent<byte[], byte[]> change : changes) {
+        List<ChangeEvent<byte[], TypedValue>> changes = feed.poll(Duration.ZERO);
+        for (ChangeEvent<byte[], TypedValue> change : changes) {
             apply(change);
         }
         ChangePosition position = ChangePosition.parse(feed.position());
@@ -113,7 +114,7 @@ public final class ChangeArchiver implements AutoCloseable {
             return;
         }
         // The root is so old that the cluster has deleted some of its pages.
-        ReadResult<byte[]> current =
+        ReadResult<TypedValue> current =
                 cache.read(state.key(), RequestOptions.defaults().consistency(ConsistencyLevel.QUORUM));
         if (!tryDownloadPages(buffer(state.key(), current.value().orElse(null), current.tags(), current.expiresAt()))) {
             onWarning.accept("a page of '" + new Key(archive.cache(), state.key())
@@ -149,28 +150,28 @@ public final class ChangeArchiver implements AutoCloseable {
         pageBytes = 0;
     }
 
-    private void apply(ChangeEvent<byte[], byte[]> change) {
+    private void apply(ChangeEvent<byte[], TypedValue> change) {
         switch (change) {
-            case ChangeEvent.Put<byte[], byte[]> put -> buffer(put.key(), put.value(), put.tags(), put.expiresAt());
-            case ChangeEvent.Delete<byte[], byte[]> removed -> buffer(removed.key(), null, Set.of(), Optional.empty());
-            case ChangeEvent.SnapshotStart<byte[], byte[]> ignored -> {
+            case ChangeEvent.Put<byte[], TypedValue> put -> buffer(put.key(), put.value(), put.tags(), put.expiresAt());
+            case ChangeEvent.Delete<byte[], TypedValue> removed -> buffer(removed.key(), null, Set.of(), Optional.empty());
+            case ChangeEvent.SnapshotStart<byte[], TypedValue> ignored -> {
                 clearStates();
                 downloader.reset();
                 startsSnapshot = true;
             }
-            case ChangeEvent.Unreadable<byte[], byte[]> unreadable -> throw unreadable.cause();
+            case ChangeEvent.Unreadable<byte[], TypedValue> unreadable -> throw unreadable.cause();
         }
     }
 
     private ChangeSegment.State buffer(
-            byte[] key, byte @Nullable [] value, Set<String> tags, Optional<Instant> expiresAt) {
+            byte[] key, @Nullable TypedValue value, Set<String> tags, Optional<Instant> expiresAt) {
         // The feed does not report invalidated tags, so a replay could restore a stale value.
         ChangeSegment.State state = new ChangeSegment.State(
                 key,
                 tags.isEmpty() ? value : null,
                 expiresAt.map(Instant::toEpochMilli).orElse(Cell.NEVER));
         unsaved.put(ByteBuffer.wrap(key), state);
-        bytes += key.length + (value == null ? 0 : value.length);
+        bytes += key.length + (value == null ? 0 : value.length());
         return state;
     }
 

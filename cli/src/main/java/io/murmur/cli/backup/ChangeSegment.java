@@ -39,9 +39,9 @@ import org.jspecify.annotations.Nullable;
 public record ChangeSegment(
         ChangeArchive archive, long number, Instant savedAt, Instant completeUntil, boolean startsSnapshot) {
 
-    private static final int FORMAT = 1;
+    private static final int FORMAT = 3;
 
-    /** Adds the pages of large collections. Only segments with roots or pages use it. */
+    /** The first format with pages. It and its predecessor have the values of the {@link LegacyFormat}. */
     private static final int PAGED_FORMAT = 2;
 
     private static final Pattern NAME = Pattern.compile("(\\d{12})-(\\d{1,15})-(\\d{1,15})(-all)?\\.gz");
@@ -49,14 +49,14 @@ public record ChangeSegment(
     /**
      * The archived state of one key.
      *
-     * @param value the value in its stored encoding, or null if the key was removed
+     * @param value the value, or null if the key was removed
      */
-    record State(byte[] key, byte @Nullable [] value, long expiresAtMillis) {
+    record State(byte[] key, @Nullable TypedValue value, long expiresAtMillis) {
 
         /** Returns the value if it is the root of a paged collection, and otherwise null. */
         @Nullable
         StoredRoot root() {
-            return value != null && TypedValue.isPaged(value) ? StoredRoot.of(value) : null;
+            return value != null && value.isPaged() ? StoredRoot.of(value) : null;
         }
     }
 
@@ -107,22 +107,19 @@ public record ChangeSegment(
     void write(Content content) throws IOException {
         ByteArrayOutputStream compressed = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(new GZIPOutputStream(compressed)))) {
-            boolean isPaged =
-                    !content.pages.isEmpty() || content.states.stream().anyMatch(state -> state.root() != null);
-            out.writeByte(isPaged ? PAGED_FORMAT : FORMAT);
+            out.writeByte(FORMAT);
             write(out, content.position.getBytes(StandardCharsets.UTF_8));
-            if (isPaged) {
-                out.writeInt(content.pages.size());
-                for (Page page : content.pages) {
-                    out.write(page.name().bytes());
-                    write(out, page.content());
-                }
+            out.writeInt(content.pages.size());
+            for (Page page : content.pages) {
+                out.write(page.name().bytes());
+                write(out, page.content());
             }
             for (State state : content.states) {
                 write(out, state.key);
                 out.writeBoolean(state.value != null);
                 if (state.value != null) {
-                    write(out, state.value);
+                    out.writeByte(state.value.kindCode());
+                    write(out, state.value.bytes());
                 }
                 out.writeLong(state.expiresAtMillis);
             }
@@ -146,10 +143,10 @@ public record ChangeSegment(
                 InputStream decompressed = new GZIPInputStream(compressed)) {
             DataInputStream in = new DataInputStream(new ByteArrayInputStream(decompressed.readAllBytes()));
             format = in.readUnsignedByte();
-            if (format == FORMAT || format == PAGED_FORMAT) {
+            if (format >= 1 && format <= FORMAT) {
                 String position = new String(in.readNBytes(in.readInt()), StandardCharsets.UTF_8);
                 List<Page> pages = new ArrayList<>();
-                for (int left = format == PAGED_FORMAT ? in.readInt() : 0; left > 0; left--) {
+                for (int left = format >= PAGED_FORMAT ? in.readInt() : 0; left > 0; left--) {
                     pages.add(new Page(
                             PageName.read(ByteBuffer.wrap(in.readNBytes(PageName.BYTES))),
                             in.readNBytes(in.readInt())));
@@ -158,17 +155,23 @@ public record ChangeSegment(
                 while (in.available() > 0) {
                     states.add(new State(
                             in.readNBytes(in.readInt()),
-                            in.readBoolean() ? in.readNBytes(in.readInt()) : null,
+                            in.readBoolean() ? readValue(in, format) : null,
                             in.readLong()));
                 }
                 return new Content(position, states, pages);
             }
         } catch (BackupStore.Unavailable e) {
             throw e;
-        } catch (IOException e) {
+        } catch (IOException | IllegalArgumentException e) {
             throw new IOException(location() + " is damaged", e);
         }
         throw new IOException(location() + " has format " + format + ", but this build reads only formats up to "
-                + PAGED_FORMAT + "; use the build that wrote it, which is " + (format > FORMAT ? "newer" : "older"));
+                + FORMAT + "; use the build that wrote it, which is " + (format > FORMAT ? "newer" : "older"));
+    }
+
+    private static TypedValue readValue(DataInputStream in, int format) throws IOException {
+        return format == FORMAT
+                ? TypedValue.of(in.readByte(), in.readNBytes(in.readInt()))
+                : LegacyFormat.value(in.readNBytes(in.readInt()));
     }
 }

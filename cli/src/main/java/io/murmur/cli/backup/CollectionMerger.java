@@ -50,7 +50,7 @@ final class CollectionMerger implements AutoCloseable {
     }
 
     /** Adds the next part, whose pages must all be inline. */
-    void add(byte[] encodedRoot) throws IOException {
+    void add(TypedValue encodedRoot) throws IOException {
         Root part = Root.decode(encodedRoot, context);
         if (merged == null) {
             merged = Root.create(part.kind(), part.treeCount(), context);
@@ -82,7 +82,7 @@ final class CollectionMerger implements AutoCloseable {
      *
      * @throws IllegalArgumentException if two parts have the same key
      */
-    byte[] writeTo(CollectionUpload upload) throws IOException, InterruptedException {
+    TypedValue writeTo(CollectionUpload upload) throws IOException, InterruptedException {
         Root root = Objects.requireNonNull(merged);
         PriorityQueue<Run> runs = new PriorityQueue<>(ORDER);
         for (int index = 0; index < files.size(); index++) {

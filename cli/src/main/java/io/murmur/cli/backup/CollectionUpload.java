@@ -64,9 +64,11 @@ public final class CollectionUpload {
      */
     public CompletableFuture<?> commit(StoredRoot root, long expiresAtMillis) {
         StoredRoot bare = StoredRoot.of(root.without(name -> true));
+        byte[] kind = {(byte) bare.value().kindCode()};
         return writeBatch()
                 .thenCompose(id -> client.send(
-                        TransferStep.COMMIT, Bytes.concat(Longs.toByteArray(expiresAtMillis), bare.withId(id))));
+                        TransferStep.COMMIT,
+                        Bytes.concat(Longs.toByteArray(expiresAtMillis), kind, bare.withId(id).bytes())));
     }
 
     private CompletableFuture<CollectionId> writeBatch() {

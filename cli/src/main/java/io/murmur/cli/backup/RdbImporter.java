@@ -67,7 +67,7 @@ public final class RdbImporter implements AutoCloseable {
             }
             if (merger == null) {
                 ExpiringValue stored = ExpiringValue.of(RdbValueConverter.fromRedis(value, PAGED_IF_LARGE), expiresAtMillis);
-                writer.write(cache, key, stored.bytes(), stored.expiresAtMillis(), BackupPageSource.NONE);
+                writer.write(cache, key, stored.value(), stored.expiresAtMillis(), BackupPageSource.NONE);
             } else if (expiresAtMillis > System.currentTimeMillis()) {
                 merger.add(RdbValueConverter.fromRedis(value, PAGED));
                 writer.upload(cache, key, upload -> ExpiringValue.of(merger.writeTo(upload), expiresAtMillis));

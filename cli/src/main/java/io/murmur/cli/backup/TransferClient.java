@@ -28,7 +28,7 @@ public final class TransferClient {
     private final Key key;
 
     public TransferClient(MurmurClient client, Key key) {
-        this.cache = client.cache(key.cache(), Codec.of(Key::bytes, bytes -> new Key(key.cache(), bytes)), Codec.raw());
+        this.cache = client.cache(key.cache(), Codec.of(Key::bytes, bytes -> new Key(key.cache(), bytes)), Codec.bytes());
         this.key = key;
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.client.MurmurClient;
 import io.murmur.model.Cell;
+import io.murmur.model.TypedValue;
 import io.murmur.node.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,10 +22,10 @@ class BulkEntryWriterTest {
             MurmurClient client = cluster.client();
             BulkEntryWriter writer = new BulkEntryWriter(client);
             client.close();
-            writer.write("default", bytes, bytes, Cell.NEVER, BackupPageSource.NONE);
+            writer.write("default", bytes, TypedValue.string(bytes), Cell.NEVER, BackupPageSource.NONE);
             assertThatThrownBy(writer::finish).isInstanceOf(IOException.class);
 
-            assertThatThrownBy(() -> writer.write("default", bytes, bytes, Cell.NEVER, BackupPageSource.NONE))
+            assertThatThrownBy(() -> writer.write("default", bytes, TypedValue.string(bytes), Cell.NEVER, BackupPageSource.NONE))
                     .isInstanceOf(IOException.class);
 
             assertThatThrownBy(writer::finish).isInstanceOf(IOException.class);

@@ -20,11 +20,13 @@ import io.murmur.client.internal.cache.ComputeOperations;
 import io.murmur.client.internal.cache.InternalCache;
 import io.murmur.client.internal.cache.KeyOperations;
 import io.murmur.client.internal.cache.PrefixDeletion;
+import io.murmur.client.internal.codec.RawCodec;
 import io.murmur.client.internal.loading.DefaultAsyncLoadingCache;
 import io.murmur.client.internal.options.CacheOperation;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
 import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.ClientReply;
 import java.util.Collection;
 import java.util.Map;
@@ -46,12 +48,12 @@ final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
     private final BatchOperations<K, V> batches;
     private final ComputeOperations<K, V> computations;
 
-    DefaultAsyncCache(CacheRequests requests, Codec<K> keyCodec, Codec<V> valueCodec, boolean seesPlaceholders) {
+    DefaultAsyncCache(CacheRequests requests, Codec<K> keyCodec, Codec<V> valueCodec) {
         this.requests = requests;
         this.keyCodec = keyCodec;
         this.valueCodec = valueCodec;
         this.codec = new CacheCodec<>(
-                requests.cacheName(), keyCodec, valueCodec, seesPlaceholders, requests.router()::leadMillis);
+                requests.cacheName(), keyCodec, valueCodec,  requests.router()::leadMillis);
         this.plain = new KeyOperations<>(requests, codec);
         this.atomics = new AtomicOperations<>(requests, codec);
         this.batches = new BatchOperations<>(requests, codec);
@@ -280,14 +282,14 @@ final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
     }
 
     @Override
-    public InternalCache<Key, byte[]> stored() {
+    public <W> InternalCache<Key, W> stored(Codec<W> values) {
         return new DefaultAsyncCache<>(
-                requests, Codec.of(Key::bytes, bytes -> new Key(name(), bytes)), Codec.raw(), false);
+                requests, Codec.of(Key::bytes, bytes -> new Key(name(), bytes)), values);
     }
 
     @Override
-    public <Q> InternalCache<Q, byte[]> entries(Codec<Q> keys) {
-        return new DefaultAsyncCache<>(requests, keys, Codec.bytes(), true);
+    public <Q> InternalCache<Q, TypedValue> entries(Codec<Q> keys) {
+        return new DefaultAsyncCache<>(requests, keys, RawCodec.ENTRIES);
     }
 
     @Override

@@ -63,7 +63,7 @@ public final class DefaultMurmurClient implements MurmurClient {
         Objects.requireNonNull(keyCodec, "keyCodec");
         Objects.requireNonNull(valueCodec, "valueCodec");
         CacheRequests requests = new CacheRequests(CacheNames.check(name), router, clock, requestTimeout, serialLevel);
-        return new DefaultAsyncCache<>(requests, keyCodec.canonical(), valueCodec, false).synchronous();
+        return new DefaultAsyncCache<>(requests, keyCodec.canonical(), valueCodec).synchronous();
     }
 
     @Override

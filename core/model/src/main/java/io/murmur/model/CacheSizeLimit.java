@@ -61,6 +61,6 @@ public record CacheSizeLimit(long maxBytes, long maxEntries, Eviction eviction) 
 
     /** Returns the number of bytes that an entry counts towards the size limit. */
     public static long bytesOf(Key key, Cell.Live value) {
-        return (long) ENTRY_OVERHEAD_BYTES + key.bytes().length + value.value().length;
+        return (long) ENTRY_OVERHEAD_BYTES + key.bytes().length + value.value().length();
     }
 }

@@ -1,6 +1,5 @@
 package io.murmur.model;
 
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * reordered.
  *
  * <p>The higher version wins. Different cells share a version only if a node's clock went backwards across a restart.
- * To keep the order total, a tombstone then wins over a value, and values are compared as unsigned bytes. An
+ * To keep the order total, a tombstone then wins over a value, and values are compared by kind and bytes. An
  * {@link ExpiredStub} is equivalent to the value that it replaced.
  */
 public sealed interface Cell {
@@ -41,37 +40,37 @@ public sealed interface Cell {
      *
      * @param expiresAtMillis the expiry time in milliseconds since the Unix epoch, fixed by the coordinator, or
      *     {@link #NEVER}
-     * @param value the bytes, which must not be modified
      */
-    record Live(Version version, long expiresAtMillis, byte[] value, Version lastChange) implements Cell {
+    record Live(Version version, long expiresAtMillis, TypedValue value, Version lastChange) implements Cell {
 
         /** Creates the cell for an ordinary write, as opposed to an internal rewrite. */
-        public Live(Version version, long expiresAtMillis, byte[] value) {
+        public Live(Version version, long expiresAtMillis, TypedValue value) {
             this(version, expiresAtMillis, value, version);
+        }
+
+        /** Returns this cell with another value. */
+        public Live withValue(TypedValue newValue) {
+            return new Live(version, expiresAtMillis, newValue, lastChange);
+        }
+
+        /** Returns the kind of the value. */
+        public TypedValue.Kind kind() {
+            return value.kind();
+        }
+
+        /** Returns the bytes of the value, whose meaning depends on its {@link #kind}. */
+        public byte[] bytes() {
+            return value.bytes();
         }
 
         @Override
         public int weightBytes() {
-            return 96 + value.length;
-        }
-
-        @Override
-        public boolean equals(@Nullable Object other) {
-            return other instanceof Live that
-                    && version.equals(that.version)
-                    && lastChange.equals(that.lastChange)
-                    && expiresAtMillis == that.expiresAtMillis
-                    && Arrays.equals(value, that.value);
-        }
-
-        @Override
-        public int hashCode() {
-            return 31 * version.hashCode() + Arrays.hashCode(value);
+            return 96 + value.length();
         }
 
         @Override
         public String toString() {
-            return "Live[" + version + ", " + value.length + " bytes"
+            return "Live[" + version + ", " + value
                     + (expiresAtMillis == NEVER ? "" : ", expires " + expiresAtMillis) + "]";
         }
     }
@@ -113,7 +112,7 @@ public sealed interface Cell {
             if (ExpiredStub.isStub(left) || ExpiredStub.isStub(right)) {
                 return ExpiredStub.compare(left, right);
             }
-            int byValue = Arrays.compareUnsigned(left.value, right.value);
+            int byValue = left.value.compareTo(right.value);
             return byValue != 0 ? byValue : Long.compare(left.expiresAtMillis, right.expiresAtMillis);
         }
         return Boolean.compare(a instanceof Tombstone, b instanceof Tombstone);
@@ -134,7 +133,7 @@ public sealed interface Cell {
     }
 
     /**
-     * Returns the expiry time for an eviction tombstone, the empty value that replaces an individually evicted value. The
+     * Returns the expiry time for an eviction tombstone, which replaces an individually evicted value. The
      * result is the negated write time of the evicted value, so readers see the entry as expired and change feeds can
      * still determine when the key last changed.
      */
@@ -142,10 +141,8 @@ public sealed interface Cell {
         return -evicted.wallMillis();
     }
 
-    /**
-     * Returns whether a cell is an {@linkplain #evictionTombstoneExpiry eviction tombstone}, the empty placeholder for an evicted value.
-     */
+    /** Returns whether a cell is an {@linkplain #evictionTombstoneExpiry eviction tombstone}. */
     static boolean isEvictionTombstone(@Nullable Cell cell) {
-        return cell instanceof Live live && live.expiresAtMillis < 0 && live.value.length == 0;
+        return cell instanceof Live live && live.kind() == TypedValue.Kind.EVICTED;
     }
 }

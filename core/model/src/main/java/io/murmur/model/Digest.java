@@ -7,7 +7,7 @@ import java.util.zip.CRC32C;
  * unless a node's clock went backwards across a restart. Only then can digests collide, with a probability of 1 in
  * 2^32.
  *
- * @param checksum covers the cell type, the expiry time and the value's CRC32C
+ * @param checksum covers the cell type, the expiry time, and the value's kind and CRC32C
  */
 public record Digest(Version version, int checksum) {
 
@@ -23,9 +23,10 @@ public record Digest(Version version, int checksum) {
                 return new Digest(live.version(), ExpiredStub.originalChecksum(live));
             }
             CRC32C crc = new CRC32C();
-            crc.update(live.value(), 0, live.value().length);
+            crc.update(live.bytes(), 0, live.bytes().length);
             // An empty value without expiry must not get checksum 0, which denotes a tombstone.
-            int checksum = (int) crc.getValue() + 31 * Long.hashCode(live.expiresAtMillis()) + 1;
+            int checksum = (int) crc.getValue() + 31 * Long.hashCode(live.expiresAtMillis()) + 1
+ + live.value().kindCode();
             return new Digest(live.version(), checksum);
         }
         throw new IllegalStateException("unknown cell type: " + cell);

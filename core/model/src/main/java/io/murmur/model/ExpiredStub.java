@@ -18,31 +18,31 @@ public final class ExpiredStub {
     public static final int VALUE_BYTES = Long.BYTES + Integer.BYTES;
 
     /** Lower than the expiry of any eviction tombstone, but high enough that time differences do not overflow. */
-    private static final long MARKER_EXPIRY = Long.MIN_VALUE / 2;
+    private static final long EXPIRY = Long.MIN_VALUE / 2;
 
     private ExpiredStub() {}
 
     /** Returns the stub for a value that has expired. */
     public static Cell.Live of(Cell.Live expired) {
-        byte[] value = ByteBuffer.allocate(VALUE_BYTES)
+        byte[] bytes = ByteBuffer.allocate(VALUE_BYTES)
                 .putLong(originalExpiry(expired))
                 .putInt(Digest.of(expired).checksum())
                 .array();
-        return new Cell.Live(expired.version(), MARKER_EXPIRY, value, expired.lastChange());
+        return new Cell.Live(expired.version(), EXPIRY, new TypedValue(TypedValue.Kind.EXPIRED_STUB, bytes), expired.lastChange());
     }
 
     /** Returns whether a cell is a stub. */
     public static boolean isStub(Cell.Live cell) {
-        return cell.expiresAtMillis() == MARKER_EXPIRY && cell.value().length == VALUE_BYTES;
+        return cell.kind() == TypedValue.Kind.EXPIRED_STUB;
     }
 
     /** Returns the expiry time of a cell or, for a stub, of the cell that it replaced, in epoch milliseconds. */
     public static long originalExpiry(Cell.Live cell) {
-        return isStub(cell) ? ByteBuffer.wrap(cell.value()).getLong() : cell.expiresAtMillis();
+        return isStub(cell) ? ByteBuffer.wrap(cell.bytes()).getLong() : cell.expiresAtMillis();
     }
 
     static int originalChecksum(Cell.Live stub) {
-        return ByteBuffer.wrap(stub.value()).getInt(Long.BYTES);
+        return ByteBuffer.wrap(stub.bytes()).getInt(Long.BYTES);
     }
 
     /** Compares two cells of the same version, of which at least one is a stub. A stub wins over a different value. */

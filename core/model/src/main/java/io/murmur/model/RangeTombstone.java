@@ -54,7 +54,7 @@ public final class RangeTombstone {
 
     /** Returns the cell of a range tombstone that hides all cells up to the given version. */
     public static Cell cell(Version upTo) {
-        return new Cell.Live(upTo, Cell.NEVER, EMPTY);
+        return new Cell.Live(upTo, Cell.NEVER, TypedValue.string(EMPTY));
     }
 
     /**

@@ -37,13 +37,13 @@ public final class TagRecord {
     }
 
     /** Returns the value of a record with the given generation. */
-    public static byte[] value(long generation) {
-        return ByteBuffer.allocate(Long.BYTES).putLong(generation).array();
+    public static TypedValue value(long generation) {
+        return TypedValue.string(ByteBuffer.allocate(Long.BYTES).putLong(generation).array());
     }
 
     /** Returns the generation in a record's value. */
-    public static long generation(byte[] value) {
-        return ByteBuffer.wrap(Arrays.copyOf(value, Long.BYTES)).getLong();
+    public static long generation(TypedValue value) {
+        return ByteBuffer.wrap(Arrays.copyOf(value.bytes(), Long.BYTES)).getLong();
     }
 
     /** Returns whether a record exists and holds the generation of {@code tag}. */

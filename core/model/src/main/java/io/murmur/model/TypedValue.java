@@ -2,108 +2,193 @@ package io.murmur.model;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Marks values that are not plain strings, such as Redis collections and transaction locks. They start with an 8-byte
- * prefix that clients cannot write, followed by a type byte. Storage and replication treat them as opaque bytes.
+ * The bytes of a value together with its kind. Only the kind determines how the bytes are interpreted, so every byte
+ * string is a valid {@link Kind#STRING}. To copy a value, pass on this object and not its bytes.
+ *
+ * @param bytes must not be modified
  */
-public final class TypedValue {
+public record TypedValue(Kind kind, byte[] bytes) implements Comparable<TypedValue> {
 
-    /** The type of a value, with its stored code. */
+    /** The number of bits that suffice for the {@linkplain #kindCode code} of any kind. */
+    public static final int KIND_BITS = 5;
+
+    /** The placeholder for a key for which a loader found no value. */
+    public static final TypedValue CACHED_MISS = new TypedValue(Kind.CACHED_MISS, new byte[0]);
+
+    /** The value of an eviction tombstone. */
+    public static final TypedValue EVICTED = new TypedValue(Kind.EVICTED, new byte[0]);
+
+    /** The kind of a value, with its code in messages and files. */
     public enum Kind {
-        /** A transaction's lock on a key. */
-        LOCK(0),
-        /** A transaction's commit or abort decision. */
-        DECISION(1),
-        HASH(2),
-        SET(3),
-        SORTED_SET(4),
-        LIST(5),
+        /** Bytes that an application chose. */
+        STRING(0, Group.STRING),
+        HASH(1, Group.FLAT_COLLECTION),
+        SET(2, Group.FLAT_COLLECTION),
         /** A set whose members can expire. */
-        EXPIRING_SET(6),
-        /** A string together with its invalidation tags. */
-        TAG_ENVELOPE(7),
-        PAGED_HASH(8),
-        PAGED_SET(9),
-        PAGED_SORTED_SET(10),
-        PAGED_LIST(11),
+        EXPIRING_SET(3, Group.FLAT_COLLECTION),
+        SORTED_SET(4, Group.FLAT_COLLECTION),
+        LIST(5, Group.FLAT_COLLECTION),
+        PAGED_HASH(6, Group.ROOT),
+        PAGED_SET(7, Group.ROOT),
+        PAGED_SORTED_SET(8, Group.ROOT),
+        PAGED_LIST(9, Group.ROOT),
         /** A stream, which is always paged. */
-        STREAM(12);
+        STREAM(10, Group.ROOT),
+        /** A loader found no value. */
+        CACHED_MISS(11, Group.PLACEHOLDER),
+        /** A client is loading the value. The bytes are a unique id. */
+        LOAD_LEASE(12, Group.PLACEHOLDER),
+        /** A deletion that write-behind has not yet applied. The bytes are a unique id. */
+        PENDING_DELETION(13, Group.PLACEHOLDER),
+        /** A string or a placeholder together with its invalidation tags. */
+        TAG_ENVELOPE(14, Group.INTERNAL),
+        /** A transaction's lock on a key. */
+        LOCK(15, Group.INTERNAL),
+        /** A transaction's commit or abort decision. */
+        DECISION(16, Group.INTERNAL),
+        /** An {@link ExpiredStub}. */
+        EXPIRED_STUB(17, Group.INTERNAL),
+        /** An {@linkplain Cell#evictionTombstoneExpiry eviction tombstone}. */
+        EVICTED(18, Group.INTERNAL);
 
-        private static final Map<Byte, Kind> BY_CODE =
-                Arrays.stream(values()).collect(Collectors.toMap(kind -> kind.code, kind -> kind));
+        private static final @Nullable Kind[] BY_CODE = new @Nullable Kind[1 << KIND_BITS];
 
-        private final byte code;
-
-        Kind(int code) {
-            this.code = (byte) code;
+        static {
+            for (Kind kind : values()) {
+                BY_CODE[kind.code] = kind;
+            }
         }
 
-        /** Returns whether values of this type are roots that may refer to pages. */
-        public boolean isPaged() {
-            return code >= PAGED_HASH.code && code <= STREAM.code;
+        private final int code;
+        private final Group group;
+
+        Kind(int code, Group group) {
+            this.code = code;
+            this.group = group;
+        }
+
+        public Group group() {
+            return group;
+        }
+
+        /**
+         * Returns the kind with this code.
+         *
+         * @throws IllegalArgumentException if there is none
+         */
+        public static Kind of(int code) {
+            Kind kind = code >= 0 && code < BY_CODE.length ? BY_CODE[code] : null;
+            if (kind == null) {
+                throw new IllegalArgumentException("unknown kind of value: " + code);
+            }
+            return kind;
         }
     }
 
-    /** A prefix that is invalid UTF-8 and that no serialization format uses. */
-    private static final byte[] PREFIX = {(byte) 0xC1, 'm', 'u', 'r', (byte) 0xFE, 0x1D, (byte) 0xA7, 0x5B};
-
-    /** The size of the prefix and the type byte. */
-    public static final int HEADER_BYTES = PREFIX.length + 1;
-
-    private TypedValue() {}
-
-    /** Returns a value's type, or null for a plain string. */
-    public static @Nullable Kind kindOf(byte[] value) {
-        if (value.length < HEADER_BYTES || value[0] != PREFIX[0] || !hasPrefix(value)) {
-            return null;
-        }
-        return Kind.BY_CODE.get(value[PREFIX.length]);
+    /** The kinds that share their rules for reading and writing. */
+    public enum Group {
+        STRING,
+        /** A collection whose value contains all its elements. */
+        FLAT_COLLECTION,
+        /** The root of a collection or stream, which may refer to pages. */
+        ROOT,
+        /** Stored by the Java client instead of a value. Applications see the key as absent. */
+        PLACEHOLDER,
+        /** Written and read only by nodes. */
+        INTERNAL
     }
 
-    /** Returns whether the value is the root of a paged collection or stream. */
-    public static boolean isPaged(byte[] value) {
-        Kind kind = kindOf(value);
-        return kind != null && kind.isPaged();
+    /** Returns the string with these bytes, which are not copied. */
+    public static TypedValue string(byte[] bytes) {
+        return new TypedValue(Kind.STRING, bytes);
     }
 
-    /** Returns the size of a value in bytes, including the pages that it refers to if it is a root. */
-    public static long totalBytes(byte[] value) {
-        return isPaged(value) && value.length >= HEADER_BYTES + Long.BYTES
-                ? ByteBuffer.wrap(value).getLong(HEADER_BYTES)
-                : value.length;
+    /**
+     * Returns the value with this {@link #kindCode}.
+     *
+     * @throws IllegalArgumentException if no kind has that code
+     */
+    public static TypedValue of(int kindCode, byte[] bytes) {
+        return new TypedValue(Kind.of(kindCode), bytes);
     }
 
-    /** Returns whether the value is a Redis collection. A backup restore may write these unmodified. */
-    public static boolean isCollection(byte[] value) {
-        Kind kind = kindOf(value);
-        return kind != null && kind != Kind.LOCK && kind != Kind.DECISION && kind != Kind.TAG_ENVELOPE;
+    /** Returns a placeholder of this kind that equals only those with the same id. */
+    public static TypedValue placeholder(Kind kind, UUID id) {
+        ByteBuffer bytes = ByteBuffer.allocate(2 * Long.BYTES)
+                .putLong(id.getMostSignificantBits())
+                .putLong(id.getLeastSignificantBits());
+        return new TypedValue(kind, bytes.array());
+    }
+
+    /** Returns the code of this value's kind in messages and files. */
+    public int kindCode() {
+        return kind.code;
+    }
+
+    /** Returns a value of the same kind with other bytes. */
+    public TypedValue withBytes(byte[] newBytes) {
+        return new TypedValue(kind, newBytes);
+    }
+
+    /** Returns the number of bytes. */
+    public int length() {
+        return bytes.length;
+    }
+
+    /** Returns the size in bytes, including the pages that this value refers to if it is a root. */
+    public long totalBytes() {
+        return isPaged() && bytes.length >= Long.BYTES ? ByteBuffer.wrap(bytes).getLong() : bytes.length;
+    }
+
+    public boolean isString() {
+        return kind == Kind.STRING;
+    }
+
+    /** Returns whether this is a collection or a stream, whether flat or paged. */
+    public boolean isCollection() {
+        return kind.group == Group.FLAT_COLLECTION || isPaged();
+    }
+
+    /** Returns whether this is the root of a paged collection or stream. */
+    public boolean isPaged() {
+        return kind.group == Group.ROOT;
+    }
+
+    public boolean isPlaceholder() {
+        return kind.group == Group.PLACEHOLDER;
     }
 
     /**
      * Returns whether the cell is a transaction's lock or has tags. Other keys then determine whether it has a value.
      */
     public static boolean dependsOnOtherKeys(@Nullable Cell cell) {
-        Kind kind = cell instanceof Cell.Live live ? kindOf(live.value()) : null;
-        return kind == Kind.LOCK || kind == Kind.TAG_ENVELOPE;
+        return cell instanceof Cell.Live live && (live.kind() == Kind.LOCK || live.kind() == Kind.TAG_ENVELOPE);
     }
 
-    /** Returns whether the value starts with the reserved prefix, so that clients may not write it as a string. */
-    public static boolean isReserved(byte[] value) {
-        return value.length >= PREFIX.length && value[0] == PREFIX[0] && hasPrefix(value);
+    /** Compares the codes of the kinds, and then the unsigned bytes. */
+    @Override
+    public int compareTo(TypedValue other) {
+        return kind == other.kind
+                ? Arrays.compareUnsigned(bytes, other.bytes)
+                : Integer.compare(kind.code, other.kind.code);
     }
 
-    private static boolean hasPrefix(byte[] value) {
-        return Arrays.equals(value, 0, PREFIX.length, PREFIX, 0, PREFIX.length);
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof TypedValue that && kind == that.kind && Arrays.equals(bytes, that.bytes);
     }
 
-    /** Returns the header for a value of the given type. */
-    public static byte[] header(Kind kind) {
-        byte[] header = Arrays.copyOf(PREFIX, HEADER_BYTES);
-        header[PREFIX.length] = kind.code;
-        return header;
+    @Override
+    public int hashCode() {
+        return 31 * kind.code + Arrays.hashCode(bytes);
+    }
+
+    @Override
+    public String toString() {
+        return (isString() ? "" : kind + " of ") + bytes.length + " bytes";
     }
 }

@@ -25,9 +25,10 @@ class CellTest {
         Arbitrary<Version> versions = Combinators.combine(
                         Arbitraries.of(0L, 1L, 2L, -1L), Arbitraries.of(new NodeId(0, 1), new NodeId(-1, 0)))
                 .as(Version::new);
-        Arbitrary<byte[]> values = Arbitraries.of((byte) 0, (byte) 1, (byte) -1)
+        Arbitrary<byte[]> bytes = Arbitraries.of((byte) 0, (byte) 1, (byte) -1)
                 .array(byte[].class)
                 .ofMaxSize(2);
+        Arbitrary<TypedValue> values = Combinators.combine(Arbitraries.of(TypedValue.Kind.STRING, TypedValue.Kind.HASH), bytes).as(TypedValue::new);
         Arbitrary<Long> expiries = Arbitraries.of(0L, 5L, Cell.NEVER);
         return Arbitraries.frequencyOf(
                 Tuple.of(1, versions.map(Tombstone::new)),
@@ -127,6 +128,6 @@ class CellTest {
         for (int i = 0; i < value.length; i++) {
             bytes[i] = (byte) value[i];
         }
-        return new Live(version, expiresAtMillis, bytes);
+        return new Live(version, expiresAtMillis, TypedValue.string(bytes));
     }
 }

@@ -1,14 +1,16 @@
 package io.murmur.protocol;
 
+import io.murmur.model.TypedValue;
+
 /**
- * A linearizable read-modify-write operation on one key. Values are compared byte for byte. TTLs have the same meaning
- * as {@link ClientRequest.Put#timeToLiveMillis}. Operations that overwrite a value also accept {@link #TTL_KEEP}.
+ * A linearizable read-modify-write operation on one key. Values are compared by kind and bytes. TTLs have the same
+ * meaning as {@link ClientRequest.Put#timeToLiveMillis}. Operations that overwrite a value also accept {@link #TTL_KEEP}.
  */
 public sealed interface AtomicOperation {
 
     /**
      * The TTL that keeps the expiry time of the overwritten value. It selects the cache's default TTL if the key is
-     * absent or holds a {@link io.murmur.model.Placeholder}, so a loaded value never inherits the TTL of its load lease.
+     * absent or holds a placeholder, so a loaded value never inherits the TTL of its load lease.
      */
     long TTL_KEEP = -2;
 
@@ -46,19 +48,19 @@ public sealed interface AtomicOperation {
     record TakePermits(int permits, int limit, long periodNanos, long maxWaitNanos) implements PermitOperation {}
 
     /** Stores the value if the key is absent. Otherwise returns the current value. */
-    record PutIfAbsent(byte[] value, long timeToLiveMillis) implements AtomicOperation {}
+    record PutIfAbsent(TypedValue value, long timeToLiveMillis) implements AtomicOperation {}
 
     /** Stores the value if the key has a value that is not a placeholder. Does not return the previous value. */
-    record Replace(byte[] value, long timeToLiveMillis) implements AtomicOperation {}
+    record Replace(TypedValue value, long timeToLiveMillis) implements AtomicOperation {}
 
     /** Stores the value if the current value equals {@code expected}. Otherwise returns the current value. */
-    record CompareAndSet(byte[] expected, byte[] value, long timeToLiveMillis) implements AtomicOperation {}
+    record CompareAndSet(TypedValue expected, TypedValue value, long timeToLiveMillis) implements AtomicOperation {}
 
     /** Deletes the key if its value equals {@code expected}. Otherwise returns the current value. */
-    record CompareAndRemove(byte[] expected) implements AtomicOperation {}
+    record CompareAndRemove(TypedValue expected) implements AtomicOperation {}
 
     /** Stores the value and returns the previous one. */
-    record GetAndPut(byte[] value, long timeToLiveMillis) implements AtomicOperation {}
+    record GetAndPut(TypedValue value, long timeToLiveMillis) implements AtomicOperation {}
 
     /** Deletes the key and returns its previous value. */
     record GetAndRemove() implements AtomicOperation {}

@@ -5,6 +5,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.TagGeneration;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import java.util.Collections;
@@ -90,7 +91,7 @@ public sealed interface ClientReply extends Message.Reply {
      */
     record Changed(
             boolean applied,
-            byte @Nullable [] value,
+            @Nullable TypedValue value,
             @Nullable Version version) implements Result {}
 
     /** The result of a {@link ViewOperation}, whose type defines the meaning of the number and the elements. */

@@ -4,6 +4,7 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
+import io.murmur.model.TypedValue;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +56,7 @@ public sealed interface ClientRequest extends Message.Request {
     }
 
     /**
-     * Writes one value.
+     * Writes one value: a string, a placeholder or, with the admin permission, a flat collection.
      *
      * @param timeToLiveMillis the TTL in milliseconds, {@link #TTL_CACHE_DEFAULT} or {@link #TTL_NONE}
      * @param sloppy whether a durable hint on a fallback node counts for an unreachable replica (Dynamo, section 4.6)
@@ -69,7 +70,7 @@ public sealed interface ClientRequest extends Message.Request {
             long epoch,
             long deadlineNanos,
             Key key,
-            byte[] value,
+            TypedValue value,
             long timeToLiveMillis,
             @Nullable Consistency level,
             boolean sloppy,
@@ -84,7 +85,7 @@ public sealed interface ClientRequest extends Message.Request {
                 long epoch,
                 long deadlineNanos,
                 Key key,
-                byte[] value,
+                TypedValue value,
                 long timeToLiveMillis,
                 @Nullable Consistency level,
                 boolean sloppy,
@@ -99,7 +100,7 @@ public sealed interface ClientRequest extends Message.Request {
                 long epoch,
                 long deadlineNanos,
                 Key key,
-                byte[] value,
+                TypedValue value,
                 long timeToLiveMillis,
                 @Nullable Consistency level) {
             this(id, epoch, deadlineNanos, key, value, timeToLiveMillis, level, false, false, null);
@@ -507,5 +508,5 @@ public sealed interface ClientRequest extends Message.Request {
     record GetRing(long id, long epoch, long deadlineNanos) implements ClientRequest {}
 
     /** A key and the value to be put. */
-    record PutEntry(Key key, byte[] value) {}
+    record PutEntry(Key key, TypedValue value) {}
 }

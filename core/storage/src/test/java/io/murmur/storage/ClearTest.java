@@ -12,6 +12,7 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import java.io.IOException;
 import java.time.Duration;
@@ -55,7 +56,7 @@ class ClearTest {
     }
 
     private static Cell live(long millis) {
-        return new Cell.Live(version(millis), Cell.NEVER, new byte[100]);
+        return new Cell.Live(version(millis), Cell.NEVER, TypedValue.string(new byte[100]));
     }
 
     private static Cell tombstone(long millis) {

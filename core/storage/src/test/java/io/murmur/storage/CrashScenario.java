@@ -11,6 +11,7 @@ import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.simulation.SimulatedCrash;
 import io.murmur.simulation.SimulatedDisk;
@@ -195,7 +196,7 @@ final class CrashScenario {
         }
         byte[] value = new byte[random.nextInt(200)];
         random.nextBytes(value);
-        return new Cell.Live(version, Cell.NEVER, value);
+        return new Cell.Live(version, Cell.NEVER, TypedValue.string(value));
     }
 
     private void checkWrite(Key key, Cell cell, boolean interval, WriteOutcome outcome) {

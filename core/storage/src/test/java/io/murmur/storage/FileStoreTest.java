@@ -13,6 +13,7 @@ import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -182,7 +183,7 @@ class FileStoreTest {
 
             @Override
             public Cell cell(int number) {
-                return new Cell.Live(new Version(1L + number, new NodeId(1, 2)), Cell.NEVER, value);
+                return new Cell.Live(new Version(1L + number, new NodeId(1, 2)), Cell.NEVER, TypedValue.string(value));
             }
         };
         try (FileBench bench = new FileBench(folder, settings(64 << 20, 64 << 20))) {

@@ -10,6 +10,7 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import java.io.IOException;
 import java.time.Duration;
@@ -58,10 +59,10 @@ class GarbageTest {
         "EVICT_BY_KEY,false"
     })
     void freesFewLargeValuesAmongManySmallOnes(Removal removal, boolean isRestarted) throws IOException {
-        writeLargeKeys(() -> new Cell.Live(nextVersion(), EXPIRY, LARGE));
+        writeLargeKeys(() -> new Cell.Live(nextVersion(), EXPIRY, TypedValue.string(LARGE)));
         Version afterLarge = nextVersion();
         for (int i = 0; i < 1_000; i++) {
-            bench.write(key(LARGE_KEYS + i), new Cell.Live(nextVersion(), Cell.NEVER, new byte[100]));
+            bench.write(key(LARGE_KEYS + i), new Cell.Live(nextVersion(), Cell.NEVER, TypedValue.string(new byte[100])));
         }
         idle(3);
         assertThat(bench.store.counters().tableBytes()).isGreaterThan(LARGE_KEYS * (long) LARGE.length);
@@ -69,10 +70,10 @@ class GarbageTest {
         Key mark = RangeTombstone.key("cache", 0, Slots.COUNT - 1);
         switch (removal) {
             case DELETE -> writeLargeKeys(() -> new Cell.Tombstone(nextVersion()));
-            case SHRINK -> writeLargeKeys(() -> new Cell.Live(nextVersion(), Cell.NEVER, new byte[10]));
+            case SHRINK -> writeLargeKeys(() -> new Cell.Live(nextVersion(), Cell.NEVER, TypedValue.string(new byte[10])));
             case EVICT_BY_KEY ->
                 writeLargeKeys(
-                        () -> new Cell.Live(nextVersion(), Cell.evictionTombstoneExpiry(afterLarge), new byte[0]));
+                        () -> new Cell.Live(nextVersion(), Cell.evictionTombstoneExpiry(afterLarge), TypedValue.string(new byte[0])));
             case CLEAR -> bench.write(mark, RangeTombstone.cell(afterLarge));
             case EVICT_BY_AGE -> bench.write(mark, RangeTombstone.evicting(afterLarge.timestamp()));
             case EXPIRE -> {}
@@ -92,8 +93,8 @@ class GarbageTest {
 
     @Test
     void stubBehavesLikeTheExpiredValueUntilItIsPurged() throws IOException {
-        Cell older = new Cell.Live(nextVersion(), Cell.NEVER, new byte[1]);
-        Cell original = new Cell.Live(nextVersion(), EXPIRY, LARGE);
+        Cell older = new Cell.Live(nextVersion(), Cell.NEVER, TypedValue.string(new byte[1]));
+        Cell original = new Cell.Live(nextVersion(), EXPIRY, TypedValue.string(LARGE));
         writeLargeKeys(() -> original);
         bench.store.setExpiryCutoff(() -> EXPIRY + 1);
         idle(3);
@@ -113,7 +114,7 @@ class GarbageTest {
 
     @Test
     void toleratesLittleGarbageAndOverwritesOfEqualSize() {
-        writeLargeKeys(() -> new Cell.Live(nextVersion(), Cell.NEVER, LARGE));
+        writeLargeKeys(() -> new Cell.Live(nextVersion(), Cell.NEVER, TypedValue.string(LARGE)));
         idle(2);
         for (int i = 0; i < LARGE_KEYS / 4; i++) {
             bench.write(key(i), new Cell.Tombstone(nextVersion()));
@@ -121,7 +122,7 @@ class GarbageTest {
         idle(10);
         long flushes = bench.store.counters().flushes();
         for (int i = LARGE_KEYS / 2; i < LARGE_KEYS; i++) {
-            bench.write(key(i), new Cell.Live(nextVersion(), Cell.NEVER, LARGE));
+            bench.write(key(i), new Cell.Live(nextVersion(), Cell.NEVER, TypedValue.string(LARGE)));
         }
         idle(10);
 
@@ -131,7 +132,7 @@ class GarbageTest {
 
     @Test
     void retriesAfterFullDisk() {
-        writeLargeKeys(() -> new Cell.Live(nextVersion(), EXPIRY, LARGE));
+        writeLargeKeys(() -> new Cell.Live(nextVersion(), EXPIRY, TypedValue.string(LARGE)));
         idle(2);
         bench.store.setExpiryCutoff(() -> EXPIRY + 1);
         bench.faults.fill("tables");
@@ -158,7 +159,7 @@ class GarbageTest {
         Random random = new Random(1);
         byte[] value = new byte[20_000];
         for (int i = 0; i < 4_000; i++) {
-            bench.write(key(i < 1_000 ? i : random.nextInt(1_000)), new Cell.Live(nextVersion(), Cell.NEVER, value));
+            bench.write(key(i < 1_000 ? i : random.nextInt(1_000)), new Cell.Live(nextVersion(), Cell.NEVER, TypedValue.string(value)));
             idle(i % 100 == 0 ? minutesPerRound : 0);
         }
         return bench.faults.tableBytesWritten();

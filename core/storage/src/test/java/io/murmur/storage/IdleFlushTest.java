@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,7 @@ class IdleFlushTest {
     }
 
     private static void write(SeededStore bench, String key, int bytes) {
-        bench.write(Key.of("cache", key), new Cell.Live(new Version(1, new NodeId(1, 1)), Cell.NEVER, new byte[bytes]));
+        bench.write(Key.of("cache", key), new Cell.Live(new Version(1, new NodeId(1, 1)), Cell.NEVER, TypedValue.string(new byte[bytes])));
     }
 
     private static void advance(SeededStore bench, int halfIntervals) {

@@ -6,6 +6,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.storage.file.FileDisk;
 import java.io.BufferedOutputStream;
@@ -94,7 +95,7 @@ final class KilledProcess {
             case ReadOutcome.Found found -> {
                 if (found.cell() instanceof Cell.Live live) {
                     long timestamp = live.version().timestamp();
-                    if (!Arrays.equals(live.value(), value(number, timestamp))) {
+                    if (!Arrays.equals(live.bytes(), value(number, timestamp))) {
                         fail("the value of key " + number + " is not what was written");
                     }
                     report(STORED, number, timestamp);
@@ -119,7 +120,7 @@ final class KilledProcess {
         int chosen = number;
         long writeTimestamp = timestamp[0] += SHARDS;
         Durability durability = number % 2 == 0 ? Durability.FSYNC : Durability.INTERVAL;
-        Cell cell = new Cell.Live(new Version(writeTimestamp, NODE), Cell.NEVER, value(number, writeTimestamp));
+        Cell cell = new Cell.Live(new Version(writeTimestamp, NODE), Cell.NEVER, TypedValue.string(value(number, writeTimestamp)));
         store.shard(shard).write(key(number), cell, durability, outcome -> {
             if (outcome instanceof WriteOutcome.Stored) {
                 report(ACKNOWLEDGED, chosen, writeTimestamp);

@@ -12,6 +12,7 @@ import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.simulation.SimulatedCrash;
 import io.murmur.simulation.SimulatedDisk;
@@ -208,7 +209,7 @@ final class PurgeScenario {
         }
         byte[] value = new byte[random.nextInt(200)];
         random.nextBytes(value);
-        return new Cell.Live(version, random.nextInt(3) == 0 ? nowMillis + random.nextInt(60) : Cell.NEVER, value);
+        return new Cell.Live(version, random.nextInt(3) == 0 ? nowMillis + random.nextInt(60) : Cell.NEVER, TypedValue.string(value));
     }
 
     /** Raises a shard's purge boundary, at most to the oldest unacknowledged write. */

@@ -15,6 +15,7 @@ import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import java.io.IOException;
 import java.time.Duration;
@@ -48,7 +49,7 @@ class PurgeTest {
     }
 
     private static Cell expiring(long millis, long expiresAt) {
-        return new Cell.Live(new Version(millis << 16, NODE), expiresAt, new byte[100]);
+        return new Cell.Live(new Version(millis << 16, NODE), expiresAt, TypedValue.string(new byte[100]));
     }
 
     private static Cell tombstone(long millis) {

@@ -10,6 +10,7 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -36,7 +37,7 @@ class RowCacheUsesTest {
     private void write(String key, long timestamp, String value) {
         store(
                 Key.of("cache", key),
-                new Cell.Live(new Version(timestamp, NODE), Cell.NEVER, value.getBytes(StandardCharsets.UTF_8)));
+                new Cell.Live(new Version(timestamp, NODE), Cell.NEVER, TypedValue.string(value.getBytes(StandardCharsets.UTF_8))));
     }
 
     private void read(String key) {
@@ -107,7 +108,7 @@ class RowCacheUsesTest {
     void promotesReinsertedValueOnlyWhileGhostExists() {
         for (String key : List.of("soon", "late")) {
             write(key, 10, "value".repeat(20));
-            store(Key.of("cache", key), new Cell.Live(new Version(20, NODE), -1, new byte[0]));
+            store(Key.of("cache", key), new Cell.Live(new Version(20, NODE), -1, TypedValue.string(new byte[0])));
         }
 
         write("soon", 40, "value".repeat(20));

@@ -12,6 +12,7 @@ import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,7 +59,7 @@ public abstract class StorageContract {
     public static Cell live(long timestamp, int length) {
         byte[] value = new byte[length];
         new Random(timestamp).nextBytes(value);
-        return new Cell.Live(new Version(timestamp, NODE), Cell.NEVER, value);
+        return new Cell.Live(new Version(timestamp, NODE), Cell.NEVER, TypedValue.string(value));
     }
 
     static Cell tombstone(long timestamp) {
@@ -200,7 +201,7 @@ public abstract class StorageContract {
 
     @Test
     void returnsExpiredCell() {
-        Cell expired = new Cell.Live(new Version(10, NODE), 1, new byte[] {7});
+        Cell expired = new Cell.Live(new Version(10, NODE), 1, TypedValue.string(new byte[] {7}));
 
         write(key(1), expired);
 

@@ -7,6 +7,7 @@ import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;
@@ -221,7 +222,7 @@ class FrameDecoderTest {
 
     private byte[] largeFrame() {
         return frames(List.of(new PeerReply.ReadReply(
-                1, 1, new Cell.Live(new Version(1, new NodeId(1, 2)), Cell.NEVER, new byte[100_000]))));
+                1, 1, new Cell.Live(new Version(1, new NodeId(1, 2)), Cell.NEVER, TypedValue.string(new byte[100_000])))));
     }
 
     private void assertRejected(ByteBuf bytes, String reason) {

@@ -11,6 +11,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Handshake;
@@ -192,7 +193,7 @@ class OutboxTest {
                 1,
                 Long.MAX_VALUE,
                 key(key),
-                new Cell.Live(new Version(1, new NodeId(1, 2)), Cell.NEVER, new byte[bytes]));
+                new Cell.Live(new Version(1, new NodeId(1, 2)), Cell.NEVER, TypedValue.string(new byte[bytes])));
     }
 
     private static Message read(String key) {

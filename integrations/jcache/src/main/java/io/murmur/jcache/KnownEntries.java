@@ -1,7 +1,7 @@
 package io.murmur.jcache;
 
 import io.murmur.model.Key;
-import io.murmur.model.Placeholder;
+import io.murmur.model.TypedValue;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -35,8 +35,8 @@ final class KnownEntries {
     private final AtomicLong pollNumber = new AtomicLong();
     private volatile boolean keepsValues;
 
-    /** A value or a {@link Placeholder}, as it is stored. */
-    record Stored(byte[] bytes, Optional<Instant> expiresAt) {}
+    /** A value as it is stored. Only a string counts as an entry. */
+    record Stored(TypedValue value, Optional<Instant> expiresAt) {}
 
     /**
      * A change that has not been reported to the listeners.
@@ -133,7 +133,7 @@ final class KnownEntries {
                 stored = readAgain.get();
                 now = known(stored);
             }
-            if (stored != null && Placeholder.isLease(stored.bytes())) {
+            if (stored != null && stored.value().kind() == TypedValue.Kind.LOAD_LEASE) {
                 return null;
             }
             store(key, now);
@@ -148,7 +148,7 @@ final class KnownEntries {
     }
 
     private static Difference difference(@Nullable Known before, @Nullable Stored now) {
-        byte[] value = now == null || Placeholder.isPlaceholder(now.bytes()) ? null : now.bytes();
+        byte[] value = now == null || !now.value().isString() ? null : now.value().bytes();
         if (before == null) {
             return new Difference(EventType.CREATED, value, null);
         }
@@ -174,9 +174,9 @@ final class KnownEntries {
     }
 
     private @Nullable Known known(@Nullable Stored stored) {
-        return stored == null || Placeholder.isPlaceholder(stored.bytes())
+        return stored == null || !stored.value().isString()
                 ? null
-                : new Known(digest(stored.bytes()), keepsValues ? stored.bytes() : null, stored.expiresAt());
+                : new Known(digest(stored.value().bytes()), keepsValues ? stored.value().bytes() : null, stored.expiresAt());
     }
 
     private static long digest(byte[] bytes) {

@@ -9,6 +9,7 @@ import io.murmur.client.RequestOptions;
 import io.murmur.jcache.KnownEntries.Difference;
 import io.murmur.jcache.KnownEntries.Stored;
 import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.ChangePosition;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -43,13 +44,13 @@ final class RemoteChangeConsumer {
     private static final int SPARE_KEYS = 1000;
 
     private final String name;
-    private final Cache<Key, byte[]> cache;
+    private final Cache<Key, TypedValue> cache;
     private final KnownEntries known;
-    private final ChangeFeed<Key, byte[]> feed;
+    private final ChangeFeed<Key, TypedValue> feed;
     private final CountDownLatch closed = new CountDownLatch(1);
 
     /** Polled changes that have yet to be compared. They stay queued if the cluster does not respond. */
-    private final Queue<ChangeEvent<Key, byte[]>> waiting = new ArrayDeque<>();
+    private final Queue<ChangeEvent<Key, TypedValue>> waiting = new ArrayDeque<>();
 
     private long maxKeys;
 
@@ -58,7 +59,7 @@ final class RemoteChangeConsumer {
      *
      * @param cache a raw view of the cache, in which load leases are visible
      */
-    RemoteChangeConsumer(String name, Cache<Key, byte[]> cache, KnownEntries known) {
+    RemoteChangeConsumer(String name, Cache<Key, TypedValue> cache, KnownEntries known) {
         this.name = name;
         this.cache = cache;
         this.known = known;
@@ -117,10 +118,10 @@ final class RemoteChangeConsumer {
             waiting.addAll(feed.poll(timeout));
         }
         while (!waiting.isEmpty() && !isClosed()) {
-            ChangeEvent<Key, byte[]> change = waiting.element();
-            if (change instanceof ChangeEvent.Put<Key, byte[]> put) {
+            ChangeEvent<Key, TypedValue> change = waiting.element();
+            if (change instanceof ChangeEvent.Put<Key, TypedValue> put) {
                 compare(put.key(), new Stored(put.value(), put.expiresAt()), listeners);
-            } else if (change instanceof ChangeEvent.Delete<Key, byte[]> removed) {
+            } else if (change instanceof ChangeEvent.Delete<Key, TypedValue> removed) {
                 compare(removed.key(), null, listeners);
             } else if (change instanceof ChangeEvent.SnapshotStart) {
                 // JCache does not notify listeners of a clear.
@@ -156,8 +157,8 @@ final class RemoteChangeConsumer {
     }
 
     private @Nullable Stored read(Key key) {
-        ReadResult<byte[]> read = cache.read(key, QUORUM);
-        return read.value().map(bytes -> new Stored(bytes, read.expiresAt())).orElse(null);
+        ReadResult<TypedValue> read = cache.read(key, QUORUM);
+        return read.value().map(value -> new Stored(value, read.expiresAt())).orElse(null);
     }
 
     private boolean isClosed() {

@@ -12,7 +12,7 @@ import io.murmur.client.RequestOptions;
 import io.murmur.jcache.KnownEntries.Difference;
 import io.murmur.jcache.KnownEntries.Stored;
 import io.murmur.model.Key;
-import io.murmur.model.Placeholder;
+import io.murmur.model.TypedValue;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -35,14 +35,15 @@ import org.slf4j.LoggerFactory;
 final class StoredEntries<K, V> {
 
     private static final Logger LOG = LoggerFactory.getLogger(StoredEntries.class);
+    private static final Codec<TypedValue> RAW = Codec.raw(TypedValue::kindCode, TypedValue::bytes, TypedValue::of);
 
     private final Cache<K, byte[]> cache;
 
     /** A view in which load leases are visible. */
-    private final Cache<K, byte[]> withLeases;
+    private final Cache<K, TypedValue> withLeases;
 
     /** A view with raw keys and values. */
-    private final Cache<Key, byte[]> asStored;
+    private final Cache<Key, TypedValue> asStored;
 
     private final String name;
     private final Codec<K> keys;
@@ -56,8 +57,8 @@ final class StoredEntries<K, V> {
 
     StoredEntries(MurmurClient client, String name, Codec<K> keys, Codec<V> values) {
         this.cache = client.cache(name, keys, Codec.bytes());
-        this.withLeases = client.cache(name, keys, Codec.raw());
-        this.asStored = client.cache(name, Codec.of(Key::bytes, bytes -> new Key(name, bytes)), Codec.raw());
+        this.withLeases = client.cache(name, keys, RAW);
+        this.asStored = client.cache(name, Codec.of(Key::bytes, bytes -> new Key(name, bytes)), RAW);
         this.name = name;
         this.keys = keys;
         this.values = values;
@@ -101,9 +102,9 @@ final class StoredEntries<K, V> {
     Difference readAgain(K key) {
         try {
             return refresh(key, () -> {
-                ReadResult<byte[]> read = withLeases.read(key);
+                ReadResult<TypedValue> read = withLeases.read(key);
                 return read.value()
-                        .map(bytes -> new Stored(bytes, read.expiresAt()))
+                        .map(value -> new Stored(value, read.expiresAt()))
                         .orElse(null);
             });
         } catch (MurmurException e) {
@@ -130,7 +131,7 @@ final class StoredEntries<K, V> {
         Optional<Instant> end = timeToLive.equals(ExpiryRules.NEVER)
                 ? Optional.empty()
                 : Optional.of(Instant.now().plus(timeToLive));
-        Stored stored = bytes == null ? null : new Stored(bytes, end);
+        Stored stored = bytes == null ? null : new Stored(TypedValue.string(bytes), end);
         return call(() -> record.change(new Key(name, keys.encode(key)), stored, change));
     }
 
@@ -212,9 +213,9 @@ final class StoredEntries<K, V> {
 
     /** Prevents an in-flight load of the key from being stored. Returns false if the key has a value. */
     boolean cancelLoad(K key) {
-        byte[] entry = call(() -> withLeases.get(key)).orElse(null);
-        if (entry == null || !Placeholder.isLease(entry)) {
-            return entry == null || Placeholder.isPlaceholder(entry);
+        TypedValue entry = call(() -> withLeases.get(key)).orElse(null);
+        if (entry == null || entry.kind() != TypedValue.Kind.LOAD_LEASE) {
+            return entry == null || entry.isPlaceholder();
         }
         return call(() -> withLeases.compareAndDelete(key, entry)).applied() || cancelLoad(key);
     }

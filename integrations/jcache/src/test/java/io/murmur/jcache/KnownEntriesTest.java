@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.jcache.KnownEntries.Stored;
 import io.murmur.model.Key;
-import io.murmur.model.Placeholder;
+import io.murmur.model.TypedValue;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -18,7 +18,7 @@ class KnownEntriesTest {
     private final KnownEntries known = new KnownEntries();
 
     private static Stored value(String text) {
-        return new Stored(text.getBytes(UTF_8), Optional.empty());
+        return new Stored(TypedValue.string(text.getBytes(UTF_8)), Optional.empty());
     }
 
     @Test
@@ -34,7 +34,7 @@ class KnownEntriesTest {
     void doesNotReportLoadLeaseAsRemoval() {
         known.change(KEY, value("loaded"), () -> true);
         known.startPoll();
-        Stored lease = new Stored(Placeholder.lease(UUID.randomUUID()), Optional.empty());
+        Stored lease = new Stored(TypedValue.placeholder(TypedValue.Kind.LOAD_LEASE, UUID.randomUUID()), Optional.empty());
 
         assertThat(known.compare(KEY, lease, () -> lease)).isNull();
         assertThat(known.keys()).containsExactly(KEY);

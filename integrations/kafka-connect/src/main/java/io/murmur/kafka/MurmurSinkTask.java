@@ -60,7 +60,7 @@ public final class MurmurSinkTask extends SinkTask {
         MurmurClient client = settings.connect();
         target = new Target(
                 client,
-                client.cache(settings.getString(ConnectorSettings.CACHE), Codec.bytes(), Codec.raw()),
+                client.cache(settings.getString(ConnectorSettings.CACHE), Codec.bytes(), Codec.bytes()),
                 RecordMapping.of(settings),
                 settings.getString(ConnectorSettings.UNCERTAIN_KEYS).equals("clear"));
     }
@@ -159,7 +159,7 @@ public final class MurmurSinkTask extends SinkTask {
                     throw e.getCause() instanceof MurmurException failure ? failure : e;
                 }
                 // If the cache does not exist, this read fails the task instead of rejecting every record.
-                cache.get(new byte[0]);
+                cache.ttl(new byte[0]);
                 invalidate(cache, writes.get(i).state.key());
                 reject(writes.get(i).record, bad);
             }

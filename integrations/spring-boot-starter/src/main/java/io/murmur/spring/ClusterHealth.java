@@ -34,8 +34,8 @@ record ClusterHealth(String status, Map<String, Object> details) {
 
     private static String probe(MurmurClient client, String cache, RequestOptions options) {
         try {
-            client.cache(MurmurClient.sanitizeCacheName(cache), Codec.string(), Codec.raw())
-                    .get("murmur-health", options);
+            client.cache(MurmurClient.sanitizeCacheName(cache), Codec.string(), Codec.bytes())
+                    .ttl("murmur-health", options);
             return "available";
         } catch (MurmurException e) {
             // A missing cache or permission does not show whether the cluster is healthy.

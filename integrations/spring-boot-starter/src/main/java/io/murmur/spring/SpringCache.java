@@ -390,7 +390,7 @@ final class SpringCache extends AbstractValueAdaptingCache {
                 .filter(write -> !SINGLE_REPLICA.contains(write))
                 .map(RequestOptions.defaults()::consistency)
                 .orElse(RequestOptions.defaults());
-        client.cache(atomic.name(), Codec.string(), Codec.raw()).deleteByPrefix(settings.keyPrefix(), level);
+        client.cache(atomic.name(), Codec.string(), Codec.bytes()).deleteByPrefix(settings.keyPrefix(), level);
     }
 
     /** Retries the failed evictions one last time. */

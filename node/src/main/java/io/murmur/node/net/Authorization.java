@@ -1,6 +1,7 @@
 package io.murmur.node.net;
 
 import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
 import io.murmur.node.transfer.TransferRequest;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
@@ -58,7 +59,7 @@ sealed interface Authorization {
         return switch (request) {
             case ClientRequest.GetRing ignored -> ALLOWED;
             case ClientRequest.Get get -> single(get, get.key(), List.of(Permission.READ), user);
-            case ClientRequest.Put put -> single(put, put.key(), List.of(Permission.WRITE), user);
+            case ClientRequest.Put put -> single(put, put.key(), List.of(writePermission(put.value())), user);
             case ClientRequest.Delete delete -> single(delete, delete.key(), List.of(Permission.WRITE), user);
             case ClientRequest.Clear clear -> single(clear, Key.of(clear.cache(), ""), List.of(Permission.WRITE), user);
             case ClientRequest.AcquireTag tag -> single(tag, tag.key(), List.of(Permission.WRITE), user);
@@ -78,6 +79,9 @@ sealed interface Authorization {
             case ClientRequest.View view -> single(view, view.key(), requiredPermissions(view.operation()), user);
             case ClientRequest.GetAll all -> batch(all, all.keys(), Permission.READ, user, all::subset);
             case ClientRequest.DeleteAll all -> batch(all, all.keys(), Permission.WRITE, user, all::subset);
+            case ClientRequest.PutAll all
+            when all.entries().stream().anyMatch(entry -> entry.value().isCollection()) ->
+                batch(all, all.keys(), Permission.ADMIN, user, all::subset);
             case ClientRequest.PutAll all -> batch(all, all.keys(), Permission.WRITE, user, all::subset);
         };
     }
@@ -88,16 +92,21 @@ sealed interface Authorization {
     private static List<Permission> requiredPermissions(AtomicOperation operation) {
         return switch (operation) {
             case AtomicOperation.PermitOperation ignored -> List.of(Permission.WRITE);
-            case AtomicOperation.Replace ignored -> List.of(Permission.WRITE);
+            case AtomicOperation.Replace it -> List.of(writePermission(it.value()));
             case AtomicOperation.Expire ignored -> List.of(Permission.WRITE);
             case AtomicOperation.GetAndTouch ignored -> READ_AND_WRITE;
-            case AtomicOperation.PutIfAbsent ignored -> READ_AND_WRITE;
-            case AtomicOperation.CompareAndSet ignored -> READ_AND_WRITE;
+            case AtomicOperation.PutIfAbsent it -> List.of(Permission.READ, writePermission(it.value()));
+            case AtomicOperation.CompareAndSet it -> List.of(Permission.READ, writePermission(it.value()));
             case AtomicOperation.CompareAndRemove ignored -> READ_AND_WRITE;
-            case AtomicOperation.GetAndPut ignored -> READ_AND_WRITE;
+            case AtomicOperation.GetAndPut it -> List.of(Permission.READ, writePermission(it.value()));
             case AtomicOperation.GetAndRemove ignored -> READ_AND_WRITE;
             case AtomicOperation.Increment ignored -> READ_AND_WRITE;
         };
+    }
+
+    /** Returns the permission to store a value. Nodes trust the encoding of a collection, so only admins supply one. */
+    private static Permission writePermission(TypedValue value) {
+        return value.isCollection() ? Permission.ADMIN : Permission.WRITE;
     }
 
     private static List<Permission> requiredPermissions(ViewOperation operation) {

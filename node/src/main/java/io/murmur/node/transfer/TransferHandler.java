@@ -63,7 +63,7 @@ public final class TransferHandler {
     public void start(long sinceNanos) {
         if (carrier.operation() instanceof AtomicOperation.GetAndPut put) {
             try {
-                serve(TransferRequest.decode(new TransferRequest.Encoded(carrier.key(), put.value())), sinceNanos);
+                serve(TransferRequest.decode(new TransferRequest.Encoded(carrier.key(), put.value().bytes())), sinceNanos);
             } catch (MalformedException
                     | IllegalArgumentException
                     | BufferUnderflowException
@@ -111,11 +111,12 @@ public final class TransferHandler {
     private static UpdateFunction<byte[]> commit(ByteBuffer body) {
         long expiresAtMillis = body.getLong();
         Preconditions.checkArgument(expiresAtMillis > 0, "invalid expiry time");
-        byte[] root = new byte[body.remaining()];
-        body.get(root);
+        int kindCode = body.get();
+        TypedValue root = TypedValue.of(kindCode, new byte[body.remaining()]);
+        body.get(root.bytes());
         CollectionId id = checked(StoredRoot.of(root).id());
         return (current, wallMillis) -> current != null
-                        && TypedValue.isPaged(current.value())
+                        && current.value().isPaged()
                         && StoredRoot.of(current.value()).id().equals(id)
                 ? new UpdateFunction.Update.Keep<>(EMPTY)
                 : new UpdateFunction.Update.Put<>(root, expiresAtMillis, EMPTY);
@@ -149,13 +150,13 @@ public final class TransferHandler {
     private <R> Consumer<CasOutcome<R>> replyWith(Function<R, byte[]> encoder) {
         return outcome -> reply(
                 switch (outcome) {
-                    case CasOutcome.Done<R> done -> new ClientReply.Changed(true, encoder.apply(done.result()), null);
+                    case CasOutcome.Done<R> done -> new ClientReply.Changed(true, TypedValue.string(encoder.apply(done.result())), null);
                     case CasOutcome.Failed<R> failed -> new ClientReply.Failed(failed.failure());
                 });
     }
 
     private void complete(@Nullable Failure failure) {
-        reply(failure == null ? new ClientReply.Changed(true, EMPTY, null) : new ClientReply.Failed(failure));
+        reply(failure == null ? new ClientReply.Changed(true, TypedValue.string(EMPTY), null) : new ClientReply.Failed(failure));
     }
 
     private void reply(ClientReply.Result result) {

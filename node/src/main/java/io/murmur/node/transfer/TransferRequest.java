@@ -36,7 +36,7 @@ public record TransferRequest(TransferStep step, Key key, byte[] body) {
         BEGIN,
         /** Stores a list of pages of an upload. */
         WRITE,
-        /** Ends an upload. The body has the expiry time in epoch milliseconds, and the root. */
+        /** Ends an upload. The body has the expiry time in epoch milliseconds, and the root's kind and bytes. */
         COMMIT,
         /** Delays the deletion of pages. The body is the collection id. */
         RETAIN,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.ReservedKey;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
@@ -51,7 +52,7 @@ class AuthorizationTest {
     }
 
     private static Authorization put(String cache) {
-        return Authorization.of(new ClientRequest.Put(1, 1, 0, Key.of(cache, "key"), new byte[0], 0, null), USER);
+        return Authorization.of(new ClientRequest.Put(1, 1, 0, Key.of(cache, "key"), TypedValue.string(new byte[0]), 0, null), USER);
     }
 
     private static Authorization delete(String cache) {
@@ -68,7 +69,28 @@ class AuthorizationTest {
     private static Authorization transfer(String cache) {
         Key key = ReservedKey.of(cache, 0, "transfer ");
         return Authorization.of(
-                new ClientRequest.AtomicUpdate(1, 1, 0, key, new AtomicOperation.GetAndPut(new byte[0], 0)), USER);
+                new ClientRequest.AtomicUpdate(1, 1, 0, key, new AtomicOperation.GetAndPut(TypedValue.string(new byte[0]), 0)), USER);
+    }
+
+    @Test
+    void writingAnEncodedCollectionRequiresAdminPermission() {
+        TypedValue hash = new TypedValue(TypedValue.Kind.HASH, new byte[0]);
+        Key key = Key.of("any", "key");
+        List<ClientRequest> writes = List.of(
+                new ClientRequest.Put(1, 1, 0, key, hash, 0, null),
+                new ClientRequest.PutAll(1, 1, 0, List.of(new ClientRequest.PutEntry(key, hash)), 0, null),
+                new ClientRequest.AtomicUpdate(1, 1, 0, key, new AtomicOperation.PutIfAbsent(hash, 0)),
+                new ClientRequest.AtomicUpdate(1, 1, 0, key, new AtomicOperation.Replace(hash, 0)),
+                new ClientRequest.AtomicUpdate(1, 1, 0, key, new AtomicOperation.CompareAndSet(hash, hash, 0)),
+                new ClientRequest.AtomicUpdate(1, 1, 0, key, new AtomicOperation.GetAndPut(hash, 0)));
+        SecretHash secret = SecretHash.OfToken.of("token");
+        User writer = new User("bob", secret, Map.of("any", Set.of(Permission.READ, Permission.WRITE)));
+        User admin = new User("eve", secret, Map.of("any", Set.of(Permission.ADMIN)));
+
+        for (ClientRequest write : writes) {
+            assertThat(Authorization.of(write, writer)).as("%s", write).isInstanceOf(Authorization.Denied.class);
+            assertThat(Authorization.of(write, admin)).as("%s", write).isEqualTo(Authorization.ALLOWED);
+        }
     }
 
     @Test
@@ -145,11 +167,11 @@ class AuthorizationTest {
     static Stream<AtomicOperation> operations() {
         byte[] value = {1};
         return Stream.of(
-                new AtomicOperation.PutIfAbsent(value, 0),
-                new AtomicOperation.Replace(value, 0),
-                new AtomicOperation.CompareAndSet(value, value, 0),
-                new AtomicOperation.CompareAndRemove(value),
-                new AtomicOperation.GetAndPut(value, 0),
+                new AtomicOperation.PutIfAbsent(TypedValue.string(value), 0),
+                new AtomicOperation.Replace(TypedValue.string(value), 0),
+                new AtomicOperation.CompareAndSet(TypedValue.string(value), TypedValue.string(value), 0),
+                new AtomicOperation.CompareAndRemove(TypedValue.string(value)),
+                new AtomicOperation.GetAndPut(TypedValue.string(value), 0),
                 new AtomicOperation.Expire(1),
                 new AtomicOperation.GetAndTouch(1),
                 new AtomicOperation.GetAndRemove(),
@@ -191,8 +213,8 @@ class AuthorizationTest {
 
     @Test
     void forwardsOnlyPermittedWritesOfBatch() {
-        ClientRequest.PutEntry mine = new ClientRequest.PutEntry(Key.of("own", "1"), new byte[] {1});
-        ClientRequest.PutEntry others = new ClientRequest.PutEntry(Key.of("readable", "2"), new byte[] {2});
+        ClientRequest.PutEntry mine = new ClientRequest.PutEntry(Key.of("own", "1"), TypedValue.string(new byte[] {1}));
+        ClientRequest.PutEntry others = new ClientRequest.PutEntry(Key.of("readable", "2"), TypedValue.string(new byte[] {2}));
         IdempotencyKey origin = new IdempotencyKey(new Version(1, new NodeId(1, 2)), 8, true);
         ClientRequest.PutAll all = new ClientRequest.PutAll(7, 3, 9, List.of(others, mine), 5, null, true, origin);
 

@@ -5,7 +5,6 @@ import io.murmur.model.CacheSizeLimit.Eviction;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
-import io.murmur.model.Placeholder;
 import io.murmur.model.ReservedKey;
 import io.murmur.model.SystemCache;
 import io.murmur.model.TagRecord;
@@ -17,7 +16,6 @@ import io.murmur.quorum.common.QuorumCounters;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.common.QuorumSettings;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -68,18 +66,18 @@ public final class CallLimits {
         };
     }
 
-    private @Nullable Failure updateRejection(byte[] value, long timeToLiveMillis) {
+    private @Nullable Failure updateRejection(TypedValue value, long timeToLiveMillis) {
         return rejection(
                 value,
                 timeToLiveMillis == AtomicOperation.TTL_KEEP ? ClientRequest.TTL_CACHE_DEFAULT : timeToLiveMillis);
     }
 
     /** Returns why an atomic operation may not replace {@code current} with {@code value}, or null if it may. */
-    public @Nullable Failure replacementRejection(Key key, byte[] value, Cell.@Nullable Live current) {
+    public @Nullable Failure replacementRejection(Key key, TypedValue value, Cell.@Nullable Live current) {
         // A full cache still accepts a change that does not grow the value, such as a new TTL.
-        boolean isNoLarger = current != null && value.length <= current.value().length;
+        boolean isNoLarger = current != null && value.length() <= current.value().length();
         // The page store checks roots, whose length does not show whether the collection grows.
-        boolean isRoot = TypedValue.isPaged(value) && value.length <= Limits.VALUE_CEILING_BYTES;
+        boolean isRoot = value.isPaged() && value.length() <= Limits.VALUE_CEILING_BYTES;
         if (isNoLarger || isRoot || isExempt(key.cache(), value)) {
             return null;
         }
@@ -90,15 +88,15 @@ public final class CallLimits {
     }
 
     /** Returns whether a value is internal data, to which the configured limits do not apply. */
-    private static boolean isExempt(String cache, byte[] value) {
-        return SystemCache.is(cache) && value.length <= Limits.VALUE_CEILING_BYTES;
+    private static boolean isExempt(String cache, TypedValue value) {
+        return SystemCache.is(cache) && value.length() <= Limits.VALUE_CEILING_BYTES;
     }
 
     /** Returns a failure if a value in its stored form exceeds the size limit, otherwise null. */
-    public @Nullable Failure rejection(byte[] value) {
-        return value.length <= settings.limits().maxValueBytes()
+    public @Nullable Failure rejection(TypedValue value) {
+        return value.length() <= settings.limits().maxValueBytes()
                 ? null
-                : new Failure.BadRequest("value too large: " + value.length + " bytes; at most "
+                : new Failure.BadRequest("value too large: " + value.length() + " bytes; at most "
                         + settings.limits().maxValueBytes() + " are allowed (limits.max-value-bytes)");
     }
 
@@ -137,31 +135,30 @@ public final class CallLimits {
             return next;
         }
         // Write-behind writes neither leases nor Redis collections, and both depend on their expiry times.
-        byte[] value = TagEnvelope.unwrap(next).value();
-        return Placeholder.isPlaceholder(value)
-                        || TypedValue.isCollection(value)
-                        || Arrays.equals(previous.value(), next.value())
+        TypedValue value = TagEnvelope.unwrap(next).value();
+        return value.isPlaceholder()
+                        || value.isCollection()
+                        || previous.value().equals(next.value())
                 ? next
                 : new Cell.Live(next.version(), Cell.NEVER, next.value(), next.lastChange());
     }
 
     /** Returns why a client's put must be rejected, or null if it is allowed. */
-    public @Nullable Failure rejection(String cache, byte[] value, long timeToLiveMillis) {
+    public @Nullable Failure rejection(String cache, TypedValue value, long timeToLiveMillis) {
         if (isExempt(cache, value)) {
             return rejection(timeToLiveMillis);
         }
         return fullCaches.contains(cache) ? new Failure.CacheFull(cache) : rejection(value, timeToLiveMillis);
     }
 
-    private @Nullable Failure rejection(byte[] value, long timeToLiveMillis) {
-        if (TypedValue.isReserved(value) && !TypedValue.isCollection(value)) {
-            return new Failure.BadRequest("value starts with a prefix reserved for non-string types; prepend a byte");
-        }
-        if (TypedValue.isPaged(value)) {
-            return new Failure.BadRequest("the raw value of a stream or a large collection lacks its elements;"
-                    + " copy the key with COPY, or with DUMP and RESTORE");
-        }
-        Failure rejection = rejection(value);
+    private @Nullable Failure rejection(TypedValue value, long timeToLiveMillis) {
+        Failure rejection = switch (value.kind().group()) {
+            case STRING, PLACEHOLDER, FLAT_COLLECTION -> rejection(value);
+            case ROOT ->
+                new Failure.BadRequest("the raw value of a stream or a large collection lacks its elements;"
+                        + " copy the key with COPY, or with DUMP and RESTORE");
+            case INTERNAL -> new Failure.BadRequest("only nodes may write a value of kind " + value.kind());
+        };
         return rejection == null ? rejection(timeToLiveMillis) : rejection;
     }
 

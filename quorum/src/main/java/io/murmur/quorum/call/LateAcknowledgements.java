@@ -160,7 +160,7 @@ public final class LateAcknowledgements {
         }
 
         private long bytes() {
-            return cell instanceof Cell.Live live ? live.value().length : 0;
+            return cell instanceof Cell.Live live ? live.value().length() : 0;
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.murmur.quorum.call;
 
+import com.google.common.primitives.Bytes;
 import io.murmur.model.Cell;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TypedValue;
@@ -7,14 +8,13 @@ import io.murmur.protocol.Failure;
 import io.murmur.protocol.wire.TagCodec;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes the stored form of a value with tags: a {@link TypedValue} header, the tags with their generations, and the
- * value. Only coordinators create and open envelopes. Clients can neither read nor write them.
+ * Encodes the stored form of a value with tags: the tags with their generations, and the value's kind and bytes.
+ * Only coordinators create and open envelopes. Clients can neither read nor write them.
  */
 public final class TagEnvelope {
 
@@ -25,18 +25,14 @@ public final class TagEnvelope {
     private TagEnvelope() {}
 
     /** Returns the stored form of a value. A value without tags and a Redis collection are returned unmodified. */
-    public static byte[] wrap(byte[] value, List<TagGeneration> tags) {
-        if (tags.isEmpty() || TypedValue.isReserved(value)) {
+    public static TypedValue wrap(TypedValue value, List<TagGeneration> tags) {
+        if (tags.isEmpty() || !(value.isString() || value.isPlaceholder())) {
             return value;
         }
         WireWriter out = new WireWriter();
         TagCodec.write(out, tags);
-        byte[] encodedTags = out.toByteArray();
-        return ByteBuffer.allocate(TypedValue.HEADER_BYTES + encodedTags.length + value.length)
-                .put(TypedValue.header(TypedValue.Kind.TAG_ENVELOPE))
-                .put(encodedTags)
-                .put(value)
-                .array();
+        out.writeByte(value.kindCode());
+        return new TypedValue(TypedValue.Kind.TAG_ENVELOPE, Bytes.concat(out.toByteArray(), value.bytes()));
     }
 
     /** Returns the tags of a stored cell; empty unless it is an envelope. */
@@ -51,9 +47,9 @@ public final class TagEnvelope {
         }
         WireReader in = content(cell);
         TagCodec.read(in);
-        byte[] stored = cell.value();
-        byte[] value = Arrays.copyOfRange(stored, stored.length - in.remaining(), stored.length);
-        return new Cell.Live(cell.version(), cell.expiresAtMillis(), value, cell.lastChange());
+        int kindCode = in.readByte();
+        byte[] bytes = Arrays.copyOfRange(cell.bytes(), in.position(), cell.bytes().length);
+        return cell.withValue(TypedValue.of(kindCode, bytes));
     }
 
     /** Like {@link #unwrap(Cell.Live)}, but also accepts a tombstone. */
@@ -62,10 +58,10 @@ public final class TagEnvelope {
     }
 
     private static boolean isEnvelope(Cell.Live cell) {
-        return TypedValue.kindOf(cell.value()) == TypedValue.Kind.TAG_ENVELOPE;
+        return cell.kind() == TypedValue.Kind.TAG_ENVELOPE;
     }
 
     private static WireReader content(Cell.Live cell) {
-        return new WireReader(cell.value(), TypedValue.HEADER_BYTES, cell.value().length);
+        return new WireReader(cell.bytes());
     }
 }

@@ -1,6 +1,7 @@
 package io.murmur.quorum.lock;
 
 import io.murmur.cluster.atomic.UpdateFunction.Update;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.AtomicOperation.AcquireLease;
 import io.murmur.protocol.AtomicOperation.ReleaseLease;
 import io.murmur.protocol.lock.PermitResult;
@@ -166,7 +167,7 @@ final class LeaseTable {
         }
         Duration retention = claims.isEmpty() ? IDLE_RETENTION : CLAIMED_RETENTION;
         long expiresAtMillis = Math.max(now.wallMillis(), lastToken / TOKENS_PER_MILLI) + retention.toMillis();
-        return new Update.Put<>(encoded, expiresAtMillis, outcome);
+        return new Update.Put<>(TypedValue.string(encoded), expiresAtMillis, outcome);
     }
 
     private byte[] encode() {

@@ -129,7 +129,7 @@ public final class PermitCoordinator {
 
         @Override
         public UpdateFunction.Update<PermitOutcome> apply(Cell.@Nullable Live current, long wallMillis) {
-            byte[] stored = current == null ? null : current.value();
+            byte[] stored = current == null ? null : current.bytes();
             CoordinatorTime now = now(wallMillis);
             return switch (operation) {
                 case AcquireLease acquire -> new LeaseTable(stored, now).acquire(acquire);

@@ -1,6 +1,7 @@
 package io.murmur.quorum.lock;
 
 import io.murmur.cluster.atomic.UpdateFunction.Update;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.AtomicOperation.TakePermits;
 import io.murmur.protocol.lock.PermitResult;
 import io.murmur.protocol.wire.WireReader;
@@ -106,7 +107,7 @@ final class TokenBucket {
             readings.removeLast();
         }
         Duration ttl = RETENTION.plusNanos(nanosToRefill(limit - level + taken));
-        return new Update.Put<>(encode(), now.wallMillis() + ttl.toMillis(), outcome);
+        return new Update.Put<>(TypedValue.string(encode()), now.wallMillis() + ttl.toMillis(), outcome);
     }
 
     private byte[] encode() {

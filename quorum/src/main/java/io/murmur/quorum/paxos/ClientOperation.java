@@ -3,7 +3,6 @@ package io.murmur.quorum.paxos;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.model.Cell;
-import io.murmur.model.Placeholder;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
@@ -44,7 +43,7 @@ record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl,
         Result result(@Nullable Version version);
 
         /** The fields of {@link ClientReply.Changed}, except for the version. */
-        record Completed(boolean applied, byte @Nullable [] value) implements OperationOutcome {
+        record Completed(boolean applied, @Nullable TypedValue value) implements OperationOutcome {
             @Override
             public Result result(@Nullable Version version) {
                 return new ClientReply.Changed(applied, value, version);
@@ -67,15 +66,15 @@ record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl,
         Update<OperationOutcome> step = applyOperation(current, wallMillis);
         return !tags.isEmpty()
                         && step instanceof Update.Put<OperationOutcome> put
-                        && TypedValue.isCollection(put.value())
+                        && put.value().isCollection()
                 ? invalid(TagEnvelope.COLLECTION_REJECTION.detail())
                 : step;
     }
 
     private Update<OperationOutcome> applyOperation(Cell.@Nullable Live current, long wallMillis) {
-        byte[] currentValue = current == null ? null : current.value();
+        TypedValue currentValue = current == null ? null : current.value();
         // A placeholder can be compared and returned, which load leases rely on, but it has no value or TTL to update.
-        Cell.Live entry = current == null || Placeholder.isPlaceholder(current.value()) ? null : current;
+        Cell.Live entry = current == null || current.value().isPlaceholder() ? null : current;
         return switch (operation) {
             case AtomicOperation.PermitOperation it ->
                 throw new IllegalStateException("not an operation on a value: " + it);
@@ -86,11 +85,11 @@ record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl,
             case AtomicOperation.Replace it ->
                 entry == null ? notApplied(null) : put(it.value(), it.timeToLiveMillis(), entry, wallMillis, APPLIED);
             case AtomicOperation.CompareAndSet it ->
-                Arrays.equals(currentValue, it.expected())
+                it.expected().equals(currentValue)
                         ? put(it.value(), it.timeToLiveMillis(), entry, wallMillis, APPLIED)
                         : notApplied(currentValue);
             case AtomicOperation.CompareAndRemove it ->
-                Arrays.equals(currentValue, it.expected()) ? new Update.Remove<>(APPLIED) : notApplied(currentValue);
+                it.expected().equals(currentValue) ? new Update.Remove<>(APPLIED) : notApplied(currentValue);
             case AtomicOperation.GetAndPut it ->
                 put(
                         it.value(),
@@ -120,30 +119,32 @@ record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl,
     private static final byte NOT_APPLIED_WITH_VALUE = 3;
     private static final byte INVALID = 4;
 
-    /** Encodes an outcome as one type byte followed by the value or the error message. */
+    private static final int TYPE_BITS = Byte.SIZE - TypedValue.KIND_BITS;
+
+    /** Encodes an outcome as one byte for its type and the value's kind, followed by the value or the error message. */
     @Override
     public byte @Nullable [] encodeResult(OperationOutcome outcome) {
         return switch (outcome) {
             case OperationOutcome.Invalid invalid ->
-                encoded(INVALID, invalid.detail().getBytes(StandardCharsets.UTF_8));
+                encoded(INVALID, TypedValue.string(invalid.detail().getBytes(StandardCharsets.UTF_8)));
             case OperationOutcome.Completed completed -> {
-                byte[] value = completed.value();
+                TypedValue value = completed.value();
                 yield value == null || isOmittedFromRetries(value)
-                        ? encoded(completed.applied() ? APPLIED_WITHOUT_VALUE : NOT_APPLIED_WITHOUT_VALUE, new byte[0])
+                        ? new byte[] {completed.applied() ? APPLIED_WITHOUT_VALUE : NOT_APPLIED_WITHOUT_VALUE}
                         : encoded(completed.applied() ? APPLIED_WITH_VALUE : NOT_APPLIED_WITH_VALUE, value);
             }
         };
     }
 
     /** Returns whether a result is large and need not be recorded, because the client can repeat the operation. */
-    private boolean isOmittedFromRetries(byte[] value) {
-        return operation instanceof AtomicOperation.GetAndTouch && 1 + value.length > PeerReply.MAX_SMALL_RESULT_BYTES;
+    private boolean isOmittedFromRetries(TypedValue value) {
+        return operation instanceof AtomicOperation.GetAndTouch && 1 + value.length() > PeerReply.MAX_SMALL_RESULT_BYTES;
     }
 
-    private static byte[] encoded(byte kind, byte[] rest) {
-        byte[] all = new byte[1 + rest.length];
-        all[0] = kind;
-        System.arraycopy(rest, 0, all, 1, rest.length);
+    private static byte[] encoded(byte type, TypedValue rest) {
+        byte[] all = new byte[1 + rest.length()];
+        all[0] = (byte) (type | (rest.kindCode() << TYPE_BITS));
+        System.arraycopy(rest.bytes(), 0, all, 1, rest.length());
         return all;
     }
 
@@ -152,12 +153,13 @@ record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl,
         if (encoded == null || encoded.length == 0) {
             return APPLIED;
         }
-        byte[] rest = Arrays.copyOfRange(encoded, 1, encoded.length);
-        return switch (encoded[0]) {
+        int first = Byte.toUnsignedInt(encoded[0]);
+        TypedValue rest = TypedValue.of(first >>> TYPE_BITS, Arrays.copyOfRange(encoded, 1, encoded.length));
+        return switch (first & ((1 << TYPE_BITS) - 1)) {
             case APPLIED_WITH_VALUE -> new OperationOutcome.Completed(true, rest);
             case NOT_APPLIED_WITHOUT_VALUE -> new OperationOutcome.Completed(false, null);
             case NOT_APPLIED_WITH_VALUE -> new OperationOutcome.Completed(false, rest);
-            case INVALID -> new OperationOutcome.Invalid(new String(rest, StandardCharsets.UTF_8));
+            case INVALID -> new OperationOutcome.Invalid(new String(rest.bytes(), StandardCharsets.UTF_8));
             default -> APPLIED;
         };
     }
@@ -168,7 +170,7 @@ record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl,
             return notApplied(null);
         }
         // The expiry time of a collection's cell also depends on the TTLs of its elements.
-        return TypedValue.isCollection(entry.value())
+        return entry.value().isCollection()
                 ? invalid("this key holds a Redis collection, such as a hash; set its TTL with a Redis client")
                 : put(entry.value(), timeToLiveMillis, entry, wallMillis, outcome);
     }
@@ -184,7 +186,7 @@ record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl,
         if (((number ^ sum) & (it.delta() ^ sum)) < 0) {
             return invalid("the increment would overflow");
         }
-        byte[] text = Long.toString(sum).getBytes(StandardCharsets.US_ASCII);
+        TypedValue text = TypedValue.string(Long.toString(sum).getBytes(StandardCharsets.US_ASCII));
         long expiresAtMillis = current == null
                 ? CallLimits.expiry(it.timeToLiveMillis(), defaultTtl, wallMillis)
                 : current.expiresAtMillis();
@@ -192,11 +194,11 @@ record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl,
     }
 
     /** Parses a value in exactly the format of {@link Long#toString(long)}. Returns null for any other value. */
-    private static @Nullable Long number(byte[] value) {
-        if (value.length > MAX_DIGITS) {
+    private static @Nullable Long number(TypedValue value) {
+        if (!value.isString() || value.length() > MAX_DIGITS) {
             return null;
         }
-        String text = new String(value, StandardCharsets.ISO_8859_1);
+        String text = new String(value.bytes(), StandardCharsets.ISO_8859_1);
         try {
             long number = Long.parseLong(text);
             return Long.toString(number).equals(text) ? number : null;
@@ -206,7 +208,7 @@ record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl,
     }
 
     private Update<OperationOutcome> put(
-            byte[] value,
+            TypedValue value,
             long timeToLiveMillis,
             Cell.@Nullable Live previous,
             long wallMillis,
@@ -219,7 +221,7 @@ record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl,
                 : new Update.Put<>(value, previous.expiresAtMillis(), outcome);
     }
 
-    private static Update<OperationOutcome> notApplied(byte @Nullable [] currentValue) {
+    private static Update<OperationOutcome> notApplied(@Nullable TypedValue currentValue) {
         return new Update.Keep<>(new OperationOutcome.Completed(false, currentValue));
     }
 

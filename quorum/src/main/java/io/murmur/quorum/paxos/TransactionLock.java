@@ -59,14 +59,14 @@ public record TransactionLock(
 
     /** Decodes the lock in a cell, or returns null if the cell is not a lock. */
     public static @Nullable TransactionLock of(@Nullable Cell cell) {
-        if (!(cell instanceof Cell.Live live) || TypedValue.kindOf(live.value()) != TypedValue.Kind.LOCK) {
+        if (!(cell instanceof Cell.Live live) || live.kind() != TypedValue.Kind.LOCK) {
             return null;
         }
-        WireReader in = new WireReader(live.value(), TypedValue.HEADER_BYTES, live.value().length);
+        WireReader in = new WireReader(live.bytes());
         Version transactionId = CellCodec.readVersion(in);
         Cell.Live previous = (Cell.Live) CellCodec.readOptionalCell(in);
         CrossSlot crossSlot = null;
-        if (in.remaining() > 1 && live.value()[in.position()] == CROSS_SLOT_TAG) {
+        if (in.remaining() > 1 && live.bytes()[in.position()] == CROSS_SLOT_TAG) {
             in.readByte();
             crossSlot = new CrossSlot(
                     CellCodec.readKey(in), CellCodec.readVersion(in), CellCodec.readVersion(in), (int) in.readVarint());
@@ -75,8 +75,8 @@ public record TransactionLock(
                 transactionId, previous, in.remaining() == 0 ? null : in.readText(Member.MAX_TEXT_BYTES), crossSlot);
     }
 
-    public byte[] value() {
-        WireWriter out = typedWriter(TypedValue.Kind.LOCK);
+    public TypedValue value() {
+        WireWriter out = new WireWriter();
         CellCodec.writeVersion(out, transactionId);
         CellCodec.writeCell(out, previous);
         if (crossSlot != null) {
@@ -89,15 +89,6 @@ public record TransactionLock(
         if (region != null) {
             out.writeText(region, Member.MAX_TEXT_BYTES);
         }
-        return out.toByteArray();
-    }
-
-    /** Returns a writer that already contains the header of an internal value. */
-    public static WireWriter typedWriter(TypedValue.Kind kind) {
-        WireWriter out = new WireWriter();
-        for (byte headerByte : TypedValue.header(kind)) {
-            out.writeByte(headerByte);
-        }
-        return out;
+        return new TypedValue(TypedValue.Kind.LOCK, out.toByteArray());
     }
 }

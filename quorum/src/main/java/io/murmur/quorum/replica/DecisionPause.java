@@ -97,7 +97,7 @@ public final class DecisionPause implements CellObserver {
     }
 
     private static boolean isDecision(Cell cell) {
-        return cell instanceof Cell.Live live && TypedValue.kindOf(live.value()) == TypedValue.Kind.DECISION;
+        return cell instanceof Cell.Live live && live.kind() == TypedValue.Kind.DECISION;
     }
 
     @Override

@@ -95,6 +95,6 @@ final class ParkedRequests {
     }
 
     private static long bytes(Cell cell) {
-        return cell instanceof Cell.Live live ? live.value().length : 0;
+        return cell instanceof Cell.Live live ? live.value().length() : 0;
     }
 }

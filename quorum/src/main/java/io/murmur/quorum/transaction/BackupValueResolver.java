@@ -23,7 +23,7 @@ public final class BackupValueResolver {
         TransactionLock lock = TransactionLock.of(cell);
         if (lock == null) {
             boolean isClientValue =
-                    cell instanceof Cell.Live live && TypedValue.kindOf(live.value()) != TypedValue.Kind.DECISION;
+                    cell instanceof Cell.Live live && live.kind() != TypedValue.Kind.DECISION;
             return isClientValue ? (Cell.Live) cell : null;
         }
         Cell decided = others.get(TransactionDecision.keyOf(key, lock));

@@ -6,7 +6,6 @@ import io.murmur.model.Version;
 import io.murmur.quorum.paxos.TransactionLock;
 import io.murmur.quorum.paxos.TransactionStep;
 import io.murmur.quorum.transaction.TransactionSteps.LockResult;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -132,7 +131,7 @@ public final class CrossSlotSteps {
         boolean hasSameContent = cell instanceof Cell.Live live
                 ? expected instanceof Cell.Live other
                         && live.expiresAtMillis() == other.expiresAtMillis()
-                        && Arrays.equals(live.value(), other.value())
+                        && live.value().equals(other.value())
                 : expected instanceof Cell.Tombstone;
         return hasSameContent && cell.lastChange().equals(expected.lastChange());
     }

@@ -6,6 +6,7 @@ import io.murmur.cluster.message.TransactionMessage.Verdict;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
@@ -33,7 +34,7 @@ final class DecisionRecord {
     private final boolean isCrossSlot;
 
     /** The encoded last decision, or null if none exists. */
-    private byte @Nullable [] last;
+    private @Nullable TypedValue last;
 
     private Version lastId = Version.ZERO;
     private boolean isFinished;
@@ -81,7 +82,7 @@ final class DecisionRecord {
     }
 
     int sizeBytes() {
-        return last == null ? 0 : last.length;
+        return last == null ? 0 : last.length();
     }
 
     /**
@@ -124,7 +125,7 @@ final class DecisionRecord {
         });
     }
 
-    private void finish(TransactionDecision decision, byte @Nullable [] encoded, Runnable onDone) {
+    private void finish(TransactionDecision decision, @Nullable TypedValue encoded, Runnable onDone) {
         // This node knew all caches of its decision, so an unknown one has been dropped together with its locks.
         locks.finish(isCrossSlot ? decision.within(context.settings().caches()) : decision, level, areReleased -> {
             isFinished = areReleased;
@@ -174,7 +175,7 @@ final class DecisionRecord {
             long deadlineNanos,
             Runnable onDone) {
         Version id = decision.transactionId();
-        byte[] value = decision.value();
+        TypedValue value = decision.value();
         isFinished = false;
         locks.update(key, level, deadlineNanos, new TransactionSteps.Decide(id, last, value), outcome -> {
             switch (outcome) {

@@ -177,11 +177,7 @@ final class TransactionCall<R> {
 
     /** Adds the tags of the previous value, which were validated when its key was locked. */
     private static Cell.Live withTagsOf(Cell.@Nullable Live previous, Cell.Live next) {
-        return new Cell.Live(
-                next.version(),
-                next.expiresAtMillis(),
-                TagEnvelope.wrap(next.value(), TagEnvelope.tags(previous)),
-                next.lastChange());
+        return next.withValue(TagEnvelope.wrap(next.value(), TagEnvelope.tags(previous)));
     }
 
     /** Sets whether the changes may have taken effect, which a later failure must report. */

@@ -51,15 +51,15 @@ record TransactionDecision(
 
     /** Decodes the decision in a cell, or returns null if the cell is not a decision. */
     static @Nullable TransactionDecision of(Cell.@Nullable Live cell) {
-        if (cell == null || TypedValue.kindOf(cell.value()) != TypedValue.Kind.DECISION) {
+        if (cell == null || cell.kind() != TypedValue.Kind.DECISION) {
             return null;
         }
-        WireReader in = new WireReader(cell.value(), TypedValue.HEADER_BYTES, cell.value().length);
+        WireReader in = new WireReader(cell.bytes());
         Version transactionId = CellCodec.readVersion(in);
         Map<Key, Cell.@Nullable Live> newValues = new LinkedHashMap<>();
         Map<NodeId, Version> receipts = new LinkedHashMap<>();
         while (in.remaining() > 0) {
-            if (cell.value()[in.position()] == RECEIPT_TAG) {
+            if (cell.bytes()[in.position()] == RECEIPT_TAG) {
                 in.readByte();
                 receipts.put(CellCodec.readNode(in), CellCodec.readVersion(in));
             } else {
@@ -85,7 +85,7 @@ record TransactionDecision(
             bytes += OVERHEAD_BYTES
                     + entry.getKey().cache().length()
                     + entry.getKey().bytes().length
-                    + (state == null ? 0 : state.value().length);
+                    + (state == null ? 0 : state.value().length());
         }
         return bytes;
     }
@@ -97,8 +97,8 @@ record TransactionDecision(
         return new TransactionDecision(transactionId, known, receipts);
     }
 
-    byte[] value() {
-        WireWriter out = TransactionLock.typedWriter(TypedValue.Kind.DECISION);
+    TypedValue value() {
+        WireWriter out = new WireWriter();
         CellCodec.writeVersion(out, transactionId);
         newValues.forEach((key, state) -> {
             CellCodec.writeKey(out, key);
@@ -109,6 +109,6 @@ record TransactionDecision(
             CellCodec.writeNode(out, guest);
             CellCodec.writeVersion(out, receipt);
         });
-        return out.toByteArray();
+        return new TypedValue(TypedValue.Kind.DECISION, out.toByteArray());
     }
 }

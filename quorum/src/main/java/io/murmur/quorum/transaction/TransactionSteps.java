@@ -5,12 +5,13 @@ import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.paxos.TransactionLock;
 import io.murmur.quorum.paxos.TransactionStep;
-import java.util.Arrays;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Steps of a multi-key transaction, each an atomic operation on one key. */
@@ -89,7 +90,7 @@ public final class TransactionSteps {
             return new Update.Keep<>(isOwn ? new LockResult.Acquired(previous) : new LockResult.Conflict(lock));
         }
         TransactionLock own = new TransactionLock(transactionId, current, region, crossSlot);
-        if (current != null && current.value().length > Limits.VALUE_CEILING_BYTES - own.maxOverheadBytes()) {
+        if (current != null && current.value().length() > Limits.VALUE_CEILING_BYTES - own.maxOverheadBytes()) {
             return new Update.Keep<>(new LockResult.TooLarge());
         }
         return new Update.Put<>(own.value(), Cell.NEVER, new LockResult.Acquired(cell));
@@ -136,15 +137,15 @@ public final class TransactionSteps {
      *
      * @param expected the expected encoded decision, or null if none is expected
      */
-    record Decide(Version transactionId, byte @Nullable [] expected, byte[] decision)
+    record Decide(Version transactionId, @Nullable TypedValue expected, TypedValue decision)
             implements TransactionStep<Boolean> {
         @Override
         public Update<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
-            byte[] held = current == null ? null : current.value();
-            if (Arrays.equals(held, decision)) {
+            TypedValue held = current == null ? null : current.value();
+            if (decision.equals(held)) {
                 return new Update.Keep<>(true);
             }
-            return Arrays.equals(held, expected)
+            return Objects.equals(held, expected)
                     ? new Update.Put<>(decision, Cell.NEVER, true)
                     : new Update.Keep<>(false);
         }

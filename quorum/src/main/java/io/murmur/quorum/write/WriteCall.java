@@ -4,6 +4,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.HybridClock;
 import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Trace;
@@ -40,16 +41,16 @@ record WriteCall(
     }
 
     /** The content of a put. */
-    record Value(byte[] bytes, long expiresAtMillis) implements Content {
+    record Value(TypedValue value, long expiresAtMillis) implements Content {
         @Override
         public Cell of(Version version) {
-            return new Cell.Live(version, expiresAtMillis, bytes);
+            return new Cell.Live(version, expiresAtMillis, value);
         }
     }
 
     /** Returns the combined size of the key and the value. */
     int bytes() {
-        return key.bytes().length + (content instanceof Value value ? value.bytes().length : 0);
+        return key.bytes().length + (content instanceof Value put ? put.value().length() : 0);
     }
 
     /** Returns the identity that the client assigned to this write, or creates one with a new version. */

@@ -73,7 +73,7 @@ public final class WriteCoordinator {
             ClientRequest request,
             long sinceNanos,
             Key key,
-            byte[] value,
+            TypedValue value,
             List<TagGeneration> tags,
             long timeToLiveMillis,
             @Nullable Consistency requestedLevel,
@@ -85,9 +85,9 @@ public final class WriteCoordinator {
         if (rejection == null) {
             rejection = context.limits().rejection(key.cache(), value, timeToLiveMillis);
         }
-        byte[] stored = TagEnvelope.wrap(value, tags);
+        TypedValue stored = TagEnvelope.wrap(value, tags);
         if (rejection == null && !tags.isEmpty()) {
-            rejection = TypedValue.isCollection(value)
+            rejection = value.isCollection()
                     ? TagEnvelope.COLLECTION_REJECTION
                     : context.limits().rejection(stored);
         }

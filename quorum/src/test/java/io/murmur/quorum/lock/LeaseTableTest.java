@@ -94,7 +94,7 @@ class LeaseTableTest {
 
     private PermitOutcome commit(Update<PermitOutcome> step) {
         if (step instanceof Update.Put<PermitOutcome> put) {
-            stored = put.value();
+            stored = put.value().bytes();
             expiresAtMillis = put.expiresAtMillis();
         }
         return step.result();

@@ -87,7 +87,7 @@ class TokenBucketTest {
 
     private PermitOutcome commit(Update<PermitOutcome> step) {
         if (step instanceof Update.Put<PermitOutcome> put) {
-            stored = put.value();
+            stored = put.value().bytes();
             expiresAtMillis = put.expiresAtMillis();
         }
         return step.result();

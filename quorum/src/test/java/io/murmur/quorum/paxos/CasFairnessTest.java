@@ -16,6 +16,7 @@ import io.murmur.model.Clock;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Ring;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.QuorumShard;
@@ -199,8 +200,8 @@ class CasFairnessTest {
             long started = nanos;
             UpdateFunction<Integer> add = (current, now) -> {
                 int next =
-                        current == null ? 1 : 1 + Integer.parseInt(new String(current.value(), StandardCharsets.UTF_8));
-                return new UpdateFunction.Update.Put<>(ShardTestBench.bytes(Integer.toString(next)), Cell.NEVER, next);
+                        current == null ? 1 : 1 + Integer.parseInt(new String(current.bytes(), StandardCharsets.UTF_8));
+                return new UpdateFunction.Update.Put<>(TypedValue.string(ShardTestBench.bytes(Integer.toString(next))), Cell.NEVER, next);
             };
             shard.update(ShardTestBench.KEY, started + 1_000_000_000L, add, outcome -> {
                 longestNanos = Math.max(longestNanos, nanos - started);

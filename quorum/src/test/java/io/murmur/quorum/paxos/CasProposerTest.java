@@ -26,6 +26,7 @@ import io.murmur.model.Key;
 import io.murmur.model.Limits;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply.Value;
 import io.murmur.protocol.ClientReply.Written;
@@ -53,7 +54,7 @@ class CasProposerTest {
     /** Appends to the value atomically. The operation's result is the previous value. */
     private void append(String letters) {
         change((current, now) ->
-                new UpdateFunction.Update.Put<>(bytes(text(current) + letters), Cell.NEVER, text(current)));
+                new UpdateFunction.Update.Put<>(TypedValue.string(bytes(text(current) + letters)), Cell.NEVER, text(current)));
     }
 
     private void readAtomically() {
@@ -65,7 +66,7 @@ class CasProposerTest {
     }
 
     private static String text(Cell.@Nullable Live cell) {
-        return cell == null ? "" : new String(cell.value(), StandardCharsets.UTF_8);
+        return cell == null ? "" : new String(cell.bytes(), StandardCharsets.UTF_8);
     }
 
     private Prepare prepare(NodeId replica) {
@@ -164,7 +165,7 @@ class CasProposerTest {
                 KEY,
                 bench.nanos() + Duration.ofSeconds(20).toNanos(),
                 (current, now) ->
-                        new UpdateFunction.Update.Put<>(bytes(text(current) + letters), Cell.NEVER, text(current)),
+                        new UpdateFunction.Update.Put<>(TypedValue.string(bytes(text(current) + letters)), Cell.NEVER, text(current)),
                 outcomes::add);
     }
 
@@ -216,7 +217,7 @@ class CasProposerTest {
         bench.shard.update(
                 KEY,
                 bench.nanos(),
-                (current, now) -> new UpdateFunction.Update.Put<>(bytes("b"), Cell.NEVER, ""),
+                (current, now) -> new UpdateFunction.Update.Put<>(TypedValue.string(bytes("b")), Cell.NEVER, ""),
                 outcomes::add);
 
         assertThat(failure().effect()).isEqualTo(Effect.NONE);
@@ -370,7 +371,7 @@ class CasProposerTest {
 
     @Test
     void replacesRecentlyExpiredValueWithTombstone() {
-        Cell expired = new Cell.Live(version(WALL_MILLIS - 100, SECOND), WALL_MILLIS - 10, bytes("a"));
+        Cell expired = new Cell.Live(version(WALL_MILLIS - 100, SECOND), WALL_MILLIS - 10, TypedValue.string(bytes("a")));
         bench.storage.held.put(KEY, expired);
 
         readAtomically();
@@ -383,7 +384,7 @@ class CasProposerTest {
 
     @Test
     void longExpiredValueNeedsNoTombstone() {
-        Cell expired = new Cell.Live(version(WALL_MILLIS - 9_000, SECOND), WALL_MILLIS - 8_000, bytes("a"));
+        Cell expired = new Cell.Live(version(WALL_MILLIS - 9_000, SECOND), WALL_MILLIS - 8_000, TypedValue.string(bytes("a")));
         bench.storage.held.put(KEY, expired);
 
         readAtomically();

@@ -16,7 +16,6 @@ import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
 import io.murmur.model.NodeId;
-import io.murmur.model.Placeholder;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.AtomicOperation;
@@ -58,7 +57,7 @@ class ClientOperationTest {
     }
 
     private static Update<OperationOutcome> put(String value, @Nullable String result) {
-        return new Update.Put<>(bytes(value), WALL_MILLIS + TTL, result(true, result));
+        return new Update.Put<>(TypedValue.string(bytes(value)), WALL_MILLIS + TTL, result(true, result));
     }
 
     private static Update<OperationOutcome> notApplied(String found) {
@@ -66,12 +65,12 @@ class ClientOperationTest {
     }
 
     private static OperationOutcome result(boolean applied, @Nullable String value) {
-        return new OperationOutcome.Completed(applied, value == null ? null : bytes(value));
+        return new OperationOutcome.Completed(applied, value == null ? null : TypedValue.string(bytes(value)));
     }
 
     @Test
     void putIfAbsentStoresOrReturnsExistingValue() {
-        AtomicOperation operation = new AtomicOperation.PutIfAbsent(bytes("new"), TTL);
+        AtomicOperation operation = new AtomicOperation.PutIfAbsent(TypedValue.string(bytes("new")), TTL);
 
         assertSame(step(operation, null), put("new", null));
         assertSame(step(operation, held("old")), notApplied("old"));
@@ -80,7 +79,7 @@ class ClientOperationTest {
 
     @Test
     void replaceRequiresExistingValue() {
-        AtomicOperation operation = new AtomicOperation.Replace(bytes("new"), TTL);
+        AtomicOperation operation = new AtomicOperation.Replace(TypedValue.string(bytes("new")), TTL);
 
         assertSame(step(operation, held("old")), put("new", null));
         assertSame(step(operation, null), NOT_APPLIED_TO_ABSENT_KEY);
@@ -88,7 +87,7 @@ class ClientOperationTest {
 
     @Test
     void compareAndSetRequiresExactMatch() {
-        AtomicOperation operation = new AtomicOperation.CompareAndSet(bytes("old"), bytes("new"), TTL);
+        AtomicOperation operation = new AtomicOperation.CompareAndSet(TypedValue.string(bytes("old")), TypedValue.string(bytes("new")), TTL);
 
         assertSame(step(operation, held("old")), put("new", null));
         assertSame(step(operation, held("OLD")), notApplied("OLD"));
@@ -99,13 +98,13 @@ class ClientOperationTest {
     @Test
     void emptyExpectedValueDoesNotMatchAbsentKey() {
         assertSame(
-                step(new AtomicOperation.CompareAndSet(bytes(""), bytes("new"), TTL), null), NOT_APPLIED_TO_ABSENT_KEY);
-        assertSame(step(new AtomicOperation.CompareAndRemove(bytes("")), null), NOT_APPLIED_TO_ABSENT_KEY);
+                step(new AtomicOperation.CompareAndSet(TypedValue.string(bytes("")), TypedValue.string(bytes("new")), TTL), null), NOT_APPLIED_TO_ABSENT_KEY);
+        assertSame(step(new AtomicOperation.CompareAndRemove(TypedValue.string(bytes(""))), null), NOT_APPLIED_TO_ABSENT_KEY);
     }
 
     @Test
     void compareAndRemoveRequiresExactMatch() {
-        AtomicOperation operation = new AtomicOperation.CompareAndRemove(bytes("old"));
+        AtomicOperation operation = new AtomicOperation.CompareAndRemove(TypedValue.string(bytes("old")));
 
         assertSame(step(operation, held("old")), new Update.Remove<>(result(true, null)));
         assertSame(step(operation, held("other")), notApplied("other"));
@@ -114,7 +113,7 @@ class ClientOperationTest {
 
     @Test
     void getAndPutAndGetAndRemoveReturnPreviousValue() {
-        AtomicOperation put = new AtomicOperation.GetAndPut(bytes("new"), TTL);
+        AtomicOperation put = new AtomicOperation.GetAndPut(TypedValue.string(bytes("new")), TTL);
         AtomicOperation remove = new AtomicOperation.GetAndRemove();
 
         assertSame(step(put, held("old")), put("new", "old"));
@@ -133,13 +132,13 @@ class ClientOperationTest {
     }
 
     private static long expiry(long timeToLiveMillis, @Nullable Duration defaultTtl) {
-        AtomicOperation operation = new AtomicOperation.GetAndPut(bytes("new"), timeToLiveMillis);
+        AtomicOperation operation = new AtomicOperation.GetAndPut(TypedValue.string(bytes("new")), timeToLiveMillis);
         return ((Update.Put<OperationOutcome>)
                         new ClientOperation(operation, defaultTtl, List.of()).apply(null, WALL_MILLIS))
                 .expiresAtMillis();
     }
 
-    private static Cell.Live expiring(byte[] value) {
+    private static Cell.Live expiring(TypedValue value) {
         return new Cell.Live(new Version(1, new NodeId(0, 1)), WALL_MILLIS + 42, value);
     }
 
@@ -152,28 +151,28 @@ class ClientOperationTest {
     @Test
     void updatesCanKeepTheExpiryTime() {
         for (AtomicOperation update : List.of(
-                new AtomicOperation.Replace(bytes("new"), TTL_KEEP),
-                new AtomicOperation.CompareAndSet(bytes("old"), bytes("new"), TTL_KEEP),
-                new AtomicOperation.GetAndPut(bytes("new"), TTL_KEEP))) {
-            assertThat(expiryWithDefaultTtl(update, expiring(bytes("old")))).isEqualTo(WALL_MILLIS + 42);
+                new AtomicOperation.Replace(TypedValue.string(bytes("new")), TTL_KEEP),
+                new AtomicOperation.CompareAndSet(TypedValue.string(bytes("old")), TypedValue.string(bytes("new")), TTL_KEEP),
+                new AtomicOperation.GetAndPut(TypedValue.string(bytes("new")), TTL_KEEP))) {
+            assertThat(expiryWithDefaultTtl(update, expiring(TypedValue.string(bytes("old"))))).isEqualTo(WALL_MILLIS + 42);
             assertThat(expiryWithDefaultTtl(update, held("old"))).isEqualTo(Cell.NEVER);
         }
-        assertThat(expiryWithDefaultTtl(new AtomicOperation.GetAndPut(bytes("new"), TTL_KEEP), null))
+        assertThat(expiryWithDefaultTtl(new AtomicOperation.GetAndPut(TypedValue.string(bytes("new")), TTL_KEEP), null))
                 .isEqualTo(WALL_MILLIS + TTL);
     }
 
     @Test
     void placeholderHasNoValueOrTtlToUpdate() {
         UUID id = new UUID(1, 2);
-        for (byte[] placeholder : List.of(Placeholder.lease(id), Placeholder.deletion(id), Placeholder.cachedMiss())) {
+        for (TypedValue placeholder : List.of(TypedValue.placeholder(TypedValue.Kind.LOAD_LEASE, id), TypedValue.placeholder(TypedValue.Kind.PENDING_DELETION, id), TypedValue.CACHED_MISS)) {
             for (AtomicOperation write : List.of(
-                    new AtomicOperation.CompareAndSet(placeholder, bytes("new"), TTL_KEEP),
-                    new AtomicOperation.GetAndPut(bytes("new"), TTL_KEEP),
+                    new AtomicOperation.CompareAndSet(placeholder, TypedValue.string(bytes("new")), TTL_KEEP),
+                    new AtomicOperation.GetAndPut(TypedValue.string(bytes("new")), TTL_KEEP),
                     new AtomicOperation.Increment(1, ClientRequest.TTL_CACHE_DEFAULT))) {
                 assertThat(expiryWithDefaultTtl(write, expiring(placeholder))).isEqualTo(WALL_MILLIS + TTL);
             }
             for (AtomicOperation update : List.of(
-                    new AtomicOperation.Replace(bytes("new"), TTL),
+                    new AtomicOperation.Replace(TypedValue.string(bytes("new")), TTL),
                     new AtomicOperation.Expire(TTL),
                     new AtomicOperation.GetAndTouch(TTL))) {
                 assertSame(step(update, expiring(placeholder)), NOT_APPLIED_TO_ABSENT_KEY);
@@ -191,7 +190,7 @@ class ClientOperationTest {
 
     @Test
     void expireRejectsRedisCollection() {
-        Cell.Live hash = expiring(TypedValue.header(TypedValue.Kind.HASH));
+        Cell.Live hash = expiring(new TypedValue(TypedValue.Kind.HASH, new byte[0]));
 
         assertThat(step(new AtomicOperation.Expire(TTL), hash).result()).isInstanceOf(OperationOutcome.Invalid.class);
     }
@@ -212,17 +211,17 @@ class ClientOperationTest {
         "9223372036854775807, -9223372036854775808, -1"
     })
     void incrementAddsDelta(String held, long delta, String sum) {
-        assertSame(plus(delta, held), new Update.Put<>(bytes(sum), Cell.NEVER, result(true, sum)));
+        assertSame(plus(delta, held), new Update.Put<>(TypedValue.string(bytes(sum)), Cell.NEVER, result(true, sum)));
     }
 
     @Test
     void incrementStartsAtZeroAndSetsTtlOnlyForAbsentKey() {
-        assertSame(plus(3, null), new Update.Put<>(bytes("3"), WALL_MILLIS + TTL, result(true, "3")));
+        assertSame(plus(3, null), new Update.Put<>(TypedValue.string(bytes("3")), WALL_MILLIS + TTL, result(true, "3")));
 
-        Cell.Live expiring = new Cell.Live(new Version(1, new NodeId(0, 1)), WALL_MILLIS + 42, bytes("7"));
+        Cell.Live expiring = new Cell.Live(new Version(1, new NodeId(0, 1)), WALL_MILLIS + 42, TypedValue.string(bytes("7")));
         assertSame(
                 step(new AtomicOperation.Increment(1, TTL), expiring),
-                new Update.Put<>(bytes("8"), WALL_MILLIS + 42, result(true, "8")));
+                new Update.Put<>(TypedValue.string(bytes("8")), WALL_MILLIS + 42, result(true, "8")));
     }
 
     @ParameterizedTest
@@ -279,17 +278,17 @@ class ClientOperationTest {
     void shardAppliesOperationsInOrder() {
         Changed first = changed(new AtomicOperation.Increment(5, 0));
         Changed second = changed(new AtomicOperation.Increment(-7, 0));
-        Changed notApplied = changed(new AtomicOperation.PutIfAbsent(bytes("x"), 0));
+        Changed notApplied = changed(new AtomicOperation.PutIfAbsent(TypedValue.string(bytes("x")), 0));
         Changed removed = changed(new AtomicOperation.GetAndRemove());
 
         assertThat(List.of(first, second, removed)).allMatch(Changed::applied);
-        assertThat(first.value()).isEqualTo(bytes("5"));
-        assertThat(second.value()).isEqualTo(bytes("-2"));
+        assertThat(first.value()).isEqualTo(TypedValue.string(bytes("5")));
+        assertThat(second.value()).isEqualTo(TypedValue.string(bytes("-2")));
         assertThat(notApplied.applied()).isFalse();
-        assertThat(notApplied.value()).isEqualTo(bytes("-2"));
+        assertThat(notApplied.value()).isEqualTo(TypedValue.string(bytes("-2")));
         assertThat(notApplied.version()).isEqualTo(second.version());
-        assertThat(removed.value()).isEqualTo(bytes("-2"));
-        assertThat(changed(new AtomicOperation.Replace(bytes("x"), 0)).applied())
+        assertThat(removed.value()).isEqualTo(TypedValue.string(bytes("-2")));
+        assertThat(changed(new AtomicOperation.Replace(TypedValue.string(bytes("x")), 0)).applied())
                 .isFalse();
     }
 
@@ -305,15 +304,15 @@ class ClientOperationTest {
 
     @Test
     void invalidOperationChangesNothing() {
-        changed(new AtomicOperation.GetAndPut(bytes("text"), 0));
+        changed(new AtomicOperation.GetAndPut(TypedValue.string(bytes("text")), 0));
 
         assertThat(badRequest(KEY, new AtomicOperation.Increment(1, 0))).contains("not an integer");
         assertThat(badRequest(KEY, new AtomicOperation.Increment(1, -2))).contains("time to live");
-        assertThat(badRequest(KEY, new AtomicOperation.GetAndPut(bytes("x"), Long.MAX_VALUE)))
+        assertThat(badRequest(KEY, new AtomicOperation.GetAndPut(TypedValue.string(bytes("x")), Long.MAX_VALUE)))
                 .contains("time to live");
         assertThat(badRequest(Key.of("foreign", "key"), new AtomicOperation.GetAndRemove()))
                 .contains("'foreign'");
-        assertThat(changed(new AtomicOperation.GetAndRemove()).value()).isEqualTo(bytes("text"));
+        assertThat(changed(new AtomicOperation.GetAndRemove()).value()).isEqualTo(TypedValue.string(bytes("text")));
     }
 
     @Test
@@ -323,10 +322,10 @@ class ClientOperationTest {
         byte[] eleven = "eleven byte".getBytes(StandardCharsets.UTF_8);
 
         for (AtomicOperation operation : List.of(
-                new AtomicOperation.PutIfAbsent(eleven, 0),
-                new AtomicOperation.Replace(eleven, 0),
-                new AtomicOperation.CompareAndSet(bytes("old"), eleven, 0),
-                new AtomicOperation.GetAndPut(eleven, 0))) {
+                new AtomicOperation.PutIfAbsent(TypedValue.string(eleven), 0),
+                new AtomicOperation.Replace(TypedValue.string(eleven), 0),
+                new AtomicOperation.CompareAndSet(TypedValue.string(bytes("old")), TypedValue.string(eleven), 0),
+                new AtomicOperation.GetAndPut(TypedValue.string(eleven), 0))) {
             narrow.replies.clear();
             narrow.submit(new ClientRequest.AtomicUpdate(1, 1, narrow.inFiveSeconds(), KEY, operation));
             assertThat(narrow.failure(Failure.BadRequest.class).detail()).contains("11 bytes");
@@ -363,7 +362,7 @@ class ClientOperationTest {
         assertThat(three.lastTo(SECOND, PeerRequest.class)).isInstanceOf(PeerRequest.Prepare.class);
         three.respond(SECOND, null);
         accept(three);
-        assertThat(((Changed) three.result()).value()).isEqualTo(bytes("8"));
+        assertThat(((Changed) three.result()).value()).isEqualTo(TypedValue.string(bytes("8")));
     }
 
     private static void increment(ShardTestBench three) {

@@ -20,6 +20,7 @@ import io.murmur.cluster.message.PeerRequest.ReadDigest;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import io.murmur.quorum.Layouts;
@@ -55,7 +56,7 @@ class FastPathTest {
         bench.shard.update(
                 KEY,
                 bench.inFiveSeconds(),
-                (current, now) -> new UpdateFunction.Update.Put<>(bytes("new"), Cell.NEVER, ""),
+                (current, now) -> new UpdateFunction.Update.Put<>(TypedValue.string(bytes("new")), Cell.NEVER, ""),
                 outcomes::add);
     }
 
@@ -208,7 +209,7 @@ class FastPathTest {
 
     @Test
     void preparesIfTheValueHasJustExpired() {
-        bench.storage.held.put(KEY, new Cell.Live(LOCAL.version(), WALL_MILLIS - 1, bytes("expired")));
+        bench.storage.held.put(KEY, new Cell.Live(LOCAL.version(), WALL_MILLIS - 1, TypedValue.string(bytes("expired"))));
         read();
         assertPreparing();
     }

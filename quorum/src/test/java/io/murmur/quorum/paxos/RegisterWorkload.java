@@ -6,6 +6,7 @@ import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -133,7 +134,7 @@ final class RegisterWorkload extends FaultyNodes {
         if (chance < plainShare) {
             Call call = start("put" + number, true, node);
             ClientRequest put = new ClientRequest.Put(
-                    number, 1, deadline, ShardTestBench.KEY, ShardTestBench.bytes(call.word), 0, Consistency.QUORUM);
+                    number, 1, deadline, ShardTestBench.KEY, TypedValue.string(ShardTestBench.bytes(call.word)), 0, Consistency.QUORUM);
             node.shard.coordinate(put, reply -> {
                 ClientReply.Result result = ((ClientReply.One) reply).result();
                 if (result instanceof ClientReply.Written written) {
@@ -159,7 +160,7 @@ final class RegisterWorkload extends FaultyNodes {
                 List<String> after = new ArrayList<>(before);
                 after.add(call.word);
                 return new UpdateFunction.Update.Put<>(
-                        ShardTestBench.bytes(String.join(" ", after)), Cell.NEVER, before);
+                        TypedValue.string(ShardTestBench.bytes(String.join(" ", after))), Cell.NEVER, before);
             };
             node.shard.update(ShardTestBench.KEY, deadline, add, outcome -> {
                 switch (outcome) {
@@ -175,7 +176,7 @@ final class RegisterWorkload extends FaultyNodes {
     }
 
     private static List<String> words(Cell.@Nullable Live cell) {
-        String text = cell == null ? "" : new String(cell.value(), StandardCharsets.UTF_8);
+        String text = cell == null ? "" : new String(cell.bytes(), StandardCharsets.UTF_8);
         return text.isEmpty() ? List.of() : Arrays.asList(text.split(" "));
     }
 

@@ -15,6 +15,7 @@ import io.murmur.cluster.message.PeerRequest.Write;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.ClientReply.Value;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
@@ -94,7 +95,7 @@ class BlockingReadRepairTest {
     /** The digest's checksum distinguishes cells with the same version, but only their bytes order them. */
     @Test
     void fetchesBothCellsWhenVersionsAreEqual() {
-        Cell.Live greater = new Cell.Live(OLDER.version(), Cell.NEVER, ShardTestBench.bytes("zzz"));
+        Cell.Live greater = new Cell.Live(OLDER.version(), Cell.NEVER, TypedValue.string(ShardTestBench.bytes("zzz")));
         bench.storage.held.put(KEY, OLDER);
         bench.get(Consistency.QUORUM);
         bench.respond(SECOND, greater);

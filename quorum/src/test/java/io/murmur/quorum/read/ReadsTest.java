@@ -15,6 +15,7 @@ import io.murmur.cluster.message.PeerRequest.ReadDigest;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.ClientReply.Value;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -91,7 +92,7 @@ class ReadsTest {
     @Test
     void inMemoryValueExpires() {
         Cell.Live cell = new Cell.Live(
-                ShardTestBench.version(WALL_MILLIS, THIRD), WALL_MILLIS + 10, ShardTestBench.bytes("value"));
+                ShardTestBench.version(WALL_MILLIS, THIRD), WALL_MILLIS + 10, TypedValue.string(ShardTestBench.bytes("value")));
         bench.storage.isInMemory = true;
         bench.storage.held.put(KEY, cell);
 
@@ -124,7 +125,7 @@ class ReadsTest {
     @Test
     void valueIsVisibleUntilExpiry() {
         Cell.Live cell = new Cell.Live(
-                ShardTestBench.version(WALL_MILLIS, THIRD), WALL_MILLIS + 10, ShardTestBench.bytes("value"));
+                ShardTestBench.version(WALL_MILLIS, THIRD), WALL_MILLIS + 10, TypedValue.string(ShardTestBench.bytes("value")));
         bench.storage.held.put(KEY, cell);
 
         bench.advance(Duration.ofMillis(9));

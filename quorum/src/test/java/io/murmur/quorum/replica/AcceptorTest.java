@@ -23,6 +23,7 @@ import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
 import io.murmur.model.RangeTombstone;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.ShardTestBench;
@@ -51,7 +52,7 @@ class AcceptorTest {
     }
 
     private static Cell.Live cell(Version version) {
-        return new Cell.Live(version, Cell.NEVER, ShardTestBench.bytes(version.toString()));
+        return new Cell.Live(version, Cell.NEVER, TypedValue.string(ShardTestBench.bytes(version.toString())));
     }
 
     private PeerRequest.Accept acceptOf(Version version, @Nullable Version basis, @Nullable Version next) {

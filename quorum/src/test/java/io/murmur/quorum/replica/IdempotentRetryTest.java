@@ -23,6 +23,7 @@ import io.murmur.cluster.message.PeerRequest.Write;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply.Changed;
@@ -52,7 +53,7 @@ class IdempotentRetryTest {
     }
 
     private static Cell.Live cell(Version version) {
-        return new Cell.Live(version, Cell.NEVER, ShardTestBench.bytes(version.toString()));
+        return new Cell.Live(version, Cell.NEVER, TypedValue.string(ShardTestBench.bytes(version.toString())));
     }
 
     private IdempotencyKey origin(Version version, boolean isRetry) {
@@ -92,8 +93,8 @@ class IdempotentRetryTest {
     @Test
     void distinguishesWritesWithSameVersion() {
         Version same = version(NOW, SECOND);
-        Cell.Live higher = new Cell.Live(same, Cell.NEVER, ShardTestBench.bytes("b"));
-        Cell.Live lower = new Cell.Live(same, Cell.NEVER, ShardTestBench.bytes("a"));
+        Cell.Live higher = new Cell.Live(same, Cell.NEVER, TypedValue.string(ShardTestBench.bytes("b")));
+        Cell.Live lower = new Cell.Live(same, Cell.NEVER, TypedValue.string(ShardTestBench.bytes("a")));
         write(higher, origin(same, true));
         bench.advance(Duration.ofMillis(5));
 
@@ -225,7 +226,7 @@ class IdempotentRetryTest {
                 1,
                 bench.inFiveSeconds(),
                 KEY,
-                ShardTestBench.bytes("value"),
+                TypedValue.string(ShardTestBench.bytes("value")),
                 1_000,
                 Consistency.QUORUM,
                 false,
@@ -240,7 +241,7 @@ class IdempotentRetryTest {
         put(version, false);
 
         Cell sent = bench.lastTo(THIRD, Write.class).cell();
-        assertThat(sent).isEqualTo(new Cell.Live(version, NOW - 7 + 1_000, ShardTestBench.bytes("value")));
+        assertThat(sent).isEqualTo(new Cell.Live(version, NOW - 7 + 1_000, TypedValue.string(ShardTestBench.bytes("value"))));
     }
 
     @Test
@@ -379,7 +380,7 @@ class IdempotentRetryTest {
     @Test
     void retriedOperationReturnsOriginalResult() {
         Version operationId = version(NOW, SECOND);
-        Cell.Live sum = new Cell.Live(version(NOW - 1, THIRD), Cell.NEVER, ShardTestBench.bytes("5"));
+        Cell.Live sum = new Cell.Live(version(NOW - 1, THIRD), Cell.NEVER, TypedValue.string(ShardTestBench.bytes("5")));
         bench.storage.held.put(KEY, sum);
         increment(operationId, true);
         Prepare prepare = bench.lastTo(SECOND, Prepare.class);
@@ -399,14 +400,14 @@ class IdempotentRetryTest {
         Accept accept = bench.lastTo(SECOND, Accept.class);
         bench.receive(SECOND, new PeerReply.Accepted(accept.id(), 1));
 
-        assertThat(((Cell.Live) accept.cell()).value()).isEqualTo(ShardTestBench.bytes("5"));
-        assertThat(bench.result(Changed.class).value()).isEqualTo(ShardTestBench.bytes("5"));
+        assertThat(((Cell.Live) accept.cell()).value()).isEqualTo(TypedValue.string(ShardTestBench.bytes("5")));
+        assertThat(bench.result(Changed.class).value()).isEqualTo(TypedValue.string(ShardTestBench.bytes("5")));
     }
 
     @Test
     void doesNotReapplyOperationWithUnknownHistory() {
         Version operationId = version(NOW, SECOND);
-        Cell.Live plain = new Cell.Live(version(NOW - 1, THIRD), Cell.NEVER, ShardTestBench.bytes("5"));
+        Cell.Live plain = new Cell.Live(version(NOW - 1, THIRD), Cell.NEVER, TypedValue.string(ShardTestBench.bytes("5")));
         bench.storage.held.put(KEY, plain);
         increment(operationId, true);
 
@@ -431,7 +432,7 @@ class IdempotentRetryTest {
         incrementInTwoPhases(version(NOW + 1, SECOND));
         increment(version(NOW + 2, SECOND), false);
         Accept ahead = bench.lastTo(SECOND, Accept.class);
-        assertThat(ahead.cell()).extracting(cell -> ((Cell.Live) cell).value()).isEqualTo(ShardTestBench.bytes("3"));
+        assertThat(ahead.cell()).extracting(cell -> ((Cell.Live) cell).value()).isEqualTo(TypedValue.string(ShardTestBench.bytes("3")));
         bench.receive(SECOND, new PeerReply.Accepted(ahead.id(), 1));
 
         Version late = version(NOW + 100, SECOND);
@@ -446,7 +447,7 @@ class IdempotentRetryTest {
      */
     @Test
     void operationWithIdDoesNotReuseReadOnlyBallot() {
-        Cell.Live held = new Cell.Live(version(NOW - 1, THIRD), Cell.NEVER, ShardTestBench.bytes("5"));
+        Cell.Live held = new Cell.Live(version(NOW - 1, THIRD), Cell.NEVER, TypedValue.string(ShardTestBench.bytes("5")));
         bench.storage.held.put(KEY, held);
         bench.shard.update(
                 KEY, bench.inFiveSeconds(), (current, now) -> new UpdateFunction.Update.Keep<>(1), ignored -> {});
@@ -476,7 +477,7 @@ class IdempotentRetryTest {
     @Test
     void preparesAgainWhenOneReplicaKnowsOperationId() {
         Version operationId = version(NOW, SECOND);
-        Cell.Live plain = new Cell.Live(version(NOW - 1, THIRD), Cell.NEVER, ShardTestBench.bytes("5"));
+        Cell.Live plain = new Cell.Live(version(NOW - 1, THIRD), Cell.NEVER, TypedValue.string(ShardTestBench.bytes("5")));
         bench.storage.held.put(KEY, plain);
         increment(operationId, false);
         Prepare first = bench.lastTo(SECOND, Prepare.class);
@@ -630,7 +631,7 @@ class IdempotentRetryTest {
         bench.receive(SECOND, new Promised(first.id(), 1, null, true, List.of()));
         Accept accept = bench.lastTo(SECOND, Accept.class);
 
-        assertThat(((Cell.Live) accept.cell()).value()).isEqualTo(ShardTestBench.bytes("1"));
+        assertThat(((Cell.Live) accept.cell()).value()).isEqualTo(TypedValue.string(ShardTestBench.bytes("1")));
         bench.receive(SECOND, new PeerReply.Accepted(accept.id(), 1));
 
         assertThat(bench.lastTo(SECOND, Prepare.class).ballot().isAfter(late)).isTrue();

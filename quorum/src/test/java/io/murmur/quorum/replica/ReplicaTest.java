@@ -18,6 +18,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply.Written;
@@ -231,7 +232,7 @@ class ReplicaTest {
 
     @Test
     void limitsParkedRequestsByBytes() {
-        Cell large = new Cell.Live(ShardTestBench.version(WALL_MILLIS, SECOND), Cell.NEVER, new byte[8 << 20]);
+        Cell large = new Cell.Live(ShardTestBench.version(WALL_MILLIS, SECOND), Cell.NEVER, TypedValue.string(new byte[8 << 20]));
         for (long bytes = 0; bytes + (8 << 20) <= ParkedRequests.MAX_BYTES; bytes += 8 << 20) {
             bench.receive(SECOND, new Write(256, 2, bench.inFiveSeconds(), KEY, large));
         }

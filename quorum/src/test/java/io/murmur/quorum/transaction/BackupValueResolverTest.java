@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.quorum.paxos.TransactionLock;
 import java.io.IOException;
@@ -22,6 +23,10 @@ final class BackupValueResolverTest {
     private static final Key DECISIONS = TransactionDecision.key("default", KEY.slot(), COORDINATOR, false);
 
     private static Cell.Live cell(long timestamp, byte... value) {
+        return cell(timestamp, TypedValue.string(value));
+    }
+
+    private static Cell.Live cell(long timestamp, TypedValue value) {
         return new Cell.Live(new Version(timestamp, COORDINATOR), Cell.NEVER, value);
     }
 

@@ -6,6 +6,7 @@ import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.quorum.FaultyNodes;
 import io.murmur.quorum.ShardTestBench;
@@ -70,7 +71,7 @@ class DecisionPauseTest {
                 Cell.Live next = new Cell.Live(
                         new Version(1, ShardTestBench.SELF),
                         Cell.NEVER,
-                        new byte[length(Cell.visible(current.get(0), now)) + 1]);
+                        TypedValue.string(new byte[length(Cell.visible(current.get(0), now)) + 1]));
                 return new TransactionFunction.Changed<>(List.of(next, next), true);
             };
             randomNode().shard.transact(KEYS, time.nanos() + 1_000_000_000L, grow, outcome -> changing--);
@@ -124,7 +125,7 @@ class DecisionPauseTest {
     }
 
     private static int length(Cell.@Nullable Live cell) {
-        return cell == null ? 0 : cell.value().length;
+        return cell == null ? 0 : cell.value().length();
     }
 
     @Test
@@ -158,7 +159,7 @@ class DecisionPauseTest {
         Paused(Duration timeout) {
             super(1, 0);
             nodes.values().forEach(node -> node.shard.decisionPause().start(timeout, () -> {}));
-            Cell.Live next = new Cell.Live(new Version(1, ShardTestBench.SELF), Cell.NEVER, new byte[1]);
+            Cell.Live next = new Cell.Live(new Version(1, ShardTestBench.SELF), Cell.NEVER, TypedValue.string(new byte[1]));
             long started = time.nanos();
             randomNode()
                     .shard

@@ -8,6 +8,7 @@ import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -113,7 +114,7 @@ final class LedgerWorkload extends FaultyNodes {
             Key key = keys.get(0);
             UpdateFunction<List<List<String>>> add = (current, now) -> {
                 List<String> before = words(current);
-                return new UpdateFunction.Update.Put<>(with(before, call.word), Cell.NEVER, List.of(before));
+                return new UpdateFunction.Update.Put<>(TypedValue.string(with(before, call.word)), Cell.NEVER, List.of(before));
             };
             node.shard.update(key, deadline, add, outcome -> end(call, outcome));
         }
@@ -132,7 +133,7 @@ final class LedgerWorkload extends FaultyNodes {
                                 : new Cell.Live(
                                         new io.murmur.model.Version(1, ShardTestBench.SELF),
                                         Cell.NEVER,
-                                        with(words(cell), call.word)));
+                                        TypedValue.string(with(words(cell), call.word))));
             }
             return new TransactionFunction.Changed<>(next, before);
         };
@@ -166,7 +167,7 @@ final class LedgerWorkload extends FaultyNodes {
     }
 
     private static List<String> words(Cell.@Nullable Live cell) {
-        return cell == null ? List.of() : Arrays.asList(new String(cell.value(), StandardCharsets.UTF_8).split(" "));
+        return cell == null ? List.of() : Arrays.asList(new String(cell.bytes(), StandardCharsets.UTF_8).split(" "));
     }
 
     private static byte[] with(List<String> words, String word) {

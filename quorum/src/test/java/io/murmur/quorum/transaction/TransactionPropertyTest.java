@@ -8,6 +8,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -108,7 +109,7 @@ class TransactionPropertyTest {
             long deadline = time.nanos() + 1_000_000_000L;
             TransactionFunction<List<Boolean>> change = (current, now) -> {
                 Cell.Live changed =
-                        new Cell.Live(new Version(1, ShardTestBench.SELF), Cell.NEVER, ShardTestBench.bytes("changed"));
+                        new Cell.Live(new Version(1, ShardTestBench.SELF), Cell.NEVER, TypedValue.string(ShardTestBench.bytes("changed")));
                 List<Boolean> found = new ArrayList<>();
                 current.forEach(cell -> found.add(cell instanceof Cell.Live));
                 return new TransactionFunction.Changed<>(List.of(changed, changed), found);
@@ -120,7 +121,7 @@ class TransactionPropertyTest {
             });
             Node writer = randomNode();
             ClientRequest put = new ClientRequest.Put(
-                    1, 1, deadline, KEYS.get(0), ShardTestBench.bytes("written"), 0, Consistency.QUORUM);
+                    1, 1, deadline, KEYS.get(0), TypedValue.string(ShardTestBench.bytes("written")), 0, Consistency.QUORUM);
             writer.shard.coordinate(put, written -> {
                 assertThat(((ClientReply.One) written).result()).isInstanceOf(ClientReply.Written.class);
                 ClientRequest get = new ClientRequest.Get(2, 1, deadline, KEYS.get(1), Consistency.SERIAL);
@@ -167,8 +168,8 @@ class TransactionPropertyTest {
                 int added = call == OVERSIZED_INDEX ? Limits.DEFAULT.maxValueBytes() : 1;
                 TransactionFunction<Integer> change = (current, now) -> {
                     Cell.Live before = Cell.visible(current.get(0), now);
-                    int length = before == null ? 0 : before.value().length;
-                    Cell.Live next = new Cell.Live(new Version(1, node.id), Cell.NEVER, new byte[length + added]);
+                    int length = before == null ? 0 : before.value().length();
+                    Cell.Live next = new Cell.Live(new Version(1, node.id), Cell.NEVER, TypedValue.string(new byte[length + added]));
                     return new TransactionFunction.Changed<>(List.of(next, next), length);
                 };
                 // Too short for the transactions to run without batching.
@@ -222,7 +223,7 @@ class TransactionPropertyTest {
                     time.freeze(applyTime);
                     batchMillis = now;
                     Cell.Live next =
-                            new Cell.Live(new Version(1, node.id), Cell.NEVER, ShardTestBench.bytes("changed"));
+                            new Cell.Live(new Version(1, node.id), Cell.NEVER, TypedValue.string(ShardTestBench.bytes("changed")));
                     return new TransactionFunction.Changed<>(List.of(next, next), batchSize);
                 };
                 node.shard.transact(

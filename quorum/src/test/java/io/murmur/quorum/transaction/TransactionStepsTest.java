@@ -6,6 +6,7 @@ import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.ReservedKey;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.quorum.ShardTestBench;
 import io.murmur.quorum.paxos.TransactionLock;
@@ -20,9 +21,9 @@ class TransactionStepsTest {
 
     private static final Version FIRST = new Version(1 << 20, ShardTestBench.SELF);
     private static final Version SECOND = new Version(2 << 20, ShardTestBench.SELF);
-    private static final Cell.Live VALUE = new Cell.Live(FIRST, 77, ShardTestBench.bytes("value"));
+    private static final Cell.Live VALUE = new Cell.Live(FIRST, 77, TypedValue.string(ShardTestBench.bytes("value")));
 
-    private static Cell.Live cell(byte[] value) {
+    private static Cell.Live cell(TypedValue value) {
         return new Cell.Live(SECOND, Cell.NEVER, value);
     }
 
@@ -57,11 +58,11 @@ class TransactionStepsTest {
     void decisionSizeStaysWithinEstimate() {
         Map<Key, Cell.@Nullable Live> next = new LinkedHashMap<>();
         next.put(Key.of("c".repeat(64), ""), null);
-        assertThat(new TransactionDecision(SECOND, next, Map.of()).value())
+        assertThat(new TransactionDecision(SECOND, next, Map.of()).value().bytes())
                 .hasSizeLessThanOrEqualTo((int) TransactionDecision.maxEncodedBytes(next));
         for (int length = 0; length < 100_000; length = 1 + 3 * length) {
-            next.put(Key.of("cache", "k".repeat(length % 5_000)), new Cell.Live(SECOND, -1, new byte[length]));
-            assertThat(new TransactionDecision(SECOND, next, Map.of()).value())
+            next.put(Key.of("cache", "k".repeat(length % 5_000)), new Cell.Live(SECOND, -1, TypedValue.string(new byte[length])));
+            assertThat(new TransactionDecision(SECOND, next, Map.of()).value().bytes())
                     .hasSizeLessThanOrEqualTo((int) TransactionDecision.maxEncodedBytes(next));
         }
     }
@@ -91,8 +92,8 @@ class TransactionStepsTest {
 
     @Test
     void doesNotOverwriteUnexpectedDecision() {
-        byte[] known = new TransactionDecision(FIRST, Map.of(), Map.of()).value();
-        byte[] next = new TransactionDecision(SECOND, Map.of(ShardTestBench.KEY, VALUE), Map.of()).value();
+        TypedValue known = new TransactionDecision(FIRST, Map.of(), Map.of()).value();
+        TypedValue next = new TransactionDecision(SECOND, Map.of(ShardTestBench.KEY, VALUE), Map.of()).value();
         TransactionSteps.Decide decide = new TransactionSteps.Decide(SECOND, known, next);
 
         assertThat(decide.apply(cell(known), 0)).isInstanceOf(Update.Put.class);

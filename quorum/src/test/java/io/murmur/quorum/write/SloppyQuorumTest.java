@@ -13,6 +13,7 @@ import io.murmur.cluster.message.PeerRequest.Write;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Member;
 import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.ClientRequest;
@@ -380,8 +381,8 @@ class SloppyQuorumTest {
                 1,
                 bench.inFiveSeconds(),
                 List.of(
-                        new ClientRequest.PutEntry(KEY, new byte[1]),
-                        new ClientRequest.PutEntry(Key.of("cache", "other"), new byte[1])),
+                        new ClientRequest.PutEntry(KEY, TypedValue.string(new byte[1])),
+                        new ClientRequest.PutEntry(Key.of("cache", "other"), TypedValue.string(new byte[1]))),
                 0,
                 Consistency.QUORUM,
                 true,

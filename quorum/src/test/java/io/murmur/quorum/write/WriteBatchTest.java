@@ -20,6 +20,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -47,7 +48,7 @@ class WriteBatchTest {
     /** Submits a put without ending the event-loop iteration. */
     private void put(int number, int valueBytes, Consistency level) {
         bench.shard.coordinate(
-                new ClientRequest.Put(number, 1, bench.inFiveSeconds(), key(number), new byte[valueBytes], 0, level),
+                new ClientRequest.Put(number, 1, bench.inFiveSeconds(), key(number), TypedValue.string(new byte[valueBytes]), 0, level),
                 bench.replies::add);
     }
 

@@ -12,6 +12,7 @@ import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest.Write;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.ClientRequest;
@@ -125,7 +126,7 @@ class WritesTest {
     @Test
     void honoursCallerDeadline() {
         bench.submit(new ClientRequest.Put(
-                1, 1, bench.inFiveSeconds() - 4_900_000_000L, KEY, new byte[1], 0, Consistency.QUORUM));
+                1, 1, bench.inFiveSeconds() - 4_900_000_000L, KEY, TypedValue.string(new byte[1]), 0, Consistency.QUORUM));
 
         bench.advance(Duration.ofMillis(100));
 
@@ -151,7 +152,7 @@ class WritesTest {
     @Test
     void expiredWriteSendsNothing() {
         bench.submit(new ClientRequest.Put(
-                1, 1, bench.inFiveSeconds() - 5_000_000_000L, KEY, new byte[1], 0, Consistency.QUORUM));
+                1, 1, bench.inFiveSeconds() - 5_000_000_000L, KEY, TypedValue.string(new byte[1]), 0, Consistency.QUORUM));
 
         assertThat(bench.failure(Failure.Timeout.class)).isEqualTo(new Failure.Timeout(0, 2, Effect.NONE));
         assertThat(bench.sent).isEmpty();
@@ -288,7 +289,7 @@ class WritesTest {
 
     @Test
     void restampPreservesExpiry() {
-        bench.submit(new ClientRequest.Put(1, 1, bench.inFiveSeconds(), KEY, new byte[1], 60_000, Consistency.ALL));
+        bench.submit(new ClientRequest.Put(1, 1, bench.inFiveSeconds(), KEY, TypedValue.string(new byte[1]), 60_000, Consistency.ALL));
         bench.advance(Duration.ofMillis(10));
 
         bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 300, SECOND));

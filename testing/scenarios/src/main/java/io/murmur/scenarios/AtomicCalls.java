@@ -7,6 +7,7 @@ import io.murmur.engine.EngineShard;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -81,7 +82,7 @@ final class AtomicCalls {
                                 0,
                                 deadlineNanos,
                                 key,
-                                bytes(write.value()),
+                                TypedValue.string(bytes(write.value())),
                                 write.timeToLiveMillis() > 0 ? write.timeToLiveMillis() : ClientRequest.TTL_NONE,
                                 plainLevel,
                                 false,
@@ -149,7 +150,7 @@ final class AtomicCalls {
                     new UpdateFunction.Update.Remove<>(Optional.ofNullable(remove.returnValue()));
                 case RegisterEffect.Put put ->
                     new UpdateFunction.Update.Put<>(
-                            bytes(put.value()),
+                            TypedValue.string(bytes(put.value())),
                             expiresAtMillis(put.expiry(), current, wallMillis),
                             Optional.ofNullable(put.returnValue()));
             };
@@ -191,7 +192,7 @@ final class AtomicCalls {
     }
 
     private static @Nullable String text(Cell.@Nullable Live cell) {
-        return cell == null ? null : new String(cell.value(), StandardCharsets.UTF_8);
+        return cell == null ? null : new String(cell.bytes(), StandardCharsets.UTF_8);
     }
 
     private static byte[] bytes(String text) {

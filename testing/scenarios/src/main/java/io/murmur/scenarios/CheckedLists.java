@@ -82,7 +82,7 @@ final class CheckedLists {
             return removed;
         }
 
-        byte[] encode(String writer) {
+        TypedValue encode(String writer) {
             root.setHeader(
                     ByteBuffer.allocate(Integer.BYTES).putInt(versions.size()).array());
             versions.add(new Model(writer, List.copyOf(elements)));

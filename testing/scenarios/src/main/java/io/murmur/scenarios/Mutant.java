@@ -1234,12 +1234,12 @@ enum Mutant {
                 if (decidedTransaction(next) != null) {
                     return next.value();
                 }
-                WireWriter out = TransactionLock.typedWriter(TypedValue.Kind.DECISION);
+                WireWriter out = new WireWriter();
                 CellCodec.writeVersion(out, Version.ZERO);
                 out.writeByte(0); // A receipt for the node that removes the record.
                 CellCodec.writeNode(out, next.version().node());
                 CellCodec.writeVersion(out, Version.ZERO);
-                return out.toByteArray();
+                return new TypedValue(TypedValue.Kind.DECISION, out.toByteArray());
             });
         }
     },
@@ -1264,7 +1264,7 @@ enum Mutant {
             }
             TransactionLock lock = TransactionLock.of(it.cell());
             if (lock != null) {
-                byte[] value = new TransactionLock(lock.transactionId(), lock.previous(), null).value();
+                TypedValue value = new TransactionLock(lock.transactionId(), lock.previous(), null).value();
                 Cell cell = new Cell.Live(it.cell().version(), Cell.NEVER, value);
                 return new PeerRequest.Accept(
                         it.id(), it.epoch(), it.deadlineNanos(), it.key(), cell, it.links(), it.next(), it.basis());
@@ -2519,13 +2519,13 @@ enum Mutant {
 
     /** Returns the transaction of a decision record, or null for any other cell. */
     static @Nullable Version decidedTransaction(Cell cell) {
-        return cell instanceof Cell.Live live && TypedValue.kindOf(live.value()) == TypedValue.Kind.DECISION
-                ? CellCodec.readVersion(new WireReader(live.value(), TypedValue.HEADER_BYTES, live.value().length))
+        return cell instanceof Cell.Live live && live.kind() == TypedValue.Kind.DECISION
+                ? CellCodec.readVersion(new WireReader(live.bytes()))
                 : null;
     }
 
     /** Returns a storage that overwrites a decision record with a value computed from the stored and the new cell. */
-    private static Storage withReplacedDecisions(Storage storage, BiFunction<Cell.Live, Cell.Live, byte[]> value) {
+    private static Storage withReplacedDecisions(Storage storage, BiFunction<Cell.Live, Cell.Live, TypedValue> value) {
         Map<Key, Cell.Live> decisions = new HashMap<>();
         return new AlteredStorage(storage) {
             @Override

@@ -40,7 +40,7 @@ record PageAudit(World world, List<NodeId> nodes) {
     }
 
     /** Returns the newest value of each key, including the keys of system caches. */
-    Map<Key, byte[]> values() {
+    Map<Key, TypedValue> values() {
         Map<Key, Cell> newest = new TreeMap<>();
         int[] pending = {nodes.size()};
         long[] wallMillis = {0};
@@ -60,7 +60,7 @@ record PageAudit(World world, List<NodeId> nodes) {
         if (!world.runUntil(() -> pending[0] == 0, Duration.ofSeconds(30))) {
             world.violation(new Violation("after faults end, nodes return", "some replicas could not be scanned"));
         }
-        Map<Key, byte[]> values = new TreeMap<>();
+        Map<Key, TypedValue> values = new TreeMap<>();
         newest.forEach((key, cell) -> {
             Cell.Live live = Cell.visible(cell, wallMillis[0]);
             if (live != null) {
@@ -71,12 +71,12 @@ record PageAudit(World world, List<NodeId> nodes) {
     }
 
     /** Returns the missing and orphaned pages among some values. */
-    static List<Violation> check(Map<Key, byte[]> values) {
+    static List<Violation> check(Map<Key, TypedValue> values) {
         Set<Key> unused = new TreeSet<>(values.keySet());
         unused.removeIf(key -> PageKeys.collectionOf(key) == null);
         List<Violation> violations = new ArrayList<>();
         values.forEach((key, value) -> {
-            if (!TypedValue.isPaged(value)) {
+            if (!value.isPaged()) {
                 return;
             }
             StoredRoot root = StoredRoot.of(value);
@@ -88,7 +88,8 @@ record PageAudit(World world, List<NodeId> nodes) {
                 PageName name = pending.remove();
                 Key pageKey = PageKeys.of(key.cache(), name);
                 unused.remove(pageKey);
-                byte[] content = inline.containsKey(name) ? inline.get(name) : values.get(pageKey);
+                TypedValue stored = values.get(pageKey);
+                byte[] content = inline.getOrDefault(name, stored == null ? null : stored.bytes());
                 if (content == null) {
                     violations.add(new Violation("no reachable page is missing", name + " at " + key));
                 } else {

@@ -68,7 +68,7 @@ final class SimulatedClientCache implements ChangeTracker.Listener {
         if (cell != null && cell.expiresAtMillis() <= environment.clock().wallMillis()) {
             return null;
         }
-        return new Operation.Read(cell == null ? null : new String(cell.value(), StandardCharsets.UTF_8), value.seen());
+        return new Operation.Read(cell == null ? null : new String(cell.bytes(), StandardCharsets.UTF_8), value.seen());
     }
 
     /** Invalidates the keys and reloads them immediately, because an early read is the most likely to be stale. */

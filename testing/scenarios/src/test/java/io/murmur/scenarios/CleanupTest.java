@@ -19,6 +19,7 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.SystemCache;
+import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
@@ -395,7 +396,7 @@ class CleanupTest {
             byte[] bytes = {(byte) value};
             assertThat(send(
                             node,
-                            new ClientRequest.Put(++lastId, 0, deadline(), key, bytes, ClientRequest.TTL_NONE, level)))
+                            new ClientRequest.Put(++lastId, 0, deadline(), key, TypedValue.string(bytes), ClientRequest.TTL_NONE, level)))
                     .isInstanceOf(ClientReply.Written.class);
         }
 
@@ -406,7 +407,7 @@ class CleanupTest {
                         ClientReply.Result read =
                                 send(SEED, new ClientRequest.Get(++lastId, 0, deadline(), key, Consistency.ALL));
                         Cell.Live cell = ((ClientReply.Value) read).cell();
-                        return cell == null ? 0 : (int) cell.value()[0];
+                        return cell == null ? 0 : (int) cell.bytes()[0];
                     })
                     .toList();
         }
@@ -416,7 +417,7 @@ class CleanupTest {
                     .map(key -> new Key(SystemCache.of(parent), key.bytes()))
                     .toList();
             for (Key key : keys) {
-                assertThat(call(node, deadline -> new ClientRequest.Put(0, 0, deadline, key, new byte[1], 0, level)))
+                assertThat(call(node, deadline -> new ClientRequest.Put(0, 0, deadline, key, TypedValue.string(new byte[1]), 0, level)))
                         .isInstanceOf(ClientReply.Written.class);
             }
             return keys;

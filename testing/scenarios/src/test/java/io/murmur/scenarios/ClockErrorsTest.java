@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.RingPlanner;
 import io.murmur.protocol.ClientReply;
@@ -256,11 +257,11 @@ class ClockErrorsTest {
 
         void takeLease() {
             assertWritten(
-                    call(A, new ClientRequest.Put(1, 0, deadline(), LEASE, new byte[1], 90_000, Consistency.ALL)));
+                    call(A, new ClientRequest.Put(1, 0, deadline(), LEASE, TypedValue.string(new byte[1]), 90_000, Consistency.ALL)));
         }
 
         ClientReply.Result put(NodeId node, Consistency level) {
-            return call(node, new ClientRequest.Put(1, 0, deadline(), KEY, new byte[1], ClientRequest.TTL_NONE, level));
+            return call(node, new ClientRequest.Put(1, 0, deadline(), KEY, TypedValue.string(new byte[1]), ClientRequest.TTL_NONE, level));
         }
 
         ClientReply.Result getLease(NodeId node) {

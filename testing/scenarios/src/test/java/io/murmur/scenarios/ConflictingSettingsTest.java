@@ -7,6 +7,7 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Member;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
@@ -157,7 +158,7 @@ class ConflictingSettingsTest {
 
         private boolean acquire(NodeId node, Key lock) {
             long deadline = client.clock().monotonicNanos() + TIMEOUT.toNanos();
-            AtomicOperation operation = new AtomicOperation.PutIfAbsent(new byte[1], ClientRequest.TTL_NONE);
+            AtomicOperation operation = new AtomicOperation.PutIfAbsent(TypedValue.string(new byte[1]), ClientRequest.TTL_NONE);
             client.network().send(node, new ClientRequest.AtomicUpdate(++lastId, 0, deadline, lock, operation));
             assertThat(world.runUntil(() -> !replies.isEmpty(), TIMEOUT)).isTrue();
             return ((ClientReply.One) replies.remove()).result() instanceof ClientReply.Changed changed

@@ -9,6 +9,7 @@ import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
@@ -66,7 +67,7 @@ class CrossSlotTransactionTest {
     }
 
     private static int count(Cell cell) {
-        return cell instanceof Cell.Live live ? Integer.parseInt(new String(live.value(), StandardCharsets.UTF_8)) : 0;
+        return cell instanceof Cell.Live live ? Integer.parseInt(new String(live.bytes(), StandardCharsets.UTF_8)) : 0;
     }
 
     /** Returns a function that increments the written keys, and returns the previous counts of all keys in their order. */
@@ -77,7 +78,7 @@ class CrossSlotTransactionTest {
             for (Key key : written) {
                 int index = Collections.binarySearch(sorted, key);
                 byte[] value = Integer.toString(count(cells.get(index)) + 1).getBytes(StandardCharsets.UTF_8);
-                next.set(index, new Cell.Live(Version.ZERO, Cell.NEVER, value));
+                next.set(index, new Cell.Live(Version.ZERO, Cell.NEVER, TypedValue.string(value)));
             }
             return new Changed<>(
                     next,

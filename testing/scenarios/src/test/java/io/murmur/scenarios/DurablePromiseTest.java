@@ -7,6 +7,7 @@ import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
@@ -99,7 +100,7 @@ class DurablePromiseTest {
         }
 
         Message accept(Version ballot) {
-            Cell held = new Cell.Live(ballot, Cell.NEVER, new byte[] {1});
+            Cell held = new Cell.Live(ballot, Cell.NEVER, TypedValue.string(new byte[] {1}));
             List<PeerReply.ProposalRecord> ancestry = List.of(new PeerReply.ProposalRecord(ballot, null, List.of()));
             return send(new PeerRequest.Accept(++lastId, RING.epoch(), deadline(), LOCK, held, ancestry, null));
         }

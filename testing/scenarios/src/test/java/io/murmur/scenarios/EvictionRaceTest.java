@@ -9,6 +9,7 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
@@ -75,7 +76,7 @@ class EvictionRaceTest {
 
         /** Returns the final value of the counter, or null if it is absent. */
         byte @Nullable [] run(Consistency level) {
-            Cell initial = new Cell.Live(nextVersion(), Cell.NEVER, new byte[] {41});
+            Cell initial = new Cell.Live(nextVersion(), Cell.NEVER, TypedValue.string(new byte[] {41}));
             send(new PeerRequest.Write(++lastId, RING.epoch(), deadline(), COUNTER, initial));
             Version ballot = nextVersion();
             assertThat(send(new PeerRequest.Prepare(++lastId, RING.epoch(), deadline(), COUNTER, ballot, null)))
@@ -86,7 +87,7 @@ class EvictionRaceTest {
             evictUpTo(initial.version());
             assertThat(read(level)).as("the evicted counter").isNull();
 
-            Cell incremented = new Cell.Live(ballot, Cell.NEVER, new byte[] {42});
+            Cell incremented = new Cell.Live(ballot, Cell.NEVER, TypedValue.string(new byte[] {42}));
             List<PeerReply.ProposalRecord> ancestry = List.of(new PeerReply.ProposalRecord(ballot, initial.version()));
             send(new PeerRequest.Accept(++lastId, RING.epoch(), deadline(), COUNTER, incremented, ancestry, null));
             return read(level);
@@ -110,7 +111,7 @@ class EvictionRaceTest {
         private byte @Nullable [] read(Consistency level) {
             Message reply = send(new ClientRequest.Get(++lastId, RING.epoch(), deadline(), COUNTER, level));
             Cell.Live cell = ((ClientReply.Value) ((ClientReply.One) reply).result()).cell();
-            return cell == null ? null : cell.value();
+            return cell == null ? null : cell.bytes();
         }
 
         private long deadline() {

@@ -3,6 +3,7 @@ package io.murmur.scenarios;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientRequest;
 import java.time.Duration;
@@ -22,7 +23,7 @@ class ExpiredStubTest {
 
     private static byte @Nullable [] readAfterStaleReplicaReturns(Mutant mutant) {
         SingleKeyClient client = new SingleKeyClient(mutant, SimulationProfile.ROUNDS_ALONE);
-        client.apply(new AtomicOperation.GetAndPut(new byte[1], ClientRequest.TTL_NONE), null);
+        client.apply(new AtomicOperation.GetAndPut(TypedValue.string(new byte[1]), ClientRequest.TTL_NONE), null);
         client.advance(Duration.ofSeconds(1));
         NodeId stale = client.crashLastCoordinator();
         expireLargeValue(client);
@@ -32,11 +33,11 @@ class ExpiredStubTest {
         client.crashLastCoordinator();
         client.start(compacted);
         client.start(stale);
-        return client.read();
+        return client.read().bytes();
     }
 
     private static void expireLargeValue(SingleKeyClient client) {
-        client.apply(new AtomicOperation.GetAndPut(LARGE, 1_000), null);
+        client.apply(new AtomicOperation.GetAndPut(TypedValue.string(LARGE), 1_000), null);
         client.advance(Duration.ofSeconds(130));
     }
 }

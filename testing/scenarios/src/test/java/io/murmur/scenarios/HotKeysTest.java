@@ -7,6 +7,7 @@ import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.RingPlanner;
 import io.murmur.protocol.ClientReply;
@@ -166,7 +167,7 @@ class HotKeysTest {
                     1,
                     deadline(),
                     Key.of(CACHE, key),
-                    new byte[1],
+                    TypedValue.string(new byte[1]),
                     ClientRequest.TTL_NONE,
                     Consistency.QUORUM));
         }

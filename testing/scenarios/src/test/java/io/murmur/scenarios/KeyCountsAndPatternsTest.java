@@ -9,6 +9,7 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
@@ -67,7 +68,7 @@ class KeyCountsAndPatternsTest {
     private static long countAfterExpiry(Mutant mutant) {
         Cluster cluster = new Cluster(mutant);
         Version now = cluster.nextVersion();
-        cluster.write(key("x"), new Cell.Live(now, now.wallMillis() + 3000, new byte[1]), A, B, C);
+        cluster.write(key("x"), new Cell.Live(now, now.wallMillis() + 3000, TypedValue.string(new byte[1])), A, B, C);
         assertThat(cluster.count()).isOne();
         cluster.world.run(Duration.ofSeconds(4));
         return cluster.count();
@@ -106,7 +107,7 @@ class KeyCountsAndPatternsTest {
     private static List<Key> listMatches(Mutant mutant) {
         Cluster cluster = new Cluster(mutant);
         for (int i = 0; i < 6; i++) {
-            cluster.write(key("a" + i), new Cell.Live(cluster.nextVersion(), Cell.NEVER, new byte[50_000]), B, C);
+            cluster.write(key("a" + i), new Cell.Live(cluster.nextVersion(), Cell.NEVER, TypedValue.string(new byte[50_000])), B, C);
         }
         cluster.put("m*1", B, C);
         cluster.put("m*2", A, B, C);
@@ -143,7 +144,7 @@ class KeyCountsAndPatternsTest {
         }
 
         void put(String name, NodeId... replicas) {
-            write(key(name), new Cell.Live(nextVersion(), Cell.NEVER, new byte[1]), replicas);
+            write(key(name), new Cell.Live(nextVersion(), Cell.NEVER, TypedValue.string(new byte[1])), replicas);
         }
 
         void write(Key key, Cell cell, NodeId... replicas) {

@@ -4,6 +4,7 @@ import static io.murmur.protocol.ClientRequest.TTL_NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.message.PeerReply;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.Failure;
@@ -45,7 +46,7 @@ class LargeResultRetryTest {
     void failedConditionStaysFailedWhenItLaterHolds() {
         SingleKeyClient client = new SingleKeyClient(Mutant.NONE);
         client.apply(set(FIRST), null);
-        AtomicOperation operation = new AtomicOperation.CompareAndSet(SECOND, THIRD, TTL_NONE);
+        AtomicOperation operation = new AtomicOperation.CompareAndSet(TypedValue.string(SECOND), TypedValue.string(THIRD), TTL_NONE);
         IdempotencyKey delayed = client.newOrigin();
         assertResult(client.attempt(operation, retryOf(delayed)), false, FIRST);
         client.apply(set(SECOND), null);
@@ -59,7 +60,7 @@ class LargeResultRetryTest {
     void operationWithEvictedResultIsNotApplied() {
         SingleKeyClient client = new SingleKeyClient(Mutant.NONE);
         client.apply(set(FIRST), null);
-        AtomicOperation operation = new AtomicOperation.CompareAndSet(SECOND, THIRD, TTL_NONE);
+        AtomicOperation operation = new AtomicOperation.CompareAndSet(TypedValue.string(SECOND), TypedValue.string(THIRD), TTL_NONE);
         IdempotencyKey delayed = client.newOrigin();
         assertResult(client.attempt(operation, retryOf(delayed)), false, FIRST);
         byte[] largest = value(4, PeerReply.MAX_RESULT_BYTES - 1);
@@ -87,7 +88,7 @@ class LargeResultRetryTest {
     private static void assertResult(ClientReply.Result result, boolean isApplied, byte[] value) {
         assertThat(result).isInstanceOfSatisfying(ClientReply.Changed.class, changed -> {
             assertThat(changed.applied()).isEqualTo(isApplied);
-            assertThat(changed.value()).isEqualTo(value);
+            assertThat(changed.value()).isEqualTo(TypedValue.string(value));
         });
     }
 
@@ -103,7 +104,7 @@ class LargeResultRetryTest {
     }
 
     private static AtomicOperation set(byte[] value) {
-        return new AtomicOperation.GetAndPut(value, TTL_NONE);
+        return new AtomicOperation.GetAndPut(TypedValue.string(value), TTL_NONE);
     }
 
     private static byte[] value(int content, int length) {

@@ -7,6 +7,7 @@ import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
@@ -73,7 +74,7 @@ class LockedKeyListingTest {
         Version ballot = Version.before(coordinator.clock().wallMillis());
         long deadline = coordinator.clock().monotonicNanos() + TIMEOUT.toNanos();
         for (Key key : List.of(ABSENT, PRESENT)) {
-            Cell.Live previous = key.equals(ABSENT) ? null : new Cell.Live(ballot, Cell.NEVER, new byte[] {1});
+            Cell.Live previous = key.equals(ABSENT) ? null : new Cell.Live(ballot, Cell.NEVER, TypedValue.string(new byte[] {1}));
             Cell lock = new Cell.Live(ballot, Cell.NEVER, new TransactionLock(ballot, previous, null).value());
             List<PeerReply.ProposalRecord> ancestry = List.of(new PeerReply.ProposalRecord(ballot, null, List.of()));
             coordinator

@@ -11,6 +11,7 @@ import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
@@ -136,7 +137,7 @@ class NearCacheBoundTest {
         Cluster cluster = new Cluster(Mutant.NONE);
         Version version = cluster.update.version();
 
-        cluster.store(KEY, new Cell.Live(version, Cell.evictionTombstoneExpiry(version), new byte[0]), A, B, C);
+        cluster.store(KEY, new Cell.Live(version, Cell.evictionTombstoneExpiry(version), TypedValue.string(new byte[0])), A, B, C);
 
         assertThat(cluster.isStale()).isFalse();
     }
@@ -183,8 +184,8 @@ class NearCacheBoundTest {
                     .clock()
                     .wallMillis();
             Version version = new Version(Version.before(nowMillis).timestamp(), A);
-            store(KEY, new Cell.Live(version, Cell.NEVER, "old".getBytes(UTF_8)), A, B, C);
-            update = new Cell.Live(version.later(1), Cell.NEVER, "new".getBytes(UTF_8));
+            store(KEY, new Cell.Live(version, Cell.NEVER, TypedValue.string("old".getBytes(UTF_8))), A, B, C);
+            update = new Cell.Live(version.later(1), Cell.NEVER, TypedValue.string("new".getBytes(UTF_8)));
             near = new SimulatedNearCache(world, List.of(KEY), () -> A, () -> coordinator);
             world.run(SETTLE);
             assertThat(isStale()).isTrue();

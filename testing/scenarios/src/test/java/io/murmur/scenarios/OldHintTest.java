@@ -8,6 +8,7 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
+import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingPlanner;
@@ -88,7 +89,7 @@ class OldHintTest {
                         RING.epoch(),
                         deadline(client),
                         key,
-                        new byte[] {1},
+                        TypedValue.string(new byte[] {1}),
                         ClientRequest.TTL_NONE,
                         Consistency.QUORUM));
         assertThat(written).isInstanceOf(ClientReply.Written.class);
@@ -123,7 +124,7 @@ class OldHintTest {
                 id -> new ClientRequest.Get(id, RING.epoch(), deadline(reader), key, Consistency.ALL));
         assertThat(read).isInstanceOf(ClientReply.Value.class);
         Cell.Live live = ((ClientReply.Value) read).cell();
-        return live == null ? null : live.value();
+        return live == null ? null : live.bytes();
     }
 
     private static long deadline(ClientEnvironment client) {

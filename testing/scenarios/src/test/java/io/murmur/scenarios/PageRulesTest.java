@@ -23,6 +23,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Message;
@@ -117,7 +118,7 @@ class PageRulesTest {
         start(given);
         cluster.pauseForBackup(sweeper, A);
         cluster.pauseForBackup(reader, A);
-        Map<Key, byte[]> backup = cluster.snapshot(sweeper);
+        Map<Key, TypedValue> backup = cluster.snapshot(sweeper);
         // The node with the later snapshot receives the root, but not its pages.
         cluster.drop((to, message) -> to.equals(reader) && isPlainWrite(message));
         cluster.append(writer, A, 30);
@@ -188,7 +189,7 @@ class PageRulesTest {
         assertThat(cluster.audit()).isEmpty();
         assertThat(cluster.pages()).hasSizeGreaterThan(5);
         switch (cause) {
-            case "overwrite" -> cluster.put(writer, A, new byte[1], 0);
+            case "overwrite" -> cluster.put(writer, A, TypedValue.string(new byte[1]), 0);
             case "clear" -> cluster.apply(writer, A, new RegisterAction.Clear());
             case "expire" -> cluster.put(writer, A, cluster.root(writer, A).value(), 8_000);
             case "rename" -> {
@@ -366,7 +367,7 @@ class PageRulesTest {
     }
 
     /** Uploads the pages of a list, and returns its uncommitted root. */
-    private byte[] upload() {
+    private TypedValue upload() {
         CasOutcome<CollectionId> id = cluster.await(
                 writer,
                 (operation, deadline, callback) -> operation.beginUpload(A, Consistency.SERIAL, deadline, callback));
@@ -384,7 +385,7 @@ class PageRulesTest {
     @EnumSource(names = {"NONE", "UPLOAD_WITHOUT_LEASE"})
     void uploadSurvivesAPause(Mutant given) {
         start(given);
-        byte[] root = upload();
+        TypedValue root = upload();
         cluster.run(7);
         assertThat(failureOf(cluster.put(writer, A, root, 0)).isEmpty()).isEqualTo(given == Mutant.NONE);
         assertThat(cluster.audit()).isEmpty();
@@ -394,7 +395,7 @@ class PageRulesTest {
     @EnumSource(names = {"NONE", "COMMIT_EXPIRED_UPLOAD"})
     void rejectsAnExpiredUpload(Mutant given) {
         start(given);
-        byte[] root = upload();
+        TypedValue root = upload();
         assertThat(cluster.audit()).isEmpty();
         assertThat(failureOf(cluster.put(writer, A, root, 0)).contains("has expired"))
                 .isEqualTo(given == Mutant.NONE);
@@ -405,7 +406,7 @@ class PageRulesTest {
     @EnumSource(names = {"NONE", "RETIRE_CHANGED_OWNER"})
     void commitOfAnUploadOvertakesTheSweeper(Mutant given) {
         start(given);
-        byte[] root = upload();
+        TypedValue root = upload();
         cluster.hold(request -> request instanceof OwnerRecord.Retire);
         cluster.awaitHeld();
         resultOf(cluster.put(writer, A, root, 0));
@@ -417,7 +418,7 @@ class PageRulesTest {
     @EnumSource(names = {"NONE", "SKIP_ROOT_FENCE"})
     void rootThatOneReplicaAcceptedCannotReturn(Mutant given) {
         start(given);
-        byte[] root = upload();
+        TypedValue root = upload();
         cluster.drop((to, message) -> {
             if (message instanceof PeerRequest.Accept accept && accept.key().equals(A)) {
                 cluster.drop((receiver, any) -> !(receiver.equals(reader) && any.equals(accept)));
@@ -454,7 +455,7 @@ class PageRulesTest {
     private void startBounded(CacheSizeLimit.Eviction eviction) {
         start(Mutant.NONE, 1, ClusterScenario.CACHE.withSizeLimit(new CacheSizeLimit(2_000, Long.MAX_VALUE, eviction)));
         cluster.append(writer, A, 200);
-        assertThat(cluster.root(writer, A).value()).hasSizeLessThan(500);
+        assertThat(cluster.root(writer, A).bytes()).hasSizeLessThan(500);
     }
 
     @Test

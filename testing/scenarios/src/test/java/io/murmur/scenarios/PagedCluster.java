@@ -15,6 +15,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingPlanner;
@@ -172,7 +173,7 @@ final class PagedCluster {
                         callback));
     }
 
-    CasOutcome<Boolean> put(NodeId node, Key key, byte[] value, long ttlMillis) {
+    CasOutcome<Boolean> put(NodeId node, Key key, TypedValue value, long ttlMillis) {
         return change(
                 node,
                 key,
@@ -180,7 +181,7 @@ final class PagedCluster {
                         new UpdateFunction.Update.Put<>(value, ttlMillis == 0 ? Cell.NEVER : now + ttlMillis, true));
     }
 
-    byte[] encode(Cell.@Nullable Live cell, PageContext pages, Consumer<Editor> edit) {
+    TypedValue encode(Cell.@Nullable Live cell, PageContext pages, Consumer<Editor> edit) {
         Editor list = lists.open(cell, pages);
         edit.accept(list);
         return list.encode("test");
@@ -253,13 +254,13 @@ final class PagedCluster {
     }
 
     /** Returns the values that one node stores. */
-    Map<Key, byte[]> snapshot(NodeId node) {
+    Map<Key, TypedValue> snapshot(NodeId node) {
         return new PageAudit(world, List.of(node)).values();
     }
 
     /** Returns the stored pages and owner records. */
-    Map<Key, byte[]> pages() {
-        Map<Key, byte[]> values = pageAudit().values();
+    Map<Key, TypedValue> pages() {
+        Map<Key, TypedValue> values = pageAudit().values();
         values.keySet().removeIf(key -> PageKeys.collectionOf(key) == null);
         return values;
     }

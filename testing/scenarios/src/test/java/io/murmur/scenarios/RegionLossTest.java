@@ -10,6 +10,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.ring.CacheChange;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
@@ -394,7 +395,7 @@ class RegionLossTest {
             byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
             assertThat(call(
                             node,
-                            new ClientRequest.Put(++lastId, 0, deadline(), KEY, bytes, ClientRequest.TTL_NONE, level)))
+                            new ClientRequest.Put(++lastId, 0, deadline(), KEY, TypedValue.string(bytes), ClientRequest.TTL_NONE, level)))
                     .as("seed %d", seed)
                     .isInstanceOf(ClientReply.Written.class);
         }
@@ -404,7 +405,7 @@ class RegionLossTest {
             ClientReply.Result result = call(node, new ClientRequest.Get(++lastId, 0, deadline(), KEY, level));
             assertThat(result).as("seed %d", seed).isInstanceOf(ClientReply.Value.class);
             Cell.Live cell = ((ClientReply.Value) result).cell();
-            return cell == null ? null : new String(cell.value(), StandardCharsets.UTF_8);
+            return cell == null ? null : new String(cell.bytes(), StandardCharsets.UTF_8);
         }
 
         private long deadline() {

@@ -12,6 +12,7 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
+import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingPlanner;
@@ -293,9 +294,9 @@ class RegionRulesTest {
     }
 
     private static Cell incremented(Cell cell) {
-        int count = cell instanceof Cell.Live live ? Integer.parseInt(new String(live.value(), UTF_8)) : 0;
+        int count = cell instanceof Cell.Live live ? Integer.parseInt(new String(live.bytes(), UTF_8)) : 0;
         return new Cell.Live(
-                cell.version(), Cell.NEVER, Integer.toString(count + 1).getBytes(UTF_8));
+                cell.version(), Cell.NEVER, TypedValue.string(Integer.toString(count + 1).getBytes(UTF_8)));
     }
 
     private static final class Cluster {
@@ -379,7 +380,7 @@ class RegionRulesTest {
         String increment(NodeId coordinator, Key key) {
             ClientReply.Changed sum =
                     (ClientReply.Changed) call(coordinator, RegionRulesTest.increment(key, Consistency.LOCAL_SERIAL));
-            return new String(Objects.requireNonNull(sum.value()), UTF_8);
+            return new String(Objects.requireNonNull(sum.value()).bytes(), UTF_8);
         }
 
         @Nullable
@@ -387,7 +388,7 @@ class RegionRulesTest {
             Cell.Live cell = ((ClientReply.Value)
                             call(coordinator, deadline -> new ClientRequest.Get(0, 0, deadline, key, level)))
                     .cell();
-            return cell == null ? null : new String(cell.value(), UTF_8);
+            return cell == null ? null : new String(cell.bytes(), UTF_8);
         }
 
         void delete(NodeId coordinator, Key key, @Nullable Consistency level) {
@@ -402,7 +403,7 @@ class RegionRulesTest {
             call(
                     coordinator,
                     deadline -> new ClientRequest.Put(
-                            0, 0, deadline, KEY, "7".getBytes(UTF_8), ttlMillis, null, false, false, null, tags));
+                            0, 0, deadline, KEY, TypedValue.string("7".getBytes(UTF_8)), ttlMillis, null, false, false, null, tags));
         }
 
         List<CasOutcome<Boolean>> startIncrementBoth(Consistency level, Runnable onCommit) {

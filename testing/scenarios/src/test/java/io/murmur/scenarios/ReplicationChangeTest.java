@@ -10,6 +10,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
@@ -243,7 +244,7 @@ class ReplicationChangeTest {
         void put(NodeId coordinator, Key key, Consistency level) {
             send(
                     coordinator,
-                    new ClientRequest.Put(++lastId, 0, deadline(), key, new byte[1], ClientRequest.TTL_NONE, level));
+                    new ClientRequest.Put(++lastId, 0, deadline(), key, TypedValue.string(new byte[1]), ClientRequest.TTL_NONE, level));
         }
 
         boolean isFound(Key key) {

@@ -17,6 +17,7 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.ReservedKey;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
@@ -393,9 +394,9 @@ class SharedTransactionTest {
             int bytes = valueBytes;
             TransactionFunction<Integer> function = (cells, now) -> {
                 int count = cells.getLast() instanceof Cell.Live live
-                        ? ByteBuffer.wrap(live.value()).getInt()
+                        ? ByteBuffer.wrap(live.bytes()).getInt()
                         : 0;
-                Cell next = new Cell.Live(Version.ZERO, Cell.NEVER, encode(count + 1, bytes));
+                Cell next = new Cell.Live(Version.ZERO, Cell.NEVER, TypedValue.string(encode(count + 1, bytes)));
                 return new TransactionFunction.Changed<>(List.of(next, next), count);
             };
             inFlight.add(node);
@@ -422,7 +423,7 @@ class SharedTransactionTest {
             onShard(
                     GUEST,
                     (shard, deadline) -> shard.coordinate(
-                            new ClientRequest.Put(1, RING.epoch(), deadline, key, value, 0, Consistency.QUORUM),
+                            new ClientRequest.Put(1, RING.epoch(), deadline, key, TypedValue.string(value), 0, Consistency.QUORUM),
                             replies::add));
             await(() -> !replies.isEmpty());
             return ((ClientReply.One) replies.getFirst()).result();

@@ -6,6 +6,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.RingPlanner;
@@ -121,7 +122,8 @@ final class SingleKeyClient {
         return sizes;
     }
 
-    byte @Nullable [] read() {
+    @Nullable
+    TypedValue read() {
         ClientReply.Result result = send(new ClientRequest.Get(++lastId, 0, deadline(), KEY, Consistency.SERIAL));
         Cell.Live cell = ((ClientReply.Value) result).cell();
         return cell == null ? null : cell.value();

@@ -7,6 +7,7 @@ import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
@@ -44,8 +45,8 @@ class StaleCoordinatorTest {
     private static final NodeId CLIENT = new NodeId(9, 9);
     private static final Key LOCK = Key.of(ClusterScenario.CACHE.name(), "lock");
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    private static final AtomicOperation ACQUIRE = new AtomicOperation.PutIfAbsent(new byte[] {2}, 0);
-    private static final AtomicOperation REPLACE = new AtomicOperation.Replace(new byte[] {2}, 0);
+    private static final AtomicOperation ACQUIRE = new AtomicOperation.PutIfAbsent(TypedValue.string(new byte[] {2}), 0);
+    private static final AtomicOperation REPLACE = new AtomicOperation.Replace(TypedValue.string(new byte[] {2}), 0);
 
     @Test
     void takenLockIsNotAcquired() {
@@ -79,7 +80,7 @@ class StaleCoordinatorTest {
         assertThat(cluster.isApplied(LOCK, ACQUIRE)).isTrue();
         cluster.awaitHints();
 
-        assertThat(cluster.storedCell(MEMBERS.getLast(), LOCK).value()).containsExactly(expectedOwner);
+        assertThat(cluster.storedCell(MEMBERS.getLast(), LOCK).bytes()).containsExactly(expectedOwner);
     }
 
     @ParameterizedTest
@@ -132,7 +133,7 @@ class StaleCoordinatorTest {
 
         void storeLock(List<Member> replicas) {
             IdempotencyKey origin = newOrigin();
-            Cell taken = new Cell.Live(origin.version(), Cell.NEVER, new byte[] {1});
+            Cell taken = new Cell.Live(origin.version(), Cell.NEVER, TypedValue.string(new byte[] {1}));
             for (Member replica : replicas) {
                 send(replica, new PeerRequest.Write(++lastId, RING.epoch(), deadline(), LOCK, taken, origin));
             }

@@ -12,6 +12,7 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
+import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.RingPlanner;
 import io.murmur.protocol.AtomicOperation;
@@ -103,7 +104,7 @@ class TagRecordsTest {
                 0,
                 deadline,
                 KEY,
-                new AtomicOperation.Replace(VALUE, Duration.ofHours(1).toMillis())));
+                new AtomicOperation.Replace(TypedValue.string(VALUE), Duration.ofHours(1).toMillis())));
         cluster.world.run(Duration.ofMinutes(3));
         return cluster.get(KEY).cell() != null;
     }
@@ -138,7 +139,7 @@ class TagRecordsTest {
                 0, 0, deadline, KEY, new AtomicOperation.Increment(10, 0), false, null, tags));
         ClientReply.Result sum = cluster.call(
                 deadline -> new ClientRequest.AtomicUpdate(0, 0, deadline, KEY, new AtomicOperation.Increment(1, 0)));
-        assertThat(((ClientReply.Changed) sum).value()).containsExactly('1');
+        assertThat(((ClientReply.Changed) sum).value().bytes()).containsExactly('1');
     }
 
     private static final class Cluster {
@@ -188,7 +189,7 @@ class TagRecordsTest {
         void put(Key key, Duration ttl) {
             List<TagGeneration> tags = acquire(ttl);
             call(deadline -> new ClientRequest.Put(
-                    0, 0, deadline, key, VALUE, ttl.toMillis(), Consistency.QUORUM, false, false, null, tags));
+                    0, 0, deadline, key, TypedValue.string(VALUE), ttl.toMillis(), Consistency.QUORUM, false, false, null, tags));
         }
 
         void invalidate() {

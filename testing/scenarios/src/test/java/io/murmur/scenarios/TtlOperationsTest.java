@@ -3,6 +3,7 @@ package io.murmur.scenarios;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.message.PeerReply;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.IdempotencyKey;
@@ -25,10 +26,10 @@ class TtlOperationsTest {
 
     private static boolean survivesUpdates(Mutant mutant) {
         SingleKeyClient client = new SingleKeyClient(mutant);
-        client.apply(new AtomicOperation.PutIfAbsent(new byte[1], TTL.toMillis()), null);
-        client.apply(new AtomicOperation.Replace(new byte[2], AtomicOperation.TTL_KEEP), null);
-        client.apply(new AtomicOperation.CompareAndSet(new byte[2], new byte[3], AtomicOperation.TTL_KEEP), null);
-        client.apply(new AtomicOperation.GetAndPut(new byte[4], AtomicOperation.TTL_KEEP), null);
+        client.apply(new AtomicOperation.PutIfAbsent(TypedValue.string(new byte[1]), TTL.toMillis()), null);
+        client.apply(new AtomicOperation.Replace(TypedValue.string(new byte[2]), AtomicOperation.TTL_KEEP), null);
+        client.apply(new AtomicOperation.CompareAndSet(TypedValue.string(new byte[2]), TypedValue.string(new byte[3]), AtomicOperation.TTL_KEEP), null);
+        client.apply(new AtomicOperation.GetAndPut(TypedValue.string(new byte[4]), AtomicOperation.TTL_KEEP), null);
         return isPresentAfterTtl(client);
     }
 
@@ -40,7 +41,7 @@ class TtlOperationsTest {
 
     private static boolean survivesRetriedTouch(Mutant mutant) {
         SingleKeyClient client = new SingleKeyClient(mutant);
-        client.apply(new AtomicOperation.PutIfAbsent(LARGE, ClientRequest.TTL_NONE), null);
+        client.apply(new AtomicOperation.PutIfAbsent(TypedValue.string(LARGE), ClientRequest.TTL_NONE), null);
         AtomicOperation touch = new AtomicOperation.GetAndTouch(TTL.toMillis());
         IdempotencyKey first = client.newOrigin();
         assertThat(client.apply(touch, first).value()).isEqualTo(LARGE);

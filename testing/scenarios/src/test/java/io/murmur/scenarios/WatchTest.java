@@ -11,6 +11,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.RingPlanner;
@@ -122,8 +123,8 @@ class WatchTest {
         private void write(boolean hasValue) {
             if (hasValue) {
                 apply(
-                        new Update.Put<>(VALUE, Cell.NEVER, true),
-                        cell -> new Cell.Live(Version.ZERO, Cell.NEVER, VALUE));
+                        new Update.Put<>(TypedValue.string(VALUE), Cell.NEVER, true),
+                        cell -> new Cell.Live(Version.ZERO, Cell.NEVER, TypedValue.string(VALUE)));
             } else {
                 apply(new Update.Remove<>(true), cell -> new Cell.Tombstone(Version.ZERO));
             }

@@ -5,6 +5,7 @@ import static io.murmur.simulation.Choices.pick;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
@@ -156,7 +157,7 @@ public final class CutsScenario {
         require(
                 node,
                 new ClientRequest.Put(
-                        ++lastId, epoch, deadline, key, value, ClientRequest.TTL_NONE, Consistency.QUORUM));
+                        ++lastId, epoch, deadline, key, TypedValue.string(value), ClientRequest.TTL_NONE, Consistency.QUORUM));
         require(node, new ClientRequest.Get(++lastId, epoch, deadline, key, Consistency.QUORUM));
     }
 

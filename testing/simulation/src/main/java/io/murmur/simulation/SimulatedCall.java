@@ -3,6 +3,7 @@ package io.murmur.simulation;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.simulation.Operation.Action;
@@ -72,7 +73,7 @@ record SimulatedCall(NodeId coordinator, Consistency level, boolean sloppy, bool
                                 epoch,
                                 deadlineNanos,
                                 key,
-                                bytes(put),
+                                TypedValue.string(bytes(put)),
                                 put.timeToLiveMillis(),
                                 level,
                                 sloppy,
@@ -93,7 +94,7 @@ record SimulatedCall(NodeId coordinator, Consistency level, boolean sloppy, bool
         List<ClientRequest.PutEntry> entries = new ArrayList<>();
         for (Target target : targets) {
             if (target.action() instanceof Put put) {
-                entries.add(new ClientRequest.PutEntry(target.key(), bytes(put)));
+                entries.add(new ClientRequest.PutEntry(target.key(), TypedValue.string(bytes(put))));
             }
         }
         return entries;

@@ -160,7 +160,7 @@ final class SimulatedClient extends ScriptedClient<SimulatedCall, List<Result>> 
     /** Converts a read reply to a result for the history. */
     static Read read(ClientReply.Value value) {
         Cell.Live cell = value.cell();
-        return new Read(cell == null ? null : new String(cell.value(), StandardCharsets.UTF_8), value.seen());
+        return new Read(cell == null ? null : new String(cell.bytes(), StandardCharsets.UTF_8), value.seen());
     }
 
     private void complete(SimulatedCall call, List<Result> results) {

@@ -5,6 +5,7 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
@@ -71,8 +72,8 @@ public final class TagWorkload extends AbstractWorkload {
         return value;
     }
 
-    private void recordRead(Key key, byte @Nullable [] found, Interval time) {
-        String value = found == null ? null : new String(found, StandardCharsets.UTF_8);
+    private void recordRead(Key key, @Nullable TypedValue found, Interval time) {
+        String value = found == null ? null : new String(found.bytes(), StandardCharsets.UTF_8);
         history.add(new TagHistory.Read(key, value != null, value, time));
         world.count(value == null ? "entries not found" : "entries found");
         if (value != null) {
@@ -160,7 +161,7 @@ public final class TagWorkload extends AbstractWorkload {
                                     0,
                                     deadline,
                                     key,
-                                    new AtomicOperation.GetAndPut(bytes(value), ttlMillis),
+                                    new AtomicOperation.GetAndPut(TypedValue.string(bytes(value)), ttlMillis),
                                     false,
                                     origin,
                                     tags)
@@ -169,7 +170,7 @@ public final class TagWorkload extends AbstractWorkload {
                                     0,
                                     deadline,
                                     key,
-                                    bytes(value),
+                                    TypedValue.string(bytes(value)),
                                     ttlMillis,
                                     Consistency.QUORUM,
                                     false,
@@ -191,13 +192,13 @@ public final class TagWorkload extends AbstractWorkload {
             Map<String, Interval> inherited = tagsByValue.getOrDefault(expected, Map.of());
             String value = newValue(inherited);
             AtomicOperation operation =
-                    new AtomicOperation.CompareAndSet(bytes(expected), bytes(value), ClientRequest.TTL_NONE);
+                    new AtomicOperation.CompareAndSet(TypedValue.string(bytes(expected)), TypedValue.string(bytes(value)), ClientRequest.TTL_NONE);
             send(
                     (id, deadline, origin) ->
                             new ClientRequest.AtomicUpdate(id, 0, deadline, key, operation, false, origin),
                     (result, time) -> {
                         if (result instanceof ClientReply.Changed changed) {
-                            recordRead(key, changed.applied() ? bytes(expected) : changed.value(), time);
+                            recordRead(key, changed.applied() ? TypedValue.string(bytes(expected)) : changed.value(), time);
                         }
                         if (!(result instanceof ClientReply.Changed changed) || changed.applied()) {
                             history.add(new TagHistory.Write(key, value, inherited, time));

@@ -5,6 +5,7 @@ import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.simulation.register.RegisterAction;
@@ -172,13 +173,13 @@ public final class TransactionWorkload extends AbstractWorkload {
             List<Cell> next = new ArrayList<>(cells);
             for (int index = 0; index < keys.size(); index++) {
                 String account = cells.get(index) instanceof Cell.Live live
-                        ? new String(live.value(), StandardCharsets.UTF_8)
+                        ? new String(live.bytes(), StandardCharsets.UTF_8)
                         : "";
                 seen.put(keys.get(index), account);
                 Integer amount = amounts.get(keys.get(index));
                 if (amount != null) {
                     byte[] value = (account + TransactionHistory.entry(id, amount)).getBytes(StandardCharsets.UTF_8);
-                    next.set(index, new Cell.Live(Version.ZERO, Cell.NEVER, value));
+                    next.set(index, new Cell.Live(Version.ZERO, Cell.NEVER, TypedValue.string(value)));
                 }
             }
             return new TransactionFunction.Changed<>(next, seen);

@@ -16,6 +16,7 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
@@ -328,8 +329,8 @@ final class TranscriptFormatter {
         return new String(key.bytes(), StandardCharsets.UTF_8);
     }
 
-    private static String text(byte[] value) {
-        return quoted(new String(value, StandardCharsets.UTF_8));
+    private static String text(TypedValue value) {
+        return (value.isString() ? "" : value.kind() + " ") + quoted(new String(value.bytes(), StandardCharsets.UTF_8));
     }
 
     private static String at(@Nullable Consistency level) {

@@ -9,6 +9,7 @@ import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,7 +42,7 @@ class SimulatedStorageTest {
     }
 
     private static Cell cell(int version) {
-        return new Cell.Live(new Version(version, A), Cell.NEVER, new byte[] {(byte) version});
+        return new Cell.Live(new Version(version, A), Cell.NEVER, TypedValue.string(new byte[] {(byte) version}));
     }
 
     private WriteOutcome write(Key key, Cell cell) {

@@ -11,6 +11,7 @@ import io.murmur.model.Durability;
 import io.murmur.model.HybridClock;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
@@ -164,7 +165,7 @@ final class ToyRegister implements SimulatedProcess {
             case ClientRequest.Get get -> read(get.key(), one(get, reply), quorum(get.key(), get.level()));
             case ClientRequest.Put put ->
                 write(
-                        put(put.value(), put.timeToLiveMillis()),
+                        put(put.value().bytes(), put.timeToLiveMillis()),
                         put.key(),
                         one(put, reply),
                         quorum(put.key(), put.level()));
@@ -182,7 +183,7 @@ final class ToyRegister implements SimulatedProcess {
                 for (int i = 0; i < all.entries().size(); i++) {
                     ClientRequest.PutEntry entry = all.entries().get(i);
                     Quorum quorum = quorum(entry.key(), all.level());
-                    write(put(entry.value(), all.timeToLiveMillis()), entry.key(), batch.entry(i), quorum);
+                    write(put(entry.value().bytes(), all.timeToLiveMillis()), entry.key(), batch.entry(i), quorum);
                 }
             }
             case ClientRequest.DeleteAll ignored -> throw new IllegalStateException("not used in this simulation");
@@ -215,7 +216,7 @@ final class ToyRegister implements SimulatedProcess {
     private Function<Version, Cell> put(byte[] value, long timeToLiveMillis) {
         long expiresAtMillis =
                 timeToLiveMillis <= 0 ? Cell.NEVER : environment.clock().wallMillis() + timeToLiveMillis;
-        return version -> new Cell.Live(version, expiresAtMillis, value);
+        return version -> new Cell.Live(version, expiresAtMillis, TypedValue.string(value));
     }
 
     private void write(Function<Version, Cell> cell, Key key, Consumer<Result> callback, Quorum quorum) {

@@ -10,8 +10,8 @@ import io.murmur.client.internal.connection.PendingCall;
 import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Placeholder;
 import io.murmur.model.TagGeneration;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientRequest;
@@ -38,7 +38,7 @@ public final class AtomicOperations<K, V> {
     }
 
     /**
-     * The state of one {@code putIfAbsent} operation. A {@link Placeholder}, such as a load lease, counts as absent and is
+     * The state of one {@code putIfAbsent} operation. A placeholder, such as a load lease, counts as absent and is
      * replaced by compare-and-set.
      */
     private final class PutIfAbsentCall {
@@ -73,7 +73,7 @@ public final class AtomicOperations<K, V> {
                 return;
             }
             try {
-                byte[] placeholder = codec.blockingPlaceholder(reply.result());
+                TypedValue placeholder = codec.blockingPlaceholder(reply.result());
                 if (placeholder == null) {
                     future.complete(codec.change(reply.result(), reply.trace()));
                 } else {
@@ -84,7 +84,7 @@ public final class AtomicOperations<K, V> {
             }
         }
 
-        private void replacePlaceholder(byte[] placeholder) {
+        private void replacePlaceholder(TypedValue placeholder) {
             update(
                             "putIfAbsent",
                             key,
@@ -125,11 +125,11 @@ public final class AtomicOperations<K, V> {
     }
 
     /** Creates a compare-and-set, or throws an exception if its values are too large for one request. */
-    static AtomicOperation checkedCompareAndSet(byte[] before, byte[] after, DefaultRequestOptions options) {
-        if (before.length + after.length > Cache.MAX_COMPARE_AND_SET_BYTES) {
+    static AtomicOperation checkedCompareAndSet(TypedValue before, TypedValue after, DefaultRequestOptions options) {
+        if (before.length() + after.length() > Cache.MAX_COMPARE_AND_SET_BYTES) {
             throw CacheCodec.badRequest(
                     "the two values of compareAndSet may total " + Cache.MAX_COMPARE_AND_SET_BYTES + " bytes, but have "
-                            + (before.length + after.length),
+                            + (before.length() + after.length()),
                     null);
         }
         return new AtomicOperation.CompareAndSet(before, after, options.wireUpdateTtl());
@@ -143,14 +143,14 @@ public final class AtomicOperations<K, V> {
      * Runs an operation that requires an expected value. Nodes compare bytes, so the operation is retried if it finds
      * an equal value with a different encoding.
      *
-     * @param stored the bytes that the previous attempt found; null in the first attempt
+     * @param stored the value that the previous attempt found; null in the first attempt
      */
     private CompletableFuture<ConditionalResult<V>> updateIfEqual(
             String operation,
             K key,
             V expected,
-            byte @Nullable [] stored,
-            Function<byte[], AtomicOperation> expecting,
+            @Nullable TypedValue stored,
+            Function<TypedValue, AtomicOperation> expecting,
             DefaultRequestOptions options) {
         ResultMapper<CompletableFuture<ConditionalResult<V>>> retryIfEquivalent = (result, trace) -> {
             ConditionalResult<V> change = codec.change(result, trace);

@@ -9,6 +9,7 @@ import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.client.internal.result.DefaultBatchResult;
 import io.murmur.model.Key;
 import io.murmur.model.TagGeneration;
+import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
@@ -28,7 +29,7 @@ public final class BatchOperations<K, V> {
     /** Approximate maximum size of the keys and values in one request. */
     private static final int MAX_BYTES = 1 << 20;
 
-    private static final byte[] NO_VALUE = new byte[0];
+    private static final TypedValue NO_VALUE = TypedValue.string(new byte[0]);
 
     private final CacheCodec<K, V> codec;
     private final CacheRequests requests;
@@ -174,9 +175,9 @@ public final class BatchOperations<K, V> {
                 new ClientRequest.DeleteAll(id, epoch, deadline, keys, options.wireLevel(), options.isSloppy(), origin);
     }
 
-    private record Item<K>(K key, Key wireKey, byte[] value) {}
+    private record Item<K>(K key, Key wireKey, TypedValue value) {}
 
-    private void item(K key, Supplier<byte[]> value, List<Item<K>> items, Map<K, MurmurException> invalid) {
+    private void item(K key, Supplier<TypedValue> value, List<Item<K>> items, Map<K, MurmurException> invalid) {
         try {
             items.add(new Item<>(key, codec.key(key), value.get()));
         } catch (MurmurException e) {
@@ -235,7 +236,7 @@ public final class BatchOperations<K, V> {
             Object owner = ring == null
                     ? ""
                     : ring.owners(ring.partitionOf(item.wireKey().slot())).get(0);
-            int size = item.wireKey().bytes().length + item.value().length;
+            int size = item.wireKey().bytes().length + item.value().length();
             List<Item<K>> chunk = open.get(owner);
             if (chunk == null
                     || chunk.size() == ClientRequest.MAX_BATCH

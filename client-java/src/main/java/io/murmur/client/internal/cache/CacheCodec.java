@@ -24,7 +24,6 @@ import io.murmur.client.internal.result.Failures;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
-import io.murmur.model.Placeholder;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
@@ -50,21 +49,18 @@ public final class CacheCodec<K, V> {
     private final String name;
     private final Codec<K> keys;
     private final Codec<V> values;
-    private final boolean seesPlaceholders;
     private final LongSupplier leadMillis;
 
     /**
      * Creates the codec for the cache {@code name}.
      *
-     * @param seesPlaceholders whether a {@link Placeholder} is returned as bytes instead of being treated as absent
      * @param leadMillis supplies how far versions and expiry times are ahead of the real time
      */
-    public CacheCodec(String name, Codec<K> keys, Codec<V> values, boolean seesPlaceholders, LongSupplier leadMillis) {
+    public CacheCodec(String name, Codec<K> keys, Codec<V> values, LongSupplier leadMillis) {
         this.leadMillis = leadMillis;
         this.name = name;
         this.keys = keys;
         this.values = values;
-        this.seesPlaceholders = seesPlaceholders || values.equals(RawCodec.INSTANCE);
     }
 
     public Key key(K key) {
@@ -92,18 +88,20 @@ public final class CacheCodec<K, V> {
         return decoded;
     }
 
-    public byte[] value(V value) {
-        byte[] bytes;
+    public TypedValue value(V value) {
+        TypedValue stored;
         try {
-            bytes = values.encode(value);
+            stored = values instanceof RawCodec<V> raw
+                    ? raw.toStored().apply(value)
+                    : TypedValue.string(values.encode(value));
         } catch (RuntimeException e) {
             throw badRequest("cannot encode the value: " + e.getMessage(), e);
         }
-        if (bytes.length > Limits.VALUE_CEILING_BYTES) {
+        if (stored.length() > Limits.VALUE_CEILING_BYTES) {
             throw badRequest(
-                    "a value must not exceed " + Limits.VALUE_CEILING_BYTES + " bytes, but has " + bytes.length, null);
+                    "a value must not exceed " + Limits.VALUE_CEILING_BYTES + " bytes, but has " + stored.length(), null);
         }
-        return bytes;
+        return stored;
     }
 
     /**
@@ -218,21 +216,22 @@ public final class CacheCodec<K, V> {
         return visibleValue(changed(result).value());
     }
 
-    Optional<V> visibleValue(byte @Nullable [] value) {
+    Optional<V> visibleValue(@Nullable TypedValue value) {
         return value == null || isHidden(value) ? Optional.empty() : Optional.of(decoded(value));
     }
 
     /**
-     * Returns the {@link Placeholder}, such as a load lease, that made an atomic operation's condition fail, or null if
+     * Returns the placeholder, such as a load lease, that made an atomic operation's condition fail, or null if
      * there was none.
      */
-    byte @Nullable [] blockingPlaceholder(Result result) {
-        byte[] value = changed(result).value();
+    @Nullable
+    TypedValue blockingPlaceholder(Result result) {
+        TypedValue value = changed(result).value();
         return !changed(result).applied() && value != null && isHidden(value) ? value : null;
     }
 
-    private boolean isHidden(byte[] value) {
-        return !seesPlaceholders && Placeholder.isPlaceholder(value);
+    private boolean isHidden(TypedValue value) {
+        return value.isPlaceholder() && !(values instanceof RawCodec);
     }
 
     public static ClientReply.Keys keys(Result result) {
@@ -243,20 +242,20 @@ public final class CacheCodec<K, V> {
     }
 
     static long sum(Result result) {
-        byte[] sum = changed(result).value();
+        TypedValue sum = changed(result).value();
         if (sum == null) {
             throw unexpected(result);
         }
-        return Codec.decimal().decode(sum);
+        return Codec.decimal().decode(sum.bytes());
     }
 
-    public V decoded(byte[] bytes) {
-        if (TypedValue.isCollection(bytes) && !values.equals(RawCodec.INSTANCE)) {
-            throw badRequest(
-                    "this key holds a Redis collection, such as a hash; read it with a Redis client or a view", null);
-        }
+    /** Decodes a value that is not {@linkplain #isHidden hidden}. */
+    public V decoded(TypedValue stored) {
         try {
-            return Objects.requireNonNull(values.decode(bytes), "the codec returned null");
+            V value = values instanceof RawCodec<V> raw
+                    ? raw.fromStored().apply(stored)
+                    : values.decode(RawCodec.checkNotCollection(stored).bytes());
+            return Objects.requireNonNull(value, "the codec returned null");
         } catch (RuntimeException e) {
             throw badRequest("cannot decode a stored value of cache '" + name + "': " + e.getMessage(), e);
         }

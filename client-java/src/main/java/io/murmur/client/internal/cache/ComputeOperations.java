@@ -7,6 +7,7 @@ import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientRequest;
 import java.util.Map;
@@ -131,12 +132,12 @@ public final class ComputeOperations<K, V> {
         }
 
         private void update(Cell.@Nullable Live cell) {
-            byte[] stored = cell == null ? null : cell.value();
+            TypedValue stored = cell == null ? null : cell.value();
             // The function may modify its argument, which is the array itself with Codec.bytes().
-            Optional<V> before = codec.visibleValue(stored == null ? null : stored.clone());
+            Optional<V> before = codec.visibleValue(stored == null ? null : stored.withBytes(stored.bytes().clone()));
             Optional<V> after = function.apply(before);
             if (after.isPresent()) {
-                byte[] value = codec.value(after.get());
+                TypedValue value = codec.value(after.get());
                 write(
                         stored == null
                                 ? new AtomicOperation.PutIfAbsent(value, options.wireTtl())

@@ -7,7 +7,7 @@ import io.murmur.client.ReadResult;
 import io.murmur.client.RequestOptions;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
-import io.murmur.model.Placeholder;
+import io.murmur.model.TypedValue;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 
@@ -21,14 +21,14 @@ public interface InternalCache<K, V> extends AsyncCache<K, V> {
 
     Codec<V> valueCodec();
 
-    /** Returns a view with raw keys and values, as the nodes store them. */
-    InternalCache<Key, byte[]> stored();
+    /** Returns a view with raw keys, as the nodes store them. */
+    <W> InternalCache<Key, W> stored(Codec<W> values);
 
     /**
-     * Returns a view with undecoded values, which exposes load leases and other {@link Placeholder}s instead of treating
+     * Returns a view with undecoded values, which exposes load leases and other placeholders instead of treating
      * them as absent.
      */
-    <Q> InternalCache<Q, byte[]> entries(Codec<Q> keys);
+    <Q> InternalCache<Q, TypedValue> entries(Codec<Q> keys);
 
     /** Reads several keys like {@link #getAll}, and includes their versions and expiry times. */
     CompletableFuture<BatchResult<K, ReadResult<V>>> readAll(Collection<? extends K> keys, RequestOptions options);

@@ -8,6 +8,7 @@ import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.model.Key;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import java.util.List;
@@ -71,7 +72,7 @@ public final class KeyOperations<K, V> {
                 "put",
                 () -> {
                     Key wireKey = codec.key(key);
-                    byte[] bytes = codec.value(value);
+                    TypedValue stored = codec.value(value);
                     CompletableFuture<List<TagGeneration>> tags = requests.acquireTags(options);
                     return requests.call(
                                     wireKey,
@@ -80,7 +81,7 @@ public final class KeyOperations<K, V> {
                                             epoch,
                                             deadline,
                                             wireKey,
-                                            bytes,
+                                            stored,
                                             options.wireTtl(),
                                             options.wireLevel(),
                                             options.isSloppy(),

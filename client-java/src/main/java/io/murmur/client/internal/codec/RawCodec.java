@@ -1,18 +1,48 @@
 package io.murmur.client.internal.codec;
 
 import io.murmur.client.Codec;
+import io.murmur.model.TypedValue;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
 
-/** Implements {@link Codec#raw}, which exposes every stored value as raw bytes. */
-public enum RawCodec implements Codec<byte[]> {
-    INSTANCE;
+/** Implements {@link Codec#raw}, which converts values of every kind. */
+public record RawCodec<T>(Function<T, TypedValue> toStored, Function<TypedValue, T> fromStored) implements Codec<T> {
 
-    @Override
-    public byte[] encode(byte[] value) {
+    /** Passes all values through. */
+    public static final Codec<TypedValue> ALL = new RawCodec<>(value -> value, value -> value);
+
+    /** Passes strings and placeholders through, and fails to decode collections. */
+    public static final Codec<TypedValue> ENTRIES = new RawCodec<>(value -> value, RawCodec::checkNotCollection);
+
+    /** Implements {@link Codec#raw}. */
+    public static <T> Codec<T> of(
+            ToIntFunction<T> kindOf, Function<T, byte[]> bytesOf, BiFunction<Integer, byte[], T> create) {
+        return new RawCodec<>(
+                value -> TypedValue.of(kindOf.applyAsInt(value), bytesOf.apply(value)),
+                stored -> create.apply(stored.kindCode(), stored.bytes()));
+    }
+
+    /** Returns its argument, or throws an {@link IllegalArgumentException} if it is a collection. */
+    public static TypedValue checkNotCollection(TypedValue value) {
+        if (value.isCollection()) {
+            throw new IllegalArgumentException(
+                    "this key holds a Redis collection, such as a hash; read it with a Redis client or a view");
+        }
         return value;
     }
 
     @Override
-    public byte[] decode(byte[] bytes) {
-        return bytes;
+    public byte[] encode(T value) {
+        TypedValue stored = toStored.apply(value);
+        if (!stored.isString()) {
+            throw new IllegalArgumentException("only a string is allowed here, not a " + stored.kind());
+        }
+        return stored.bytes();
+    }
+
+    @Override
+    public T decode(byte[] bytes) {
+        return fromStored.apply(TypedValue.string(bytes));
     }
 }

@@ -273,7 +273,7 @@ public final class PendingCall {
      */
     void sent(Link link, ClientRequest request, long writeNumber, long nowNanos, long attemptTimeoutNanos) {
         hasLargeValue =
-                request instanceof ClientRequest.Put put && put.value().length > MessageCodec.MAX_UNCHUNKED_BYTES;
+                request instanceof ClientRequest.Put put && put.value().length() > MessageCodec.MAX_UNCHUNKED_BYTES;
         write = writeNumber;
         sentNanos = nowNanos;
         lateNanos = nowNanos + attemptTimeoutNanos;

@@ -1,5 +1,6 @@
 package io.murmur.client.internal.feed;
 
+import io.murmur.client.Codec;
 import io.murmur.client.ConditionalResult;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.InvalidRequestException;
@@ -37,7 +38,7 @@ public final class FeedRequests {
     private volatile @Nullable Link journalLink;
 
     public FeedRequests(InternalCache<?, ?> cache) {
-        this.cache = cache.stored();
+        this.cache = cache.stored(Codec.bytes());
     }
 
     /** Fetches the changes after a position, for the given shares of the key space. */

@@ -17,6 +17,7 @@ import io.murmur.client.internal.near.NearCacheSource;
 import io.murmur.client.internal.near.NearCacheSource.Found;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
 import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class DefaultLoadingCache<K, V> implements LoadingCache<K, V> {
 
     private final ReadThrough<K, V> cache;
-    private final InternalCache<byte[], byte[]> entries;
+    private final InternalCache<byte[], TypedValue> entries;
     private final @Nullable Loader<K, V> singleLoader;
     private final @Nullable Loader<K, V> bulkLoader;
     private final @Nullable CacheWriter<? super K, ? super V> writer;
@@ -95,14 +96,14 @@ public final class DefaultLoadingCache<K, V> implements LoadingCache<K, V> {
         public Map<K, Found<V>> revalidate(Map<K, Found<V>> before) {
             List<EncodedKey<K>> keys =
                     before.keySet().stream().map(cache::encode).toList();
-            Map<byte[], ReadResult<byte[]>> reads = entries.readAll(
+            Map<byte[], ReadResult<TypedValue>> reads = entries.readAll(
                             keys.stream().map(EncodedKey::bytes).toList(),
                             cache.store().options().readOptions())
                     .join()
                     .succeeded();
             Map<K, Found<V>> now = new HashMap<>();
             for (EncodedKey<K> key : keys) {
-                ReadResult<byte[]> read = reads.get(key.bytes());
+                ReadResult<TypedValue> read = reads.get(key.bytes());
                 if (read == null || (singleLoader == null && cache.refresher().isStale(read))) {
                     continue;
                 }
@@ -181,14 +182,14 @@ public final class DefaultLoadingCache<K, V> implements LoadingCache<K, V> {
     private Found<V> store(K key, V value) {
         entries.checkBlockingAllowed();
         EncodedKey<K> encoded = cache.encode(key);
-        byte[] entry = cache.store().encode(Objects.requireNonNull(value, "value"));
+        TypedValue entry = cache.store().encode(Objects.requireNonNull(value, "value"));
         CacheWriter<? super K, ? super V> to = writer;
         if (to != null) {
             write(encoded, () -> to.write(key, value));
         }
         try {
             WriteResult written = Futures.await(cache.put(encoded, entry));
-            return new Found<>(Optional.of(value), entry.length).writtenAs(written.version());
+            return new Found<>(Optional.of(value), entry.length()).writtenAs(written.version());
         } catch (RuntimeException e) {
             if (to != null) {
                 invalidate(encoded, e);

@@ -12,7 +12,7 @@ import io.murmur.client.UnavailableException;
 import io.murmur.client.internal.cache.InternalCache;
 import io.murmur.client.internal.near.NearCacheSource.Found;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
-import io.murmur.model.Placeholder;
+import io.murmur.model.TypedValue;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -28,8 +28,8 @@ final class EntryStore<V> {
 
     private static final Logger LOG = LoggerFactory.getLogger(LoadingCache.class);
 
-    private final InternalCache<byte[], byte[]> entries;
-    private final Cache<byte[], byte[]> blocking;
+    private final InternalCache<byte[], TypedValue> entries;
+    private final Cache<byte[], TypedValue> blocking;
     private final Codec<V> values;
     private final DefaultLoadingOptions options;
     private final CircuitBreaker circuitBreaker = new CircuitBreaker();
@@ -42,7 +42,7 @@ final class EntryStore<V> {
     }
 
     /** Returns the entries, for requests that bypass the circuit breaker. */
-    InternalCache<byte[], byte[]> entries() {
+    InternalCache<byte[], TypedValue> entries() {
         return entries;
     }
 
@@ -77,10 +77,10 @@ final class EntryStore<V> {
     }
 
     /** Reads a key and blocks. This is the hot path, so it adds no stage to the request's future. */
-    ReadResult<byte[]> read(byte[] key) {
+    ReadResult<TypedValue> read(byte[] key) {
         circuitBreaker.throwIfOpen(nowNanos());
         try {
-            ReadResult<byte[]> read = blocking.read(key, options.readOptions());
+            ReadResult<TypedValue> read = blocking.read(key, options.readOptions());
             circuitBreaker.recordSuccess();
             return read;
         } catch (MurmurException e) {
@@ -90,7 +90,7 @@ final class EntryStore<V> {
     }
 
     /** Reads keys in batches, and returns a future for each key, in the same order. */
-    List<CompletableFuture<ReadResult<byte[]>>> readAll(List<byte[]> keys) {
+    List<CompletableFuture<ReadResult<TypedValue>>> readAll(List<byte[]> keys) {
         if (keys.size() <= 1) {
             // A single read fails over to another node sooner than a batch.
             return keys.stream()
@@ -102,7 +102,7 @@ final class EntryStore<V> {
         } catch (MurmurException e) {
             return Collections.nCopies(keys.size(), CompletableFuture.failedFuture(e));
         }
-        CompletableFuture<BatchResult<byte[], ReadResult<byte[]>>> batch = entries.readAll(keys, options.readOptions())
+        CompletableFuture<BatchResult<byte[], ReadResult<TypedValue>>> batch = entries.readAll(keys, options.readOptions())
                 .thenApply(result -> {
                     if (result.succeeded().isEmpty()) {
                         result.failed().forEach((key, e) -> circuitBreaker.recordFailure(e, key, nowNanos()));
@@ -129,21 +129,21 @@ final class EntryStore<V> {
         return options.loadsWhenUnavailable() && Steps.unwrap(failure) instanceof MurmurException e && e.isTransient();
     }
 
-    byte[] encode(V value) {
-        return values.encode(value);
+    TypedValue encode(V value) {
+        return TypedValue.string(values.encode(value));
     }
 
     /** Decodes an entry. Returns null for no entry, a lease or an undecodable value. */
     @Nullable
-    Found<V> decode(byte @Nullable [] entry) {
+    Found<V> decode(@Nullable TypedValue entry) {
         if (entry == null) {
             return null;
         }
-        if (Placeholder.isPlaceholder(entry)) {
-            return Placeholder.isLease(entry) ? null : Found.nothing();
+        if (entry.isPlaceholder()) {
+            return entry.kind() == TypedValue.Kind.LOAD_LEASE ? null : Found.nothing();
         }
         try {
-            return new Found<>(Optional.of(values.decode(entry)), entry.length);
+            return new Found<>(Optional.of(values.decode(entry.bytes())), entry.length());
         } catch (RuntimeException e) {
             LOG.warn("cannot decode a cached value; removing it so that it is reloaded: {}", e.toString());
             return null;
@@ -155,7 +155,7 @@ final class EntryStore<V> {
      *
      * @param loaded the encoded value; null if the loader found none
      */
-    CompletableFuture<Optional<EntryVersion>> replace(byte[] key, byte[] previous, byte @Nullable [] loaded) {
+    CompletableFuture<Optional<EntryVersion>> replace(byte[] key, TypedValue previous, @Nullable TypedValue loaded) {
         return guardedAtomic(key, () -> {
                     if (loaded != null) {
                         return entries.compareAndSet(key, previous, loaded, options.writeOptions());
@@ -165,7 +165,7 @@ final class EntryStore<V> {
                             : entries.compareAndSet(
                                     key,
                                     previous,
-                                    Placeholder.cachedMiss(),
+                                    TypedValue.CACHED_MISS,
                                     RequestOptions.defaults().ttl(options.missTtl()));
                 })
                 .thenApply(result -> result.applied() ? result.version() : Optional.empty());

@@ -7,7 +7,7 @@ import io.murmur.client.internal.connection.CallerExecutor;
 import io.murmur.client.internal.loading.InFlightLoads.Load;
 import io.murmur.client.internal.loading.InFlightLoads.LoadResult;
 import io.murmur.client.internal.near.NearCacheSource.Found;
-import io.murmur.model.Placeholder;
+import io.murmur.model.TypedValue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -146,7 +146,7 @@ final class LeasedLoad<K, V> {
 
     private CompletableFuture<Void> read(List<OwnedKey> keys) {
         long tick = inFlight.tick();
-        List<CompletableFuture<ReadResult<byte[]>>> reads =
+        List<CompletableFuture<ReadResult<TypedValue>>> reads =
                 store.readAll(keys.stream().map(owned -> owned.key.bytes()).toList());
         return Steps.all(IntStream.range(0, keys.size())
                 .mapToObj(i -> reads.get(i)
@@ -193,7 +193,7 @@ final class LeasedLoad<K, V> {
         private final EncodedKey<K> key;
         private final Load<V> load;
         private final LoadLease lease;
-        private byte @Nullable [] undecodable;
+        private @Nullable TypedValue undecodable;
         private State state;
 
         OwnedKey(Miss<K> miss, Load<V> load) {
@@ -219,11 +219,11 @@ final class LeasedLoad<K, V> {
         }
 
         /** Handles the entry found by a request that was sent after {@code tick}. */
-        void observe(byte @Nullable [] entry, long tick) {
+        void observe(@Nullable TypedValue entry, long tick) {
             Found<V> found = store.decode(entry);
             if (found != null) {
                 finish(found, tick);
-            } else if (entry != null && Placeholder.isLease(entry)) {
+            } else if (entry != null && entry.kind() == TypedValue.Kind.LOAD_LEASE) {
                 state = State.CONTENDED;
             } else {
                 state = State.FREE;
@@ -244,8 +244,8 @@ final class LeasedLoad<K, V> {
 
         /** Replaces the lease with the value of a loader that was called after {@code loadTick}. */
         CompletableFuture<Void> store(@Nullable V value, long loadTick) {
-            byte[] entry = value == null ? null : store.encode(value);
-            Found<V> found = new Found<>(Optional.ofNullable(value), entry == null ? 0 : entry.length);
+            TypedValue entry = value == null ? null : store.encode(value);
+            Found<V> found = new Found<>(Optional.ofNullable(value), entry == null ? 0 : entry.length());
             if (state == State.UNREACHABLE) {
                 finish(found, loadTick);
                 return Steps.done();

@@ -4,7 +4,7 @@ import io.murmur.client.ConditionalResult;
 import io.murmur.client.RequestOptions;
 import io.murmur.client.internal.cache.InternalCache;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
-import io.murmur.model.Placeholder;
+import io.murmur.model.TypedValue;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.UUID;
@@ -19,9 +19,9 @@ final class LoadLease {
     /** Number of renewals per lease duration. */
     private static final int RENEWALS = 3;
 
-    private final InternalCache<byte[], byte[]> entries;
+    private final InternalCache<byte[], TypedValue> entries;
     private final byte[] name;
-    private final byte[] token = Placeholder.lease(UUID.randomUUID());
+    private final TypedValue token = TypedValue.placeholder(TypedValue.Kind.LOAD_LEASE, UUID.randomUUID());
     private final DefaultLoadingOptions options;
     private final RequestOptions ttl;
     private volatile @Nullable CompletableFuture<Boolean> timer;
@@ -32,7 +32,7 @@ final class LoadLease {
      *
      * @param name the key under which the lease is stored
      */
-    LoadLease(InternalCache<byte[], byte[]> entries, byte[] name, DefaultLoadingOptions options) {
+    LoadLease(InternalCache<byte[], TypedValue> entries, byte[] name, DefaultLoadingOptions options) {
         this.entries = entries;
         this.name = name;
         this.options = options;
@@ -40,7 +40,7 @@ final class LoadLease {
     }
 
     /** Returns the value of the lease's entry, which is unique to this lease. */
-    byte[] token() {
+    TypedValue token() {
         return token;
     }
 
@@ -50,7 +50,7 @@ final class LoadLease {
      * @param previous the entry to replace; null if the key must be absent
      * @param tags the tags whose invalidation revokes the lease; the value that replaces the lease inherits them
      */
-    CompletableFuture<ConditionalResult<byte[]>> acquire(byte @Nullable [] previous, Collection<String> tags) {
+    CompletableFuture<ConditionalResult<TypedValue>> acquire(@Nullable TypedValue previous, Collection<String> tags) {
         RequestOptions tagged = ttl.tags(tags.toArray(String[]::new));
         return (previous == null
                         ? entries.putIfAbsent(name, token, tagged)

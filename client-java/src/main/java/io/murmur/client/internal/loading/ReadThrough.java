@@ -11,6 +11,7 @@ import io.murmur.client.internal.connection.CallerExecutor;
 import io.murmur.client.internal.near.NearCacheSource.Found;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
 import io.murmur.client.internal.options.DefaultRequestOptions;
+import io.murmur.model.TypedValue;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -81,7 +82,7 @@ final class ReadThrough<K, V> {
     Found<V> find(K key, @Nullable Loader<K, V> loader) {
         EncodedKey<K> encoded = encode(key);
         store.entries().checkBlockingAllowed();
-        ReadResult<byte[]> read;
+        ReadResult<TypedValue> read;
         try {
             read = store.read(encoded.bytes());
         } catch (MurmurException e) {
@@ -107,7 +108,7 @@ final class ReadThrough<K, V> {
         List<EncodedKey<K>> distinct = requested.stream().distinct().toList();
         Map<EncodedKey<K>, Found<V>> results = new ConcurrentHashMap<>();
         List<Miss<K>> misses = new ArrayList<>();
-        List<CompletableFuture<ReadResult<byte[]>>> reads =
+        List<CompletableFuture<ReadResult<TypedValue>>> reads =
                 store.readAll(distinct.stream().map(EncodedKey::bytes).toList());
         return Steps.all(reads.stream())
                 .handleAsync(
@@ -115,7 +116,7 @@ final class ReadThrough<K, V> {
                             for (int i = 0; i < distinct.size(); i++) {
                                 EncodedKey<K> key = distinct.get(i);
                                 try {
-                                    ReadResult<byte[]> read = reads.get(i).join();
+                                    ReadResult<TypedValue> read = reads.get(i).join();
                                     Found<V> found = inspect(key, read, loader);
                                     if (found == null) {
                                         misses.add(Miss.of(key, read.value().orElse(null)));
@@ -142,7 +143,7 @@ final class ReadThrough<K, V> {
     }
 
     /** Counts a lookup and returns its result, or null if it is a miss that must be {@linkplain #resolve resolved}. */
-    private @Nullable Found<V> inspect(EncodedKey<K> key, ReadResult<byte[]> read, @Nullable Loader<K, V> loader) {
+    private @Nullable Found<V> inspect(EncodedKey<K> key, ReadResult<TypedValue> read, @Nullable Loader<K, V> loader) {
         if (loader == null && (read.value().isEmpty() || refresher.isStale(read))) {
             stats.recordLookup(false);
             return read.value().isEmpty() ? Found.<V>nothing().readAs(read) : Found.nothing();
@@ -184,7 +185,7 @@ final class ReadThrough<K, V> {
                 chunk -> new LeasedLoad<>(store, inFlight, stats, loader, executor, results).run(chunk));
     }
 
-    CompletableFuture<WriteResult> put(EncodedKey<K> key, byte[] entry) {
+    CompletableFuture<WriteResult> put(EncodedKey<K> key, TypedValue entry) {
         RequestOptions options = store.options().putOptions().tags(key.tags().toArray(String[]::new));
         return store.guarded(key.bytes(), () -> store.entries().put(key.bytes(), entry, options))
                 .whenComplete((result, failure) -> inFlight.remove(key))

@@ -7,8 +7,8 @@ import io.murmur.client.internal.connection.CallerExecutor;
 import io.murmur.client.internal.near.NearCacheSource.Found;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
 import io.murmur.model.Placeholder;
+import io.murmur.model.TypedValue;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -44,7 +44,7 @@ final class Refresher<K, V> {
     }
 
     /** Returns whether the value is past its TTL and within the stale-while-revalidate period. */
-    boolean isStale(ReadResult<byte[]> read) {
+    boolean isStale(ReadResult<TypedValue> read) {
         long staleMillis = options.staleWhileRevalidate().toMillis();
         return staleMillis > 0
                 && read.expiresAt()
@@ -52,7 +52,7 @@ final class Refresher<K, V> {
                         .isPresent();
     }
 
-    private boolean isOld(ReadResult<byte[]> read) {
+    private boolean isOld(ReadResult<TypedValue> read) {
         Duration age = options.refreshAfterWrite();
         return age != null
                 && read.version()
@@ -60,19 +60,19 @@ final class Refresher<K, V> {
                         .isPresent();
     }
 
-    private boolean isDue(ReadResult<byte[]> read) {
+    private boolean isDue(ReadResult<TypedValue> read) {
         return (isStale(read) || isOld(read))
                 && read.value()
-                        .filter(entry -> !Placeholder.isPlaceholder(entry))
+                        .filter(entry -> !entry.isPlaceholder())
                         .isPresent();
     }
 
     /** Starts a reload if the value needs one and none is in flight. */
-    void refreshIfDue(EncodedKey<K> key, ReadResult<byte[]> read, Loader<K, V> loader) {
+    void refreshIfDue(EncodedKey<K> key, ReadResult<TypedValue> read, Loader<K, V> loader) {
         if (!isDue(read) || (!loader.isBlocking() && refreshing.size() >= MAX_ASYNC_RELOADS) || !refreshing.add(key)) {
             return;
         }
-        byte[] previous = read.value().orElseThrow();
+        TypedValue previous = read.value().orElseThrow();
         // A refresh keeps the entry's tags. If some are missing, delete the entry, so that the next load adds them.
         Function<Executor, CompletableFuture<Void>> refresh = executor -> read.tags()
                         .containsAll(key.tags())
@@ -98,7 +98,7 @@ final class Refresher<K, V> {
     }
 
     private CompletableFuture<Void> refresh(
-            EncodedKey<K> key, byte[] previous, Loader<K, V> loader, Executor executor) {
+            EncodedKey<K> key, TypedValue previous, Loader<K, V> loader, Executor executor) {
         LoadLease lease = new LoadLease(store.entries(), Placeholder.refreshLeaseKey(key.bytes()), options);
         return lease.acquire(null, List.of()).thenCompose(result -> {
             if (!result.applied()) {
@@ -113,12 +113,12 @@ final class Refresher<K, V> {
     }
 
     private CompletableFuture<Boolean> reload(
-            EncodedKey<K> key, byte[] previous, Loader<K, V> loader, Executor executor) {
+            EncodedKey<K> key, TypedValue previous, Loader<K, V> loader, Executor executor) {
         return loader.load(List.of(key.key()), stats)
                 .thenComposeAsync(
                         values -> {
                             V value = values.get(key.key());
-                            byte[] entry = value == null ? null : store.encode(value);
+                            TypedValue entry = value == null ? null : store.encode(value);
                             // Compare-and-set alone would miss a concurrent write of identical bytes.
                             return ifStillDue(
                                     key,
@@ -131,11 +131,11 @@ final class Refresher<K, V> {
     }
 
     private CompletableFuture<Boolean> ifStillDue(
-            EncodedKey<K> key, byte[] previous, Executor executor, Supplier<CompletableFuture<Boolean>> step) {
+            EncodedKey<K> key, TypedValue previous, Executor executor, Supplier<CompletableFuture<Boolean>> step) {
         return store.entries()
                 .read(key.bytes(), store.entries().requests().withSerialLevel(RequestOptions.defaults()))
                 .thenComposeAsync(
-                        read -> Arrays.equals(read.value().orElse(null), previous) && isDue(read)
+                        read -> read.value().equals(Optional.of(previous)) && isDue(read)
                                 ? step.get()
                                 : CompletableFuture.completedFuture(false),
                         executor);
@@ -146,7 +146,7 @@ final class Refresher<K, V> {
     }
 
     /** Lets a near cache renew the result of a read until it is stale or due for a reload. */
-    Found<V> renewableUntilDue(Found<V> decoded, ReadResult<byte[]> read) {
+    Found<V> renewableUntilDue(Found<V> decoded, ReadResult<TypedValue> read) {
         Found<V> found = decoded.readAs(read);
         if (found.value().isEmpty()) {
             return found;

@@ -7,6 +7,7 @@ import io.murmur.client.ReadResult;
 import io.murmur.client.internal.cache.CacheRequests;
 import io.murmur.client.internal.result.DefaultEntryVersion;
 import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import java.time.Instant;
 import java.util.Collection;
@@ -63,7 +64,7 @@ public interface NearCacheSource<K, V> {
          * Returns the result of a new read, or null if the key has no value. Decodes the value only if its version has
          * changed.
          */
-        public @Nullable Found<V> revalidated(ReadResult<byte[]> read, Function<byte[], @Nullable Found<V>> decode) {
+        public @Nullable Found<V> revalidated(ReadResult<TypedValue> read, Function<TypedValue, @Nullable Found<V>> decode) {
             if (read.value().isEmpty()) {
                 return null;
             }

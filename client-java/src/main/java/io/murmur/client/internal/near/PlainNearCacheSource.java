@@ -9,7 +9,7 @@ import io.murmur.client.internal.cache.CacheRequests;
 import io.murmur.client.internal.cache.InternalCache;
 import io.murmur.client.internal.near.NearCacheSource.Found;
 import io.murmur.model.Key;
-import io.murmur.model.Placeholder;
+import io.murmur.model.TypedValue;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -17,11 +17,11 @@ import java.util.Optional;
 /** Adapts a {@link Cache} without a loader as the source of a {@link NearCache}. */
 public final class PlainNearCacheSource<K, V> implements NearCacheSource<K, V> {
 
-    private final InternalCache<K, byte[]> cache;
-    private final Cache<K, byte[]> entries;
+    private final InternalCache<K, TypedValue> cache;
+    private final Cache<K, TypedValue> entries;
     private final Codec<V> values;
 
-    public PlainNearCacheSource(InternalCache<K, byte[]> cache, Codec<V> values) {
+    public PlainNearCacheSource(InternalCache<K, TypedValue> cache, Codec<V> values) {
         this.cache = cache;
         this.entries = cache.synchronous();
         this.values = values;
@@ -42,24 +42,24 @@ public final class PlainNearCacheSource<K, V> implements NearCacheSource<K, V> {
         return updated(Found.nothing(), entries.read(key));
     }
 
-    private Found<V> updated(Found<V> previous, ReadResult<byte[]> read) {
+    private Found<V> updated(Found<V> previous, ReadResult<TypedValue> read) {
         Found<V> found = previous.revalidated(read, this::found);
         return found == null ? Found.<V>nothing().readAs(read) : found;
     }
 
-    private Found<V> found(byte[] entry) {
-        return Placeholder.isPlaceholder(entry)
+    private Found<V> found(TypedValue entry) {
+        return entry.isPlaceholder()
                 ? Found.nothing()
-                : new Found<>(Optional.of(values.decode(entry)), entry.length);
+                : new Found<>(Optional.of(values.decode(entry.bytes())), entry.length());
     }
 
     @Override
     public Map<K, Found<V>> revalidate(Map<K, Found<V>> before) {
-        Map<K, ReadResult<byte[]>> reads =
+        Map<K, ReadResult<TypedValue>> reads =
                 cache.readAll(before.keySet(), RequestOptions.defaults()).join().succeeded();
         Map<K, Found<V>> now = new HashMap<>();
         before.forEach((key, previous) -> {
-            ReadResult<byte[]> read = reads.get(key);
+            ReadResult<TypedValue> read = reads.get(key);
             if (read != null) {
                 now.put(key, updated(previous, read));
             }
@@ -69,8 +69,8 @@ public final class PlainNearCacheSource<K, V> implements NearCacheSource<K, V> {
 
     @Override
     public Found<V> store(K key, V value) {
-        byte[] entry = values.encode(value);
-        return new Found<>(Optional.of(value), entry.length)
+        TypedValue entry = TypedValue.string(values.encode(value));
+        return new Found<>(Optional.of(value), entry.length())
                 .writtenAs(entries.put(key, entry).version());
     }
 

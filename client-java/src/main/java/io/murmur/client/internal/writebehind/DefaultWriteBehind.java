@@ -6,10 +6,11 @@ import io.murmur.client.RequestOptions;
 import io.murmur.client.WriteBehind;
 import io.murmur.client.internal.cache.CacheCodec;
 import io.murmur.client.internal.cache.InternalCache;
+import io.murmur.client.internal.codec.RawCodec;
 import io.murmur.client.internal.feed.FeedRequests;
 import io.murmur.client.internal.options.DefaultWriteBehindOptions;
 import io.murmur.model.Key;
-import io.murmur.model.Placeholder;
+import io.murmur.model.TypedValue;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -25,16 +26,16 @@ public final class DefaultWriteBehind<K, V> implements WriteBehind<K, V> {
     private static final RequestOptions NO_EXPIRY = FeedRequests.QUORUM.noExpiry();
 
     private final CacheCodec<K, V> codec;
-    private final Cache<Key, byte[]> stored;
+    private final Cache<Key, TypedValue> stored;
     private final SetAsideList failedWrites;
     private final WriteBehindWorker worker;
 
     public DefaultWriteBehind(InternalCache<K, V> cache, CacheWriter<K, V> writer, DefaultWriteBehindOptions options) {
         this.codec = cache.codec();
-        this.stored = cache.stored().synchronous();
+        this.stored = cache.stored(RawCodec.ALL).synchronous();
         this.failedWrites = new SetAsideList(cache);
         this.worker = new WriteBehindWorker(
-                cache.stored(), rows -> write(cache.codec(), rows, writer), failedWrites, options);
+                cache.stored(RawCodec.ALL), rows -> write(cache.codec(), rows, writer), failedWrites, options);
         worker.start();
     }
 
@@ -43,7 +44,7 @@ public final class DefaultWriteBehind<K, V> implements WriteBehind<K, V> {
         Map<K, V> values = new LinkedHashMap<>();
         Set<K> deleted = new LinkedHashSet<>();
         for (UnwrittenRow row : rows) {
-            byte[] value = row.value();
+            TypedValue value = row.value();
             if (value == null) {
                 deleted.add(codec.exactKey(row.key()));
             } else {
@@ -63,10 +64,10 @@ public final class DefaultWriteBehind<K, V> implements WriteBehind<K, V> {
     @Override
     public void delete(K key) {
         Objects.requireNonNull(key, "key");
-        store(key, Placeholder.deletion(UUID.randomUUID()));
+        store(key, TypedValue.placeholder(TypedValue.Kind.PENDING_DELETION, UUID.randomUUID()));
     }
 
-    private void store(K key, byte[] entry) {
+    private void store(K key, TypedValue entry) {
         worker.throwIfRejected();
         stored.put(codec.key(key), entry, NO_EXPIRY);
     }

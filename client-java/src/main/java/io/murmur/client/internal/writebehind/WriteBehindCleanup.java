@@ -8,7 +8,7 @@ import io.murmur.client.internal.cache.InternalCache;
 import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.feed.FeedRequests;
 import io.murmur.model.Key;
-import io.murmur.model.Placeholder;
+import io.murmur.model.TypedValue;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +28,7 @@ final class WriteBehindCleanup {
     /** Limits the remembered TTL updates. Forgetting one only causes a redundant database write. */
     private static final int MAX_TTL_UPDATES = 100_000;
 
-    private final InternalCache<Key, byte[]> cache;
+    private final InternalCache<Key, TypedValue> cache;
     private final @Nullable Duration timeToLive;
     private final Map<Key, TtlUpdate> ttlUpdates = new ConcurrentHashMap<>();
 
@@ -38,12 +38,12 @@ final class WriteBehindCleanup {
      */
     private record TtlUpdate(Optional<EntryVersion> version, UUID digest) {
 
-        TtlUpdate(Optional<EntryVersion> version, byte[] value) {
-            this(version, UUID.nameUUIDFromBytes(value));
+        TtlUpdate(Optional<EntryVersion> version, TypedValue value) {
+            this(version, UUID.nameUUIDFromBytes(value.bytes()));
         }
     }
 
-    WriteBehindCleanup(InternalCache<Key, byte[]> cache, @Nullable Duration timeToLive) {
+    WriteBehindCleanup(InternalCache<Key, TypedValue> cache, @Nullable Duration timeToLive) {
         this.cache = cache;
         this.timeToLive = timeToLive;
     }
@@ -65,14 +65,14 @@ final class WriteBehindCleanup {
     }
 
     private CompletableFuture<?> release(UnwrittenRow row) {
-        byte[] stored = row.stored();
-        if (stored != null && Placeholder.isDeletion(stored)) {
+        TypedValue stored = row.stored();
+        if (stored != null && stored.kind() == TypedValue.Kind.PENDING_DELETION) {
             return cache.compareAndDelete(row.key(), stored, FeedRequests.SERIAL);
         }
         if (stored == null
                 || timeToLive == null
                 || row.expires()
-                || 2 * stored.length > Cache.MAX_COMPARE_AND_SET_BYTES) {
+                || 2 * stored.length() > Cache.MAX_COMPARE_AND_SET_BYTES) {
             return CompletableFuture.completedFuture(false);
         }
         return cache.compareAndSet(row.key(), stored, stored, FeedRequests.SERIAL.ttl(timeToLive))
@@ -84,7 +84,7 @@ final class WriteBehindCleanup {
     }
 
     /** Returns whether a change is just the TTL update made by {@link #release}. */
-    boolean isTtlUpdate(ChangeEvent.Put<Key, byte[]> put) {
+    boolean isTtlUpdate(ChangeEvent.Put<Key, TypedValue> put) {
         TtlUpdate ttlUpdate = ttlUpdates.remove(put.key());
         return ttlUpdate != null
                 && put.expiresAt().isPresent()

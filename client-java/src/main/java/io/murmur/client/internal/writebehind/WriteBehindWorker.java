@@ -14,6 +14,7 @@ import io.murmur.client.internal.feed.DefaultChangeFeed;
 import io.murmur.client.internal.feed.FeedRequests;
 import io.murmur.client.internal.options.DefaultWriteBehindOptions;
 import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.feed.WriteBehindRetry;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
@@ -46,12 +47,12 @@ final class WriteBehindWorker {
     /** Time limit per tick for retrying set-aside entries. */
     private static final long RETRY_MILLIS = 500;
 
-    private final InternalCache<Key, byte[]> cache;
+    private final InternalCache<Key, TypedValue> cache;
     private final Database database;
     private final SetAsideList setAside;
     private final DefaultWriteBehindOptions options;
     private final FeedRequests calls;
-    private final DefaultChangeFeed<Key, byte[]> feed;
+    private final DefaultChangeFeed<Key, TypedValue> feed;
     private final WriteBehindCleanup written;
     private final Thread thread = daemon(this::run, "murmur-write-behind");
     private final CountDownLatch stopped = new CountDownLatch(1);
@@ -69,7 +70,7 @@ final class WriteBehindWorker {
     }
 
     WriteBehindWorker(
-            InternalCache<Key, byte[]> cache,
+            InternalCache<Key, TypedValue> cache,
             Database database,
             SetAsideList setAside,
             DefaultWriteBehindOptions options) {
@@ -188,7 +189,7 @@ final class WriteBehindWorker {
      * Polls until a batch is full or the maximum delay has passed. Returns an empty list after one second without
      * changes.
      */
-    private List<ChangeEvent<Key, byte[]>> pollBatch() {
+    private List<ChangeEvent<Key, TypedValue>> pollBatch() {
         long idleMillis = nowMillis() + TICK_MILLIS;
         isPolling = true;
         try {
@@ -200,18 +201,18 @@ final class WriteBehindWorker {
         }
     }
 
-    private List<UnwrittenRow> coalesced(List<ChangeEvent<Key, byte[]>> changes) {
+    private List<UnwrittenRow> coalesced(List<ChangeEvent<Key, TypedValue>> changes) {
         Map<Key, UnwrittenRow> last = new LinkedHashMap<>();
-        for (ChangeEvent<Key, byte[]> change : changes) {
+        for (ChangeEvent<Key, TypedValue> change : changes) {
             UnwrittenRow row = null;
-            if (change instanceof ChangeEvent.Put<Key, byte[]> put && !written.isTtlUpdate(put)) {
+            if (change instanceof ChangeEvent.Put<Key, TypedValue> put && !written.isTtlUpdate(put)) {
                 row = new UnwrittenRow(put.key(), put.value(), put.expiresAt().isPresent());
-            } else if (change instanceof ChangeEvent.Delete<Key, byte[]> removed) {
+            } else if (change instanceof ChangeEvent.Delete<Key, TypedValue> removed) {
                 row = new UnwrittenRow(removed.key(), null, false);
-            } else if (change instanceof ChangeEvent.Unreadable<Key, byte[]> unreadable) {
+            } else if (change instanceof ChangeEvent.Unreadable<Key, TypedValue> unreadable) {
                 // Raw keys and values always decode, so a node must have rejected the request.
                 throw unreadable.cause();
-            } else if (change instanceof ChangeEvent.SnapshotStart<Key, byte[]> start) {
+            } else if (change instanceof ChangeEvent.SnapshotStart<Key, TypedValue> start) {
                 logRestart(start.reason());
             }
             if (row != null && row.shouldWrite(options)) {
@@ -334,7 +335,7 @@ final class WriteBehindWorker {
     }
 
     private void retry(WriteBehindRetry item) {
-        ReadResult<byte[]> read = callWithRetry(() -> cache.synchronous().read(item.key(), FeedRequests.QUORUM));
+        ReadResult<TypedValue> read = callWithRetry(() -> cache.synchronous().read(item.key(), FeedRequests.QUORUM));
         UnwrittenRow row = new UnwrittenRow(
                 item.key(), read.value().orElse(null), read.expiresAt().isPresent());
         if (item.lastError().equals(SetAsideList.LATE) && !row.shouldWrite(options)) {

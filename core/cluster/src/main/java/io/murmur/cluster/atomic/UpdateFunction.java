@@ -2,6 +2,7 @@ package io.murmur.cluster.atomic;
 
 import io.murmur.model.Cell;
 import io.murmur.model.TagGeneration;
+import io.murmur.model.TypedValue;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -113,7 +114,7 @@ public interface UpdateFunction<R> {
          *
          * @param expiresAtMillis the expiry time as in {@link Cell.Live}, or {@link Cell#NEVER}
          */
-        record Put<R>(byte[] value, long expiresAtMillis, R result) implements Update<R> {}
+        record Put<R>(TypedValue value, long expiresAtMillis, R result) implements Update<R> {}
 
         /**
          * Deletes the key.

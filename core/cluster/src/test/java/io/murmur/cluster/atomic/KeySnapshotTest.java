@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import org.junit.jupiter.api.Test;
 
 class KeySnapshotTest {
 
     private static final Version WRITE = new Version(1, new NodeId(1, 1));
-    private static final Cell EXPIRING = new Cell.Live(WRITE, 2000, new byte[] {1});
+    private static final Cell EXPIRING = new Cell.Live(WRITE, 2000, TypedValue.string(new byte[] {1}));
 
     @Test
     void expiryIsAChangeOnlyIfItFollowsTheSnapshot() {

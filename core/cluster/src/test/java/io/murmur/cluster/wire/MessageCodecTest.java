@@ -11,6 +11,7 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.VersionRange;
 import io.murmur.protocol.AtomicOperation;
@@ -197,10 +198,10 @@ class MessageCodecTest {
                 1,
                 2,
                 0,
-                List.of(new ClientRequest.PutEntry(key, value), new ClientRequest.PutEntry(key, value)),
+                List.of(new ClientRequest.PutEntry(key, TypedValue.string(value)), new ClientRequest.PutEntry(key, TypedValue.string(value))),
                 0,
                 Consistency.ONE);
-        ClientRequest.PutEntry longest = new ClientRequest.PutEntry(key, new byte[Limits.VALUE_CEILING_BYTES]);
+        ClientRequest.PutEntry longest = new ClientRequest.PutEntry(key, TypedValue.string(new byte[Limits.VALUE_CEILING_BYTES]));
         Message tooLong = new ClientRequest.PutAll(1, 2, 0, List.of(longest, longest), 0, Consistency.ONE);
         WireWriter copying = new WireWriter();
         WireWriter sharing = WireWriter.zeroCopy();
@@ -276,9 +277,9 @@ class MessageCodecTest {
         List<Key> keys = Collections.nCopies(ClientRequest.MAX_BATCH + 1, Key.of("c", "k"));
 
         assertEncodingFails(new ClientRequest.GetAll(1, 1, 0, keys, null));
-        assertEncodingFails(new ClientRequest.Put(1, 1, 0, Key.of("c", "k"), large, 0, null));
+        assertEncodingFails(new ClientRequest.Put(1, 1, 0, Key.of("c", "k"), TypedValue.string(large), 0, null));
         assertEncodingFails(
-                new PeerRequest.Write(1, 1, 0, Key.of("c", "k"), new Cell.Live(version, Cell.NEVER, large)));
+                new PeerRequest.Write(1, 1, 0, Key.of("c", "k"), new Cell.Live(version, Cell.NEVER, TypedValue.string(large))));
         assertEncodingFails(new PeerReply.Refused(1, 1, new Failure.Unavailable(-1, 2)));
         assertEncodingFails(new ClientReply.One(1, 1, new ClientReply.Written(version, 1, -2, 0)));
     }
@@ -286,7 +287,7 @@ class MessageCodecTest {
     @Test
     void rejectsOversizedBodyWhenEncoding() {
         Version version = new Version(1, new NodeId(1, 1));
-        Cell.Live large = new Cell.Live(version, Cell.NEVER, new byte[Limits.VALUE_CEILING_BYTES]);
+        Cell.Live large = new Cell.Live(version, Cell.NEVER, TypedValue.string(new byte[Limits.VALUE_CEILING_BYTES]));
         ClientReply.Result value = new ClientReply.Value(large, version, 1);
 
         assertEncodingFails(new ClientReply.Many(1, 1, List.of(value, value, value)));
@@ -296,12 +297,12 @@ class MessageCodecTest {
     void theLargestKeyAndValueFitIntoAFrame() {
         Key key = new Key("c".repeat(64), new byte[Limits.KEY_CEILING_BYTES]);
         Message put =
-                new ClientRequest.Put(1, 1, Messages.NOW_NANOS, key, new byte[Limits.VALUE_CEILING_BYTES], 0, null);
+                new ClientRequest.Put(1, 1, Messages.NOW_NANOS, key, TypedValue.string(new byte[Limits.VALUE_CEILING_BYTES]), 0, null);
 
         ClientRequest.Put read = (ClientRequest.Put) receiver.read(frame(put));
 
         assertThat(read.key()).isEqualTo(key);
-        assertThat(read.value()).hasSize(Limits.VALUE_CEILING_BYTES);
+        assertThat(read.value().bytes()).hasSize(Limits.VALUE_CEILING_BYTES);
     }
 
     @Test

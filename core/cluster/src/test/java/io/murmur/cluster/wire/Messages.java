@@ -30,12 +30,14 @@ import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
 import io.murmur.model.Durability;
+import io.murmur.model.ExpiredStub;
 import io.murmur.model.Glob;
 import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.TagGeneration;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.ClusterId;
 import io.murmur.model.ring.Member;
@@ -58,6 +60,7 @@ import io.murmur.protocol.ViewOperation;
 import io.murmur.protocol.WireCredentials;
 import io.murmur.protocol.wire.MessageCodec;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -190,7 +193,7 @@ final class Messages {
                                                 id,
                                                 deadline,
                                                 key,
-                                                value,
+                                                TypedValue.string(value.bytes()),
                                                 timeToLive,
                                                 level,
                                                 flags.get(0),
@@ -1205,8 +1208,11 @@ final class Messages {
         return Arbitraries.integers().between(0, 1000);
     }
 
-    private static Arbitrary<byte[]> values() {
-        return bytes(80);
+    private static Arbitrary<TypedValue> values() {
+        return Combinators.combine(Arbitraries.of(TypedValue.Kind.class), bytes(80))
+                .as((kind, bytes) -> new TypedValue(
+                        kind,
+                        kind == TypedValue.Kind.EXPIRED_STUB ? Arrays.copyOf(bytes, ExpiredStub.VALUE_BYTES) : bytes));
     }
 
     private static Arbitrary<byte[]> bytes(int limit) {

@@ -1,5 +1,6 @@
 package io.murmur.protocol.lock;
 
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.ClientReply;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -15,11 +16,11 @@ public record PermitResult(boolean isGranted, long value) {
     public static PermitResult of(ClientReply.Changed reply) {
         return new PermitResult(
                 reply.applied(),
-                ByteBuffer.wrap(Objects.requireNonNull(reply.value())).getLong());
+                ByteBuffer.wrap(Objects.requireNonNull(reply.value()).bytes()).getLong());
     }
 
     public ClientReply.Changed toReply() {
         return new ClientReply.Changed(
-                isGranted, ByteBuffer.allocate(Long.BYTES).putLong(value).array(), null);
+                isGranted, TypedValue.string(ByteBuffer.allocate(Long.BYTES).putLong(value).array()), null);
     }
 }

@@ -6,6 +6,7 @@ import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,9 @@ public final class CellCodec {
 
     /** Tag that precedes an internally rewritten cell. The version of the key's last change follows the tag. */
     private static final int REWRITE = 4;
+
+    /** Tag that precedes a value other than a string. The code of its kind follows the tag. */
+    private static final int TYPED = 5;
 
     /** Includes the suffixes of a system cache and a range tombstone. */
     private static final int MAX_CACHE_BYTES = CacheSettings.MAX_NAME_LENGTH + 2;
@@ -122,13 +126,17 @@ public final class CellCodec {
             out.writeByte(TOMBSTONE);
             writeVersion(out, tombstone.version());
         } else if (cell instanceof Cell.Live live) {
+            if (!live.value().isString()) {
+                out.writeByte(TYPED);
+                out.writeByte(live.value().kindCode());
+            }
             boolean expires = live.expiresAtMillis() != Cell.NEVER;
             out.writeByte(expires ? LIVE_WITH_EXPIRY : LIVE);
             writeVersion(out, live.version());
             if (expires) {
                 out.writeLong(live.expiresAtMillis());
             }
-            out.writeBytes(live.value(), Limits.VALUE_CEILING_BYTES);
+            out.writeBytes(live.bytes(), Limits.VALUE_CEILING_BYTES);
         } else {
             throw new IllegalStateException("unknown cell type: " + cell);
         }
@@ -144,27 +152,51 @@ public final class CellCodec {
     }
 
     public static @Nullable Cell readOptionalCell(WireReader in) {
-        int kind = in.readByte();
-        if (kind == ABSENT) {
+        int tag = in.readByte();
+        if (tag == ABSENT) {
             return null;
         }
         Version rewritten = null;
-        if (kind == REWRITE) {
+        if (tag == REWRITE) {
             rewritten = readVersion(in);
-            kind = in.readByte();
+            tag = in.readByte();
         }
-        if (kind != TOMBSTONE && kind != LIVE && kind != LIVE_WITH_EXPIRY) {
-            throw new MalformedException("unknown kind of cell: " + kind);
+        TypedValue.Kind kind = TypedValue.Kind.STRING;
+        if (tag == TYPED) {
+            kind = readKind(in);
+            tag = in.readByte();
+        }
+        if (tag != LIVE && tag != LIVE_WITH_EXPIRY && (tag != TOMBSTONE || kind != TypedValue.Kind.STRING)) {
+            throw new MalformedException("unknown kind of cell: " + tag);
         }
         Version version = readVersion(in);
         if (version.equals(rewritten)) {
             throw new MalformedException("rewritten cell has the same version as its last change");
         }
         Version lastChange = rewritten == null ? version : rewritten;
-        if (kind == TOMBSTONE) {
+        if (tag == TOMBSTONE) {
             return new Cell.Tombstone(version, lastChange);
         }
-        long expiresAtMillis = kind == LIVE ? Cell.NEVER : in.readLong();
-        return new Cell.Live(version, expiresAtMillis, in.readBytes(Limits.VALUE_CEILING_BYTES), lastChange);
+        long expiresAtMillis = tag == LIVE ? Cell.NEVER : in.readLong();
+        TypedValue value = new TypedValue(kind, in.readBytes(Limits.VALUE_CEILING_BYTES));
+        return new Cell.Live(version, expiresAtMillis, value, lastChange);
+    }
+
+    /** Writes a value that is not part of a cell. */
+    public static void writeValue(WireWriter out, TypedValue value) {
+        out.writeByte(value.kindCode());
+        out.writeBytes(value.bytes(), Limits.VALUE_CEILING_BYTES);
+    }
+
+    public static TypedValue readValue(WireReader in) {
+        return new TypedValue(readKind(in), in.readBytes(Limits.VALUE_CEILING_BYTES));
+    }
+
+    private static TypedValue.Kind readKind(WireReader in) {
+        try {
+            return TypedValue.Kind.of(in.readByte());
+        } catch (IllegalArgumentException e) {
+            throw new MalformedException(String.valueOf(e.getMessage()));
+        }
     }
 }

@@ -83,7 +83,7 @@ final class ClientCodec {
         } else if (request instanceof ClientRequest.Put m) {
             header.writeRequest(out, PUT, m);
             CellCodec.writeKey(out, m.key());
-            FieldCodec.writeValue(out, m.value());
+            CellCodec.writeValue(out, m.value());
             out.writeVarint(m.timeToLiveMillis());
             FieldCodec.writeLevel(out, m.level());
             FieldCodec.writeBoolean(out, m.sloppy());
@@ -110,7 +110,7 @@ final class ClientCodec {
             out.writeCount(m.entries().size(), ClientRequest.MAX_BATCH);
             for (ClientRequest.PutEntry entry : m.entries()) {
                 CellCodec.writeKey(out, entry.key());
-                FieldCodec.writeValue(out, entry.value());
+                CellCodec.writeValue(out, entry.value());
             }
             out.writeVarint(m.timeToLiveMillis());
             FieldCodec.writeLevel(out, m.level());
@@ -230,7 +230,7 @@ final class ClientCodec {
                         epoch,
                         deadline,
                         readRequestKey(in),
-                        FieldCodec.readValue(in),
+                        CellCodec.readValue(in),
                         in.readVarint(),
                         FieldCodec.readLevel(in),
                         in.readBoolean(),
@@ -260,7 +260,7 @@ final class ClientCodec {
                 int count = in.readCount(ClientRequest.MAX_BATCH);
                 List<ClientRequest.PutEntry> entries = new ArrayList<>();
                 for (int i = 0; i < count; i++) {
-                    entries.add(new ClientRequest.PutEntry(readRequestKey(in), FieldCodec.readValue(in)));
+                    entries.add(new ClientRequest.PutEntry(readRequestKey(in), CellCodec.readValue(in)));
                 }
                 yield new ClientRequest.PutAll(
                         id,

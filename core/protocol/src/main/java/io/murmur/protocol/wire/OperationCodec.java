@@ -25,23 +25,23 @@ final class OperationCodec {
     static void write(WireWriter out, AtomicOperation operation) {
         if (operation instanceof AtomicOperation.PutIfAbsent m) {
             out.writeByte(PUT_IF_ABSENT);
-            FieldCodec.writeValue(out, m.value());
+            CellCodec.writeValue(out, m.value());
             out.writeVarint(m.timeToLiveMillis());
         } else if (operation instanceof AtomicOperation.Replace m) {
             out.writeByte(REPLACE);
-            FieldCodec.writeValue(out, m.value());
+            CellCodec.writeValue(out, m.value());
             out.writeVarint(m.timeToLiveMillis());
         } else if (operation instanceof AtomicOperation.CompareAndSet m) {
             out.writeByte(COMPARE_AND_SET);
-            FieldCodec.writeValue(out, m.expected());
-            FieldCodec.writeValue(out, m.value());
+            CellCodec.writeValue(out, m.expected());
+            CellCodec.writeValue(out, m.value());
             out.writeVarint(m.timeToLiveMillis());
         } else if (operation instanceof AtomicOperation.CompareAndRemove m) {
             out.writeByte(COMPARE_AND_REMOVE);
-            FieldCodec.writeValue(out, m.expected());
+            CellCodec.writeValue(out, m.expected());
         } else if (operation instanceof AtomicOperation.GetAndPut m) {
             out.writeByte(GET_AND_PUT);
-            FieldCodec.writeValue(out, m.value());
+            CellCodec.writeValue(out, m.value());
             out.writeVarint(m.timeToLiveMillis());
         } else if (operation instanceof AtomicOperation.GetAndRemove) {
             out.writeByte(GET_AND_REMOVE);
@@ -83,12 +83,12 @@ final class OperationCodec {
     static AtomicOperation read(WireReader in) {
         int kind = in.readByte();
         return switch (kind) {
-            case PUT_IF_ABSENT -> new AtomicOperation.PutIfAbsent(FieldCodec.readValue(in), in.readVarint());
-            case REPLACE -> new AtomicOperation.Replace(FieldCodec.readValue(in), in.readVarint());
+            case PUT_IF_ABSENT -> new AtomicOperation.PutIfAbsent(CellCodec.readValue(in), in.readVarint());
+            case REPLACE -> new AtomicOperation.Replace(CellCodec.readValue(in), in.readVarint());
             case COMPARE_AND_SET ->
-                new AtomicOperation.CompareAndSet(FieldCodec.readValue(in), FieldCodec.readValue(in), in.readVarint());
-            case COMPARE_AND_REMOVE -> new AtomicOperation.CompareAndRemove(FieldCodec.readValue(in));
-            case GET_AND_PUT -> new AtomicOperation.GetAndPut(FieldCodec.readValue(in), in.readVarint());
+                new AtomicOperation.CompareAndSet(CellCodec.readValue(in), CellCodec.readValue(in), in.readVarint());
+            case COMPARE_AND_REMOVE -> new AtomicOperation.CompareAndRemove(CellCodec.readValue(in));
+            case GET_AND_PUT -> new AtomicOperation.GetAndPut(CellCodec.readValue(in), in.readVarint());
             case GET_AND_REMOVE -> new AtomicOperation.GetAndRemove();
             case EXPIRE -> new AtomicOperation.Expire(in.readVarint());
             case GET_AND_TOUCH -> new AtomicOperation.GetAndTouch(in.readVarint());
@@ -107,7 +107,7 @@ final class OperationCodec {
         FieldCodec.writeBoolean(out, changed.applied());
         FieldCodec.writeBoolean(out, changed.value() != null);
         if (changed.value() != null) {
-            FieldCodec.writeValue(out, changed.value());
+            CellCodec.writeValue(out, changed.value());
         }
         FieldCodec.writeOptionalVersion(out, changed.version());
     }
@@ -115,7 +115,7 @@ final class OperationCodec {
     static ClientReply.Changed readChanged(WireReader in) {
         return new ClientReply.Changed(
                 in.readBoolean(),
-                in.readBoolean() ? FieldCodec.readValue(in) : null,
+                in.readBoolean() ? CellCodec.readValue(in) : null,
                 FieldCodec.readOptionalVersion(in));
     }
 }

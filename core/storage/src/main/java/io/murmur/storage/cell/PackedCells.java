@@ -3,6 +3,7 @@ package io.murmur.storage.cell;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -22,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  *   0  version timestamp
  *   8  version node, as a dictionary index
  *  10  cache name, as a dictionary index
- *  12  key length, kind, value length
- *  16  expiry (optional), timestamp and node of the last change (rewrites only), key, value, padding
+ *  12  key length, layout, value length, whether the value has a kind byte
+ *  16  expiry (optional), timestamp and node of the last change (rewrites only), key, value,
+ *      kind (except for strings), padding
  * </pre>
  *
  * <p>A 100-byte value with a 24-byte key takes 152 bytes of heap in one object, instead of 224 bytes in five objects
@@ -43,9 +45,13 @@ public final class PackedCells {
     private static final int STATE_AT = 12;
 
     private static final int KEY_MASK = (1 << 17) - 1;
-    private static final int KIND_SHIFT = 17;
-    private static final int KIND_MASK = 3;
+    private static final int LAYOUT_SHIFT = 17;
+    private static final int LAYOUT_MASK = 3;
     private static final int VALUE_SHIFT = 19;
+    private static final int VALUE_MASK = (1 << 12) - 1;
+    
+    /** Set if the value is not a string. The code of its kind then follows it. */
+    private static final int TYPED = 1 << 31;
 
     private static final int TOMBSTONE = 0;
     private static final int LIVE = 1;
@@ -145,9 +151,10 @@ public final class PackedCells {
     public static boolean hasValue(byte[] packed, Cell cell) {
         int state = state(packed);
         int from = valueAt(state);
-        return kind(state) != TOMBSTONE
+        return layout(state) != TOMBSTONE
                 && cell instanceof Cell.Live live
-                && Arrays.equals(packed, from, from + (state >>> VALUE_SHIFT), live.value(), 0, live.value().length);
+                && kindCode(packed, state) == live.value().kindCode()
+                && Arrays.equals(packed, from, from + valueLength(state), live.bytes(), 0, live.bytes().length);
     }
 
     /** Returns the offset at which a record's key ends. Reads only the first {@link #BODY_AT} bytes. */
@@ -156,7 +163,7 @@ public final class PackedCells {
     }
 
     private static int valueAt(int state) {
-        return bodyAt(kind(state)) + (state & KEY_MASK);
+        return bodyAt(layout(state)) + (state & KEY_MASK);
     }
 
     /** Returns the packed length in bytes, or -1 if the cell cannot be packed. */
@@ -164,21 +171,21 @@ public final class PackedCells {
         return switch (cell) {
             case Cell.Tombstone tombstone -> tombstone.isRewrite() ? -1 : BODY_AT + key.bytes().length;
             case Cell.Live live ->
-                live.value().length > MAX_PACKED_VALUE_BYTES
+                live.bytes().length > MAX_PACKED_VALUE_BYTES
                         ? -1
-                        : bodyAt(kindOf(live)) + key.bytes().length + live.value().length;
+                        : bodyAt(layoutOf(live)) + key.bytes().length + live.bytes().length + (live.value().isString() ? 0 : 1);
         };
     }
 
-    private static int kindOf(Cell.Live live) {
+    private static int layoutOf(Cell.Live live) {
         if (live.isRewrite()) {
             return REWRITE;
         }
         return live.expiresAtMillis() == Cell.NEVER ? LIVE : LIVE_WITH_EXPIRY;
     }
 
-    private static int bodyAt(int kind) {
-        return switch (kind) {
+    private static int bodyAt(int layout) {
+        return switch (layout) {
             case REWRITE -> LAST_CHANGE_AT + Long.BYTES + Short.BYTES;
             case LIVE_WITH_EXPIRY -> BODY_AT + Long.BYTES;
             default -> BODY_AT;
@@ -192,29 +199,33 @@ public final class PackedCells {
     public boolean pack(byte[] packed, Key key, Cell cell) {
         int node = nodes.numberOf(cell.version().node());
         int cache = caches.numberOf(key.cache());
-        int kind = cell instanceof Cell.Live live ? kindOf(live) : TOMBSTONE;
-        int changedBy = kind == REWRITE ? nodes.numberOf(cell.lastChange().node()) : node;
+        int layout = cell instanceof Cell.Live live ? layoutOf(live) : TOMBSTONE;
+        int changedBy = layout == REWRITE ? nodes.numberOf(cell.lastChange().node()) : node;
         if (node < 0 || cache < 0 || changedBy < 0) {
             return false;
         }
-        int valueBytes = cell instanceof Cell.Live live ? live.value().length : 0;
+        int typed = cell instanceof Cell.Live live && !live.value().isString() ? TYPED : 0;
+        int valueBytes = cell instanceof Cell.Live live ? live.bytes().length : 0;
         byte[] name = key.bytes();
 
-        int at = bodyAt(kind);
+        int at = bodyAt(layout);
         LONG.set(packed, 0, cell.version().timestamp());
         SHORT.set(packed, NODE_AT, (short) node);
         SHORT.set(packed, CACHE_AT, (short) cache);
-        INT.set(packed, STATE_AT, name.length | (kind << KIND_SHIFT) | (valueBytes << VALUE_SHIFT));
+        INT.set(packed, STATE_AT, name.length | (layout << LAYOUT_SHIFT) | (valueBytes << VALUE_SHIFT) | typed);
         System.arraycopy(name, 0, packed, at, name.length);
         if (cell instanceof Cell.Live live) {
-            if (kind != LIVE) {
+            if (layout != LIVE) {
                 LONG.set(packed, BODY_AT, live.expiresAtMillis());
             }
-            if (kind == REWRITE) {
+            if (layout == REWRITE) {
                 LONG.set(packed, LAST_CHANGE_AT, live.lastChange().timestamp());
                 SHORT.set(packed, LAST_CHANGE_AT + NODE_AT, (short) changedBy);
             }
-            System.arraycopy(live.value(), 0, packed, at + name.length, valueBytes);
+            System.arraycopy(live.bytes(), 0, packed, at + name.length, valueBytes);
+            if (typed != 0) {
+                packed[at + name.length + valueBytes] = (byte) live.value().kindCode();
+            }
         }
         return true;
     }
@@ -223,7 +234,7 @@ public final class PackedCells {
         if (record instanceof byte[] packed) {
             int state = state(packed);
             byte[] name = key.bytes();
-            int at = bodyAt(kind(state));
+            int at = bodyAt(layout(state));
             return (state & KEY_MASK) == name.length
                     && Arrays.equals(packed, at, at + name.length, name, 0, name.length)
                     && cache(packed).equals(key.cache());
@@ -237,16 +248,17 @@ public final class PackedCells {
         }
         int state = state(packed);
         Version version = version(packed, 0);
-        int kind = kind(state);
-        if (kind == TOMBSTONE) {
+        int layout = layout(state);
+        if (layout == TOMBSTONE) {
             return new Cell.Tombstone(version);
         }
-        long expiry = kind != LIVE ? (long) LONG.get(packed, BODY_AT) : Cell.NEVER;
+        byte[] bytes = Arrays.copyOfRange(packed, valueAt(state), valueAt(state) + valueLength(state));
+        long expiry = layout != LIVE ? (long) LONG.get(packed, BODY_AT) : Cell.NEVER;
         return new Cell.Live(
                 version,
                 expiry,
-                Arrays.copyOfRange(packed, valueAt(state), valueAt(state) + (state >>> VALUE_SHIFT)),
-                kind == REWRITE ? version(packed, LAST_CHANGE_AT) : version);
+                TypedValue.of(kindCode(packed, state), bytes),
+                layout == REWRITE ? version(packed, LAST_CHANGE_AT) : version);
     }
 
     private Version version(byte[] packed, int at) {
@@ -257,7 +269,7 @@ public final class PackedCells {
         if (!(record instanceof byte[] packed)) {
             return ((Unpacked) record).key;
         }
-        int at = bodyAt(kind(state(packed)));
+        int at = bodyAt(layout(state(packed)));
         return new Key(cache(packed), Arrays.copyOfRange(packed, at, at + (state(packed) & KEY_MASK)));
     }
 
@@ -277,7 +289,7 @@ public final class PackedCells {
         if (byCache != 0) {
             return byCache;
         }
-        int at = bodyAt(kind(state(packed)));
+        int at = bodyAt(layout(state(packed)));
         byte[] name = key.bytes();
         return Arrays.compareUnsigned(packed, at, at + (state(packed) & KEY_MASK), name, 0, name.length);
     }
@@ -289,7 +301,7 @@ public final class PackedCells {
             return compareKeys(record, key(other));
         }
         return Arrays.compareUnsigned(
-                one, bodyAt(kind(state(one))), keyEnd(one), two, bodyAt(kind(state(two))), keyEnd(two));
+                one, bodyAt(layout(state(one))), keyEnd(one), two, bodyAt(layout(state(two))), keyEnd(two));
     }
 
     /** Compares a record's cell with another cell, like {@link Cell#compare}. */
@@ -314,7 +326,7 @@ public final class PackedCells {
             return ((Unpacked) record).key.hashCode();
         }
         int state = state(packed);
-        int at = bodyAt(kind(state));
+        int at = bodyAt(layout(state));
         return Key.hash(cache(packed), packed, at, at + (state & KEY_MASK));
     }
 
@@ -330,7 +342,7 @@ public final class PackedCells {
     /** Returns whether a record is a value of this cache that is not newer than a timestamp. */
     public boolean isValue(Object record, String cache, long upToTimestamp) {
         if (record instanceof byte[] packed) {
-            return kind(state(packed)) != TOMBSTONE
+            return layout(state(packed)) != TOMBSTONE
                     && Long.compareUnsigned((long) LONG.get(packed, 0), upToTimestamp) <= 0
                     && cache(packed).equals(cache);
         }
@@ -340,8 +352,16 @@ public final class PackedCells {
                 && unpacked.key.cache().equals(cache);
     }
 
-    private static int kind(int state) {
-        return (state >>> KIND_SHIFT) & KIND_MASK;
+    private static int layout(int state) {
+        return (state >>> LAYOUT_SHIFT) & LAYOUT_MASK;
+    }
+
+    private static int kindCode(byte[] packed, int state) {
+        return (state & TYPED) == 0 ? 0 : packed[valueAt(state) + valueLength(state)];
+    }
+
+    private static int valueLength(int state) {
+        return (state >>> VALUE_SHIFT) & VALUE_MASK;
     }
 
     private static int state(byte[] packed) {

@@ -37,13 +37,13 @@ final class LargeCells {
 
     /** Encodes a cell into a row, and stores a large value as separate records. */
     static void write(WireWriter row, Cell cell, Store store) {
-        if (!(cell instanceof Cell.Live live) || live.value().length <= PART_BYTES) {
+        if (!(cell instanceof Cell.Live live) || live.value().length() <= PART_BYTES) {
             CellCodec.writeCell(row, cell);
             return;
         }
-        byte[] value = live.value();
+        byte[] value = live.bytes();
         row.writeByte(SPLIT_MARKER);
-        CellCodec.writeCell(row, new Cell.Live(live.version(), live.expiresAtMillis(), EMPTY_VALUE, live.lastChange()));
+        CellCodec.writeCell(row, live.withValue(live.value().withBytes(EMPTY_VALUE)));
         row.writeCount(value.length, Limits.VALUE_CEILING_BYTES);
         for (int from = 0; from < value.length; from += PART_BYTES) {
             Part part = new Part(value, from);
@@ -58,12 +58,12 @@ final class LargeCells {
             return CellCodec.readCell(in);
         }
         in.readByte();
-        Cell cell = CellCodec.readCell(in);
+        Cell.Live cell = (Cell.Live) CellCodec.readCell(in);
         byte[] value = new byte[in.readCount(Limits.VALUE_CEILING_BYTES)];
         for (int from = 0; from < value.length; from += PART_BYTES) {
             store.get(in.readVarint(), new Part(value, from));
         }
-        return new Cell.Live(cell.version(), ((Cell.Live) cell).expiresAtMillis(), value, cell.lastChange());
+        return cell.withValue(cell.value().withBytes(value));
     }
 
     /** Reads the version of a row's cell, without loading a split value. */

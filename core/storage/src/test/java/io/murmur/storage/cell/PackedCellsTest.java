@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,12 +75,12 @@ class PackedCellsTest {
                 Version version = new Version(timestamp, new NodeId(0, node));
                 cells.add(new Cell.Tombstone(version));
                 cells.add(new Cell.Tombstone(version, Version.ZERO));
-                cells.add(new Cell.Live(version, 7, new byte[90], new Version(3, new NodeId(0, 3))));
+                cells.add(new Cell.Live(version, 7, TypedValue.string(new byte[90]), new Version(3, new NodeId(0, 3))));
                 for (int length : new int[] {0, 100, 101, 2048, 2049}) {
                     byte[] value = new byte[length];
                     random.nextBytes(value);
-                    cells.add(new Cell.Live(version, Cell.NEVER, value));
-                    cells.add(new Cell.Live(version, random.nextLong(1L << 50), value));
+                    cells.add(new Cell.Live(version, Cell.NEVER, TypedValue.string(value)));
+                    cells.add(new Cell.Live(version, random.nextLong(1L << 50), TypedValue.string(value)));
                 }
             }
         }

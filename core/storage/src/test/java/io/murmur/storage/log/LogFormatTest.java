@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.wire.WireWriter;
 import java.nio.ByteBuffer;
@@ -18,7 +19,7 @@ class LogFormatTest {
     void writesReleasedFormat() {
         WireWriter entry = new WireWriter();
         LogFormat.writeEntry(
-                entry, Key.of("cache", "key"), new Cell.Live(new Version(7, new NodeId(1, 2)), 9, new byte[] {4}));
+                entry, Key.of("cache", "key"), new Cell.Live(new Version(7, new NodeId(1, 2)), 9, TypedValue.string(new byte[] {4})));
         int start = LogFormat.HEADER_BYTES + LogFormat.RECORD_HEADER_BYTES;
         ByteBuffer file = ByteBuffer.allocate(start + entry.size());
         file.put(LogFormat.header(3, 100, 5)).put(start, entry.toByteArray());

@@ -7,6 +7,7 @@ import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.wire.WireWriter;
 import io.murmur.storage.file.FileDisk;
@@ -56,7 +57,7 @@ class LogPreallocationTest {
         file.append(LogFormat.header(number, previousSegmentLength, 0));
         for (int index = 1; index <= RECORDS; index++) {
             WireWriter writes = new WireWriter();
-            Cell cell = new Cell.Live(new Version(index, new NodeId(1, 1)), Cell.NEVER, new byte[1000]);
+            Cell cell = new Cell.Live(new Version(index, new NodeId(1, 1)), Cell.NEVER, TypedValue.string(new byte[1000]));
             LogFormat.writeEntry(writes, Key.of("default", "key-" + index), cell);
             ByteBuffer record = ByteBuffer.allocate(LogFormat.RECORD_HEADER_BYTES + writes.size());
             writes.copyTo(record.position(LogFormat.RECORD_HEADER_BYTES));

@@ -7,6 +7,7 @@ import com.google.common.collect.Iterables;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.storage.cell.PackedCells;
 import java.util.List;
@@ -70,6 +71,6 @@ class MemtableTest {
     }
 
     private static Cell live(long timestamp, int bytes) {
-        return new Cell.Live(new Version(timestamp, new NodeId(0, 1)), Cell.NEVER, new byte[bytes]);
+        return new Cell.Live(new Version(timestamp, new NodeId(0, 1)), Cell.NEVER, TypedValue.string(new byte[bytes]));
     }
 }

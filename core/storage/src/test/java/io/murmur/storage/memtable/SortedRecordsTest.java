@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.storage.cell.PackedCells;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ class SortedRecordsTest {
         TreeMap<Key, Cell> expected = new TreeMap<>();
         for (int step = 0; step < 3 * keys; step++) {
             Key key = anyKey(random, keys);
-            Cell cell = new Cell.Live(new Version(step, new NodeId(1, 1)), Cell.NEVER, new byte[random.nextInt(20)]);
+            Cell cell = new Cell.Live(new Version(step, new NodeId(1, 1)), Cell.NEVER, TypedValue.string(new byte[random.nextInt(20)]));
             Object previous = sorted.seek(key);
             assertThat(previous == null).isEqualTo(!expected.containsKey(key));
             if (previous == null) {

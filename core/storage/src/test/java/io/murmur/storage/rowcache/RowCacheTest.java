@@ -7,6 +7,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.storage.cell.PackedCells;
 import java.util.ArrayList;
@@ -37,8 +38,8 @@ class RowCacheTest {
         put.put(Key.of("default", "large"), live(100_000));
         put.put(new Key("default", new byte[Limits.KEY_CEILING_BYTES]), live(7));
         put.put(Key.of("default", "dead"), new Cell.Tombstone(version(1)));
-        put.put(Key.of("default", "expires"), new Cell.Live(version(2), 1234567890123L, new byte[] {1, 2, 3}));
-        put.put(Key.of("default", "newest"), new Cell.Live(new Version(-1, new NodeId(-1, 5)), 5, new byte[2048]));
+        put.put(Key.of("default", "expires"), new Cell.Live(version(2), 1234567890123L, TypedValue.string(new byte[] {1, 2, 3})));
+        put.put(Key.of("default", "newest"), new Cell.Live(new Version(-1, new NodeId(-1, 5)), 5, TypedValue.string(new byte[2048])));
 
         put.forEach(cache::put);
 
@@ -90,7 +91,7 @@ class RowCacheTest {
         long held = 0;
         for (int i = 0; i < 5_000; i++) {
             Cell cell = cache.get(number(i));
-            held += cell == null ? 0 : number(i).bytes().length + ((Cell.Live) cell).value().length;
+            held += cell == null ? 0 : number(i).bytes().length + ((Cell.Live) cell).value().length();
         }
         assertThat(cache.bytes()).isGreaterThanOrEqualTo(held);
     }
@@ -160,11 +161,11 @@ class RowCacheTest {
         RowCache cache = new RowCache(LARGE_CAPACITY, new PackedCells());
         int keys = 300_000;
         for (int i = 0; i < keys; i++) {
-            cache.put(number(i), new Cell.Live(version(1L << 32 | i), Cell.NEVER, new byte[8]));
+            cache.put(number(i), new Cell.Live(version(1L << 32 | i), Cell.NEVER, TypedValue.string(new byte[8])));
         }
         assertThat(cache.size()).isEqualTo(keys);
         for (int i = 0; i < keys; i++) {
-            assertThat(cache.get(number(i))).isEqualTo(new Cell.Live(version(1L << 32 | i), Cell.NEVER, new byte[8]));
+            assertThat(cache.get(number(i))).isEqualTo(new Cell.Live(version(1L << 32 | i), Cell.NEVER, TypedValue.string(new byte[8])));
         }
     }
 
@@ -293,7 +294,7 @@ class RowCacheTest {
         for (int i = 0; i < bytes; i++) {
             value[i] = (byte) (timestamp * 31 + i);
         }
-        return new Cell.Live(version(timestamp), Cell.NEVER, value);
+        return new Cell.Live(version(timestamp), Cell.NEVER, TypedValue.string(value));
     }
 
     private Cell anyLive(Random random, int largest) {

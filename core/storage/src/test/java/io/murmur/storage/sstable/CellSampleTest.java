@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
@@ -43,6 +44,6 @@ class CellSampleTest {
     }
 
     private void add(String key, int valueBytes) {
-        builder.add(new KeyedCell(Key.of("cache", key), new Cell.Live(Version.before(5), 9, new byte[valueBytes])));
+        builder.add(new KeyedCell(Key.of("cache", key), new Cell.Live(Version.before(5), 9, TypedValue.string(new byte[valueBytes]))));
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.wire.WireWriter;
 import java.util.Random;
@@ -34,14 +35,14 @@ class LargeCellsTest {
         new Random(length).nextBytes(value);
 
         for (long expiry : new long[] {Cell.NEVER, 12_345}) {
-            Cell cell = new Cell.Live(VERSION, expiry, value);
+            Cell cell = new Cell.Live(VERSION, expiry, TypedValue.string(value));
             assertThat(LargeCells.read(row(cell), db.getStore())).isEqualTo(cell);
         }
     }
 
     @Test
     void storesLargeValueOutsideRow() {
-        assertThat(row(new Cell.Live(VERSION, Cell.NEVER, new byte[8 << 20]))).hasSizeLessThan(1_000);
+        assertThat(row(new Cell.Live(VERSION, Cell.NEVER, TypedValue.string(new byte[8 << 20])))).hasSizeLessThan(1_000);
     }
 
     @Test
@@ -52,8 +53,8 @@ class LargeCellsTest {
 
     @Test
     void rejectsPartOfWrongLength() {
-        byte[] longer = row(new Cell.Live(VERSION, Cell.NEVER, new byte[100_000]));
-        byte[] other = row(new Cell.Live(VERSION, Cell.NEVER, new byte[70_000]));
+        byte[] longer = row(new Cell.Live(VERSION, Cell.NEVER, TypedValue.string(new byte[100_000])));
+        byte[] other = row(new Cell.Live(VERSION, Cell.NEVER, TypedValue.string(new byte[70_000])));
         // Both rows end with the record id of their last part.
         longer[longer.length - 1] = other[other.length - 1];
 

@@ -8,6 +8,7 @@ import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.storage.file.FileDisk;
 import java.io.IOException;
@@ -26,7 +27,7 @@ class SsTableTest {
     @ValueSource(booleans = {false, true})
     void mapsFileAfterManyLookupsUnlessDeleted(boolean isDeleted, @TempDir Path folder) throws IOException {
         Key key = Key.of("default", "key");
-        Cell cell = new Cell.Live(new Version(7, new NodeId(1, 2)), Cell.NEVER, new byte[10]);
+        Cell cell = new Cell.Live(new Version(7, new NodeId(1, 2)), Cell.NEVER, TypedValue.string(new byte[10]));
         try (FileDisk disk = FileDisk.open(folder)) {
             SsTableWriter writer = new SsTableWriter(disk, 1, new SsTableWriter.SizeEstimate(1, 100));
             writer.add(new KeyedCell(key, cell));

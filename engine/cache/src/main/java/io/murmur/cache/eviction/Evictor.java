@@ -10,6 +10,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
+import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Ring;
 import io.murmur.quorum.QuorumShard;
 import io.murmur.quorum.common.QuorumEnvironment;
@@ -57,7 +58,7 @@ final class Evictor {
      */
     private static final int MAX_USES_AFTER_RENEWAL = AccessCounters.MAX_USES - 2;
 
-    private static final byte[] EMPTY_VALUE = {};
+    
 
     private final QuorumEnvironment environment;
     private final QuorumSettings settings;
@@ -143,7 +144,7 @@ final class Evictor {
                                 && current.version().timestamp() == value.timestamp()
                                 && mayEvict(value.key(), current)
                         ? new UpdateFunction.Update.Put<>(
-                                EMPTY_VALUE, Cell.evictionTombstoneExpiry(current.version()), EvictionResult.CHANGED)
+                                TypedValue.EVICTED, Cell.evictionTombstoneExpiry(current.version()), EvictionResult.CHANGED)
                         : new UpdateFunction.Update.Keep<>(EvictionResult.UNCHANGED),
                 callback);
     }

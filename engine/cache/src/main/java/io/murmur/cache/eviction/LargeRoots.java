@@ -7,7 +7,6 @@ import io.murmur.cluster.Storage;
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
-import io.murmur.model.TypedValue;
 import io.murmur.quorum.paxos.TransactionLock;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -42,7 +41,7 @@ final class LargeRoots implements CellObserver {
     static long collectionBytes(Cell.Live cell) {
         TransactionLock lock = TransactionLock.of(cell);
         Cell.Live value = lock == null ? cell : lock.previous();
-        return value != null && TypedValue.isPaged(value.value()) ? TypedValue.totalBytes(value.value()) : 0;
+        return value != null && value.value().isPaged() ? value.value().totalBytes() : 0;
     }
 
     private void add(Key key, long bytes) {
@@ -86,8 +85,8 @@ final class LargeRoots implements CellObserver {
 
     @Override
     public void overwritten(Key key, Cell written, boolean isVisible) {
-        if (written instanceof Cell.Live live && TypedValue.isPaged(live.value())) {
-            add(key, TypedValue.totalBytes(live.value()));
+        if (written instanceof Cell.Live live && live.value().isPaged()) {
+            add(key, live.value().totalBytes());
         }
     }
 

@@ -7,7 +7,6 @@ import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
-import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Ring;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -93,7 +92,7 @@ public final class ShardSample {
      */
     public record Value(Key key, long timestamp, long bytes, long expiresAtMillis) {
         static Value of(Key key, Cell.Live cell) {
-            long pageBytes = Math.max(0, LargeRoots.collectionBytes(cell) - cell.value().length);
+            long pageBytes = Math.max(0, LargeRoots.collectionBytes(cell) - cell.value().length());
             return new Value(
                     key,
                     cell.version().timestamp(),
@@ -204,11 +203,11 @@ public final class ShardSample {
                 matchingCells++;
             }
             Cell.Live live = Cell.visible(entry.cell(), now);
-            largest = Math.max(largest, live == null ? 0 : live.value().length);
+            largest = Math.max(largest, live == null ? 0 : live.value().length());
             if (live != null && isWanted && owned.test(slot)) {
                 Value value = Value.of(entry.key(), live);
                 add(value);
-                if (value.bytes() >= LargeRoots.MIN_BYTES && TypedValue.isPaged(live.value())) {
+                if (value.bytes() >= LargeRoots.MIN_BYTES && live.value().isPaged()) {
                     largeRoots.add(value);
                 }
             }

@@ -178,7 +178,7 @@ final class ChangeJournal implements ChangeTracker.Listener {
                 Cell.Live cell = value.isEmpty() ? null : value.get().cell();
                 keys.add(key);
                 values.add(value);
-                bytes += key.bytes().length + (cell == null ? 0 : cell.value().length);
+                bytes += key.bytes().length + (cell == null ? 0 : cell.value().length());
             }
         }
         markDelivered(reached);

@@ -137,8 +137,8 @@ public final class ChangeReporter implements CellObserver {
     private static boolean isPageFlush(@Nullable Cell previous, Cell now) {
         return previous instanceof Cell.Live before
                 && now instanceof Cell.Live after
-                && TypedValue.isPaged(before.value())
-                && TypedValue.isPaged(after.value())
+                && before.value().isPaged()
+                && after.value().isPaged()
                 && before.lastChange().equals(after.lastChange());
     }
 

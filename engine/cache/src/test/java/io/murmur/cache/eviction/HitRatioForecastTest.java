@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.quorum.ShardTestBench;
 import java.util.Map;
@@ -66,10 +67,10 @@ class HitRatioForecastTest {
         Version version = new Version(7, ShardTestBench.SELF);
         Map<String, Cell> cells = Map.of(
                 "deleted", new Cell.Tombstone(version),
-                "expired", new Cell.Live(version, 1, new byte[1]),
+                "expired", new Cell.Live(version, 1, TypedValue.string(new byte[1])),
                 "evicted by age", new Cell.Tombstone(RangeTombstone.evicting(7).version()),
                 "evicted alone",
-                        new Cell.Live(version.later(1), Cell.evictionTombstoneExpiry(version.later(1)), new byte[0]));
+                        new Cell.Live(version.later(1), Cell.evictionTombstoneExpiry(version.later(1)), TypedValue.string(new byte[0])));
 
         for (int read = 0; read < 10; read++) {
             counters.recordRead(Key.of("cache", "never written"), false);

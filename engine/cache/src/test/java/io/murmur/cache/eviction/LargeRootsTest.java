@@ -36,7 +36,7 @@ class LargeRootsTest {
                                             100 * COLLECTION_BYTES, Long.MAX_VALUE, CacheSizeLimit.Eviction.LRU))),
                     CacheBench.SHARD));
 
-    private static Cell.Live cell(byte[] value) {
+    private static Cell.Live cell(TypedValue value) {
         return new Cell.Live(new Version(1, CacheBench.SELF), Cell.NEVER, value);
     }
 
@@ -53,11 +53,8 @@ class LargeRootsTest {
     @Test
     void countsTheCollectionOnceUntilItIsDeleted() {
         bench.adopt(bench.ring);
-        IntStream.range(0, 6_000).forEach(index -> store(Key.of("cache", "key-" + index), cell(new byte[1])));
-        Cell.Live root = cell(ByteBuffer.allocate(64)
-                .put(TypedValue.header(TypedValue.Kind.PAGED_LIST))
-                .putLong(COLLECTION_BYTES)
-                .array());
+        IntStream.range(0, 6_000).forEach(index -> store(Key.of("cache", "key-" + index), cell(TypedValue.string(new byte[1]))));
+        Cell.Live root = cell(new TypedValue(TypedValue.Kind.PAGED_LIST, ByteBuffer.allocate(64).putLong(COLLECTION_BYTES).array()));
         for (Cell cell : List.of(root, cell(new TransactionLock(Version.ZERO, root, null).value()), root)) {
             store(QUEUE, cell);
             assertThat(nextEstimate()).isBetween(COLLECTION_BYTES, COLLECTION_BYTES + MAX_OTHER_BYTES);

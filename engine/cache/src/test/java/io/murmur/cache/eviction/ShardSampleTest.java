@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.SystemCache;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.quorum.ShardTestBench;
 import java.util.ArrayDeque;
@@ -26,7 +27,7 @@ class ShardSampleTest {
         for (int number = 0; number < count; number++) {
             bench.storage.held.put(
                     Key.of(cache, prefix + number),
-                    new Cell.Live(new Version(1, ShardTestBench.SELF), Cell.NEVER, new byte[1]));
+                    new Cell.Live(new Version(1, ShardTestBench.SELF), Cell.NEVER, TypedValue.string(new byte[1])));
         }
     }
 

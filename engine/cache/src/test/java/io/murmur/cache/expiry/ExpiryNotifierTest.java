@@ -17,6 +17,7 @@ import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ShardTestBench;
 import io.murmur.quorum.common.QuorumSettings;
@@ -67,7 +68,7 @@ class ExpiryNotifierTest {
 
     private Cell.Live expiringIn(Duration time) {
         long now = bench.clock().wallMillis();
-        return new Cell.Live(ShardTestBench.version(now, SECOND), now + time.toMillis(), ShardTestBench.bytes("value"));
+        return new Cell.Live(ShardTestBench.version(now, SECOND), now + time.toMillis(), TypedValue.string(ShardTestBench.bytes("value")));
     }
 
     /** Stores a cell locally and notifies the observer. */
@@ -123,7 +124,7 @@ class ExpiryNotifierTest {
         store(key, expiringIn(ONE_SECOND));
         store(
                 key,
-                new Cell.Live(ShardTestBench.version(bench.clock().wallMillis() + 1, SECOND), Cell.NEVER, new byte[1]));
+                new Cell.Live(ShardTestBench.version(bench.clock().wallMillis() + 1, SECOND), Cell.NEVER, TypedValue.string(new byte[1])));
 
         bench.advance(Duration.ofMinutes(1));
 
@@ -148,7 +149,7 @@ class ExpiryNotifierTest {
 
         bench.advance(Duration.ofMillis(1100));
         replyFromAll(
-                new Cell.Live(ShardTestBench.version(bench.clock().wallMillis(), SECOND), Cell.NEVER, new byte[1]));
+                new Cell.Live(ShardTestBench.version(bench.clock().wallMillis(), SECOND), Cell.NEVER, TypedValue.string(new byte[1])));
 
         assertThat(notified).isEmpty();
     }
@@ -239,7 +240,7 @@ class ExpiryNotifierTest {
                 .orElseThrow();
         long now = plain.clock().wallMillis();
         Cell.Live value =
-                new Cell.Live(ShardTestBench.version(now, SECOND), now + 1_000, ShardTestBench.bytes("value"));
+                new Cell.Live(ShardTestBench.version(now, SECOND), now + 1_000, TypedValue.string(ShardTestBench.bytes("value")));
         plain.storage.held.put(key, value);
         plain.cache.expiries().changed(key, null, value);
 

@@ -8,6 +8,7 @@ import io.murmur.cluster.message.TrackingMessage.Change;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.ChangePosition;
 import io.murmur.protocol.ClientReply.ChangedKeys;
 import io.murmur.protocol.ClientReply.Value;
@@ -182,7 +183,7 @@ class ChangeJournalTest {
     @Test
     void limitsReplyByValueSize() {
         change(A, B);
-        Cell.Live large = new Cell.Live(ShardTestBench.version(1, SECOND), Cell.NEVER, new byte[1 << 20]);
+        Cell.Live large = new Cell.Live(ShardTestBench.version(1, SECOND), Cell.NEVER, TypedValue.string(new byte[1 << 20]));
         Optional<Value> value = Optional.of(new Value(large, large.version(), 2));
         ChangedKeys reply = journal.poll(request(last.journal(), last.number(), 10), key -> value);
         assertThat(reply.keys()).containsExactly(A);

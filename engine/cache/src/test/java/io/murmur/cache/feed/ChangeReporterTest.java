@@ -18,6 +18,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Digest;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
+import io.murmur.model.TypedValue;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ShardTestBench;
 import io.murmur.quorum.paxos.TransactionLock;
@@ -91,7 +92,7 @@ class ChangeReporterTest {
 
     @Test
     void omitsLargeValuesAndLocks() {
-        for (byte[] value : List.of(new byte[5_000], new TransactionLock(CELL.version(), null, null).value())) {
+        for (TypedValue value : List.of(TypedValue.string(new byte[5_000]), new TransactionLock(CELL.version(), null, null).value())) {
             Cell cell = new Cell.Live(CELL.version(), Cell.NEVER, value);
             assertThat(reportOf(() -> reporter.changed(KEY, null, cell)).changes())
                     .containsExactly(VERSION_ONLY);
@@ -118,7 +119,7 @@ class ChangeReporterTest {
     @Test
     void invalidatesSlotsWhenCellsDifferWithoutReportedChange() {
         Cell evictionTombstone =
-                new Cell.Live(CELL.version().later(1), Cell.evictionTombstoneExpiry(CELL.version()), new byte[0]);
+                new Cell.Live(CELL.version().later(1), Cell.evictionTombstoneExpiry(CELL.version()), TypedValue.string(new byte[0]));
         Changes report = reportOf(() -> {
             reporter.changed(KEY, CELL, evictionTombstone);
             reporter.changed(KEY, CELL, ShardTestBench.live(ShardTestBench.WALL_MILLIS, "valuf"));

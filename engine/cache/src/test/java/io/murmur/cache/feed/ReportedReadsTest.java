@@ -17,6 +17,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply.Value;
@@ -242,7 +243,7 @@ class ReportedReadsTest {
 
     @Test
     void boundsRetainedCellsBySizeAndAge() {
-        Cell.Live large = new Cell.Live(FIRST.version(), Cell.NEVER, new byte[1 << 20]);
+        Cell.Live large = new Cell.Live(FIRST.version(), Cell.NEVER, TypedValue.string(new byte[1 << 20]));
         for (int key = 0; key < 32; key++) {
             report(SELF, now(), storedChange(Key.of("cache", "large-" + key), large, true));
         }

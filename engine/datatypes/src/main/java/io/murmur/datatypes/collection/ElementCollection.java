@@ -27,7 +27,7 @@ public abstract class ElementCollection implements StoredCollection {
         this.pages = pages;
     }
 
-    /** Returns the type tag of the flat encoding. */
+    /** Returns the kind of the flat encoding. */
     abstract Kind flatKind();
 
     abstract void writeFlat(WireWriter out);
@@ -58,18 +58,15 @@ public abstract class ElementCollection implements StoredCollection {
     }
 
     @Override
-    public final byte[] encode() {
+    public final TypedValue encode() {
         beforeEncode();
         isChanged = false;
         if (root == null) {
             WireWriter out = new WireWriter();
-            for (byte b : TypedValue.header(flatKind())) {
-                out.writeByte(b);
-            }
             writeFlat(out);
             PageContext context = Objects.requireNonNull(pages);
             if (out.size() <= context.shape().flatBytes()) {
-                return out.toByteArray();
+                return new TypedValue(flatKind(), out.toByteArray());
             }
             root = convertToPages(context);
         }
@@ -77,14 +74,14 @@ public abstract class ElementCollection implements StoredCollection {
     }
 
     static boolean hasKind(Cell.@Nullable Live cell, Kind kind) {
-        return cell != null && TypedValue.kindOf(cell.value()) == kind;
+        return cell != null && cell.kind() == kind;
     }
 
-    /** Checks the type tag of a flat value, and returns a reader positioned after it. */
+    /** Checks the kind of a flat value, and returns a reader of its bytes. */
     static WireReader flatContent(Cell.Live cell, Kind kind) {
         if (!hasKind(cell, kind)) {
             throw new WrongTypeException();
         }
-        return new WireReader(cell.value(), TypedValue.HEADER_BYTES, cell.value().length);
+        return new WireReader(cell.bytes());
     }
 }

@@ -18,18 +18,16 @@ import java.util.Arrays;
  * its root, which is otherwise empty.
  *
  * <p>All times are in milliseconds since the Unix epoch, or {@link Cell#NEVER}.
- *
- * @param bytes must not be modified
  */
-public record ExpiringValue(byte[] bytes, long expiresAtMillis) {
+public record ExpiringValue(TypedValue value, long expiresAtMillis) {
 
-    private static final int FLAG_OFFSET = TypedValue.HEADER_BYTES;
+    private static final int FLAG_OFFSET = 0;
     private static final int TIMES_OFFSET = FLAG_OFFSET + 1;
     private static final int TIMES_BYTES = 2 * Long.BYTES;
     private static final byte[] NO_TIMES = {};
 
     /** Combines an encoded value of any type with the expiry time of its key. */
-    public static ExpiringValue of(byte[] value, long keyExpiresAtMillis) {
+    public static ExpiringValue of(TypedValue value, long keyExpiresAtMillis) {
         byte[] times = timesOf(value);
         if (times.length == 0) {
             return new ExpiringValue(value, keyExpiresAtMillis);
@@ -37,9 +35,9 @@ public record ExpiringValue(byte[] bytes, long expiresAtMillis) {
         long lastElement = ByteBuffer.wrap(times).getLong();
         byte[] next = times(lastElement, keyExpiresAtMillis);
         return new ExpiringValue(
-                TypedValue.isPaged(value)
+                value.isPaged()
                         ? StoredRoot.of(value).withHeader(next)
-                        : ByteBuffer.wrap(value.clone()).put(TIMES_OFFSET, next).array(),
+                        : value.withBytes(ByteBuffer.wrap(value.bytes().clone()).put(TIMES_OFFSET, next).array()),
                 Math.min(keyExpiresAtMillis, lastElement));
     }
 
@@ -52,13 +50,13 @@ public record ExpiringValue(byte[] bytes, long expiresAtMillis) {
     }
 
     /** Returns the two encoded times if all elements of the value expire, or else an empty array. */
-    private static byte[] timesOf(byte[] value) {
-        TypedValue.Kind kind = TypedValue.kindOf(value);
+    private static byte[] timesOf(TypedValue value) {
+        TypedValue.Kind kind = value.kind();
         if (kind == TypedValue.Kind.PAGED_HASH || kind == TypedValue.Kind.PAGED_SET) {
             return StoredRoot.of(value).header();
         }
-        return (kind == TypedValue.Kind.HASH || kind == TypedValue.Kind.EXPIRING_SET) && value[FLAG_OFFSET] != 0
-                ? Arrays.copyOfRange(value, TIMES_OFFSET, TIMES_OFFSET + TIMES_BYTES)
+        return (kind == TypedValue.Kind.HASH || kind == TypedValue.Kind.EXPIRING_SET) && value.bytes()[FLAG_OFFSET] != 0
+                ? Arrays.copyOfRange(value.bytes(), TIMES_OFFSET, TIMES_OFFSET + TIMES_BYTES)
                 : NO_TIMES;
     }
 

@@ -3,6 +3,7 @@ package io.murmur.datatypes.collection;
 import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
+import io.murmur.model.TypedValue;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +45,7 @@ public interface StoredCollection {
     boolean isChanged();
 
     /** Encodes the collection and clears the changed flag. Use {@link ExpiringValue#of} to add the key's expiry. */
-    byte[] encode();
+    TypedValue encode();
 
     /** Starts recording element changes in the returned list. Only hashes and sets record changes. */
     default List<FieldChange> recordChanges() {

@@ -74,7 +74,7 @@ record ViewFunction(Arguments arguments, PageContext pages, long arrivalMillis, 
                 collection.encode(),
                 current == null ? initialExpiry.applyAsLong(nowMillis) : ExpiringValue.keyExpiresAtMillis(current));
         return new Update.Put<>(
-                next.bytes(),
+                next.value(),
                 next.expiresAtMillis(),
                 result.withEffect(current == null ? KeyEffect.CREATED : KeyEffect.UPDATED));
     }

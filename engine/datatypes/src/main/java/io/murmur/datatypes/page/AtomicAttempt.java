@@ -16,7 +16,6 @@ import io.murmur.model.TagGeneration;
 import io.murmur.model.TypedValue;
 import io.murmur.protocol.Failure;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -136,7 +135,7 @@ abstract class AtomicAttempt<R> implements Consumer<CasOutcome<Object>> {
                 return Changed.needing(more.keys(), (cells, now) -> run(more.keys(), more.function(), cells, now));
             }
             for (Cell cell : changed.next()) {
-                if (cell instanceof Cell.Live live && TypedValue.isPaged(live.value())) {
+                if (cell instanceof Cell.Live live && live.value().isPaged()) {
                     return admit(keys, current, changed);
                 }
             }
@@ -169,9 +168,9 @@ abstract class AtomicAttempt<R> implements Consumer<CasOutcome<Object>> {
                 newOwners.put(PageKeys.owner(key.cache(), root.id()), key);
             }
             if (next.get(index) != current.get(index) && next.get(index) instanceof Cell.Live live) {
-                byte[] value =
-                        admission().admit(new Placed(key, root), live.value(), current.get(index), previous, unflushed);
-                next.set(index, new Cell.Live(live.version(), live.expiresAtMillis(), value, live.lastChange()));
+                TypedValue value =
+                        admission().admit(new Placed(key, root), current.get(index), previous, unflushed);
+                next.set(index, live.withValue(value));
             }
         }
         Object result = new WithPages(changed.result(), unflushed);
@@ -215,8 +214,7 @@ abstract class AtomicAttempt<R> implements Consumer<CasOutcome<Object>> {
         /** Paxos may apply a function several times to one value. A run that was postponed would get no further. */
         private @Nullable PostponedRun postponed;
 
-        @SuppressWarnings("ArrayRecordComponent")
-        private record PostponedRun(byte[] input, Update<Object> step) {}
+        private record PostponedRun(TypedValue input, Update<Object> step) {}
 
         SingleKey(
                 AtomicExecutor operation,
@@ -240,19 +238,19 @@ abstract class AtomicAttempt<R> implements Consumer<CasOutcome<Object>> {
         public Update<Object> applyToCell(Cell current, long wallMillis) {
             if (postponed != null
                     && current instanceof Cell.Live live
-                    && Arrays.equals(live.value(), postponed.input())) {
+                    && live.value().equals(postponed.input())) {
                 return postponed.step();
             }
             startRun();
             try {
                 Update<Object> step = function.applyToCell(current, wallMillis);
-                if (!(step instanceof Update.Put<Object> put) || !TypedValue.isPaged(put.value())) {
+                if (!(step instanceof Update.Put<Object> put) || !put.value().isPaged()) {
                     return step;
                 }
                 StoredRoot root = StoredRoot.of(put.value());
                 Placed previous = rootsById(List.of(key), List.of(current)).get(root.id());
                 Map<Key, List<Page>> unflushed = new HashMap<>();
-                byte[] value = admission().admit(new Placed(key, root), put.value(), current, previous, unflushed);
+                TypedValue value = admission().admit(new Placed(key, root), current, previous, unflushed);
                 return new Update.Put<>(value, put.expiresAtMillis(), new WithPages(put.result(), unflushed));
             } catch (RuntimeException e) {
                 Update<Object> step = new Update.Keep<>(postpone(e));

@@ -3,6 +3,7 @@ package io.murmur.datatypes.page;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -23,7 +24,7 @@ public record OwnerRecord(byte[] key, long leaseEndMillis) {
     private static final int HEADER_BYTES = 1 + Long.BYTES;
 
     static OwnerRecord of(Cell.Live cell) {
-        byte[] value = cell.value();
+        byte[] value = cell.bytes();
         return new OwnerRecord(
                 Arrays.copyOfRange(value, HEADER_BYTES, value.length),
                 ByteBuffer.wrap(value).getLong(1));
@@ -35,12 +36,12 @@ public record OwnerRecord(byte[] key, long leaseEndMillis) {
         return new Cell.Live(Version.ZERO, Cell.NEVER, new OwnerRecord(key.bytes(), leaseEndMillis).encode());
     }
 
-    private byte[] encode() {
-        return ByteBuffer.allocate(HEADER_BYTES + key.length)
+    private TypedValue encode() {
+        return TypedValue.string(ByteBuffer.allocate(HEADER_BYTES + key.length)
                 .put(FORMAT)
                 .putLong(leaseEndMillis)
                 .put(key)
-                .array();
+                .array());
     }
 
     private static UpdateFunction.Update<Boolean> put(byte[] key, long leaseEndMillis) {
@@ -84,7 +85,7 @@ public record OwnerRecord(byte[] key, long leaseEndMillis) {
         boolean matches(Cell.@Nullable Live current) {
             return current != null
                     && current.lastChange().equals(expected.lastChange())
-                    && Arrays.equals(current.value(), expected.value());
+                    && current.value().equals(expected.value());
         }
 
         @Override

@@ -63,8 +63,8 @@ final class PageCache implements CellObserver {
         if (name != null
                 && written instanceof Cell.Live page
                 && inUse.asMap().containsKey(name.collection())
-                && name.matches(page.value())) {
-            contents.put(name, page.value());
+                && name.matches(page.bytes())) {
+            contents.put(name, page.bytes());
         }
     }
 

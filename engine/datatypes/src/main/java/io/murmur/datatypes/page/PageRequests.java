@@ -11,6 +11,7 @@ import io.murmur.datatypes.tree.PageName;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -95,9 +96,9 @@ record PageRequests(PageStore store, Executor loop, long deadlineNanos) {
                 ClientReply.Result result = results.get(index);
                 if (result instanceof ClientReply.Value value
                         && value.cell() != null
-                        && name.matches(value.cell().value())) {
+                        && name.matches(value.cell().bytes())) {
                     store.add(PageCounter.FETCHED, 1);
-                    onPage.accept(new Page(name, value.cell().value()));
+                    onPage.accept(new Page(name, value.cell().bytes()));
                 } else if (result.equals(ClientReply.Failed.REPLY_FULL)) {
                     omitted.add(name);
                 } else if (attempt < READ_LEVELS.size() - 1) {
@@ -159,7 +160,7 @@ record PageRequests(PageStore store, Executor loop, long deadlineNanos) {
 
     private CompletableFuture<Void> put(String cache, Consistency level, List<Page> pages) {
         List<ClientRequest.PutEntry> entries = pages.stream()
-                .map(page -> new ClientRequest.PutEntry(PageKeys.of(cache, page.name()), page.content()))
+                .map(page -> new ClientRequest.PutEntry(PageKeys.of(cache, page.name()), TypedValue.string(page.content())))
                 .toList();
         return call(
                         entries.getFirst().key(),

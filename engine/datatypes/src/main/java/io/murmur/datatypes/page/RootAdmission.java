@@ -53,7 +53,7 @@ final class RootAdmission {
      * @throws Postponed if pages or a lease must be written first
      * @throws PageException if the change is too large, or the cache is full
      */
-    byte[] admit(Placed next, byte[] value, Cell replaced, @Nullable Placed previous, Map<Key, List<Page>> unflushed) {
+    TypedValue admit(Placed next, Cell replaced, @Nullable Placed previous, Map<Key, List<Page>> unflushed) {
         if (store.cluster().isFull(next.key) && grows(next.root, replaced, previous)) {
             throw new PageException(new Failure.CacheFull(next.key.cache()));
         }
@@ -65,7 +65,7 @@ final class RootAdmission {
         }
         List<Page> inline = next.root.inlinePages();
         if (inline.isEmpty()) {
-            return value;
+            return next.root.value();
         }
         List<Page> pending =
                 inline.stream().filter(page -> !isDurable(page.name())).toList();
@@ -97,15 +97,14 @@ final class RootAdmission {
             throw new Postponed(() -> writeAhead(next, previous, pending));
         }
         unflushed.put(next.key, pending);
-        return pending.size() == inline.size() ? value : next.root.without(this::isDurable);
+        return pending.size() == inline.size() ? next.root.value() : next.root.without(this::isDurable);
     }
 
     /** Accepts removals, which add a few bytes while they are buffered, or convert a flat collection. */
     private static boolean grows(StoredRoot next, Cell replaced, @Nullable Placed previous) {
         if (previous == null) {
             return !(replaced instanceof Cell.Live live
-                    && TypedValue.isCollection(live.value())
-                    && !TypedValue.isPaged(live.value()));
+                    && live.kind().group() == TypedValue.Group.FLAT_COLLECTION);
         }
         if (next.kind() == TypedValue.Kind.STREAM && Arrays.equals(next.header(), previous.root.header())) {
             // No entry was added. Consumers must be able to receive entries, or they could not free capacity.

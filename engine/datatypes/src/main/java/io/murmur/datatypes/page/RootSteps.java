@@ -5,7 +5,6 @@ import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Cell;
-import io.murmur.model.TypedValue;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +15,7 @@ public final class RootSteps {
 
     /** Returns the root in a cell, or null if it has none. */
     static @Nullable StoredRoot rootOf(@Nullable Cell cell) {
-        return cell instanceof Cell.Live live && TypedValue.isPaged(live.value()) ? StoredRoot.of(live.value()) : null;
+        return cell instanceof Cell.Live live && live.value().isPaged() ? StoredRoot.of(live.value()) : null;
     }
 
     /** Drops the inline copies of durable pages, and returns whether there were any. */

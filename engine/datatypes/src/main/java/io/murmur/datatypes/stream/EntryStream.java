@@ -70,7 +70,7 @@ public final class EntryStream implements StoredCollection {
     }
 
     public static boolean isStream(Cell.Live cell) {
-        return TypedValue.kindOf(cell.value()) == TypedValue.Kind.STREAM;
+        return cell.kind() == TypedValue.Kind.STREAM;
     }
 
     @Override
@@ -89,7 +89,7 @@ public final class EntryStream implements StoredCollection {
     }
 
     @Override
-    public byte[] encode() {
+    public TypedValue encode() {
         root.setHeader(history.encode());
         isChanged = false;
         return root.encode();

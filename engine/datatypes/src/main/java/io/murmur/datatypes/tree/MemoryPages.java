@@ -1,5 +1,6 @@
 package io.murmur.datatypes.tree;
 
+import io.murmur.model.TypedValue;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -42,7 +43,7 @@ public final class MemoryPages implements PageContext {
     }
 
     /** Adds the inline pages of an encoded root, and returns the root without them. */
-    public byte[] store(byte[] root) {
+    public TypedValue store(TypedValue root) {
         StoredRoot stored = StoredRoot.of(root);
         stored.inlinePages().forEach(this::add);
         return stored.without(name -> true);

@@ -1,5 +1,6 @@
 package io.murmur.datatypes.tree;
 
+import io.murmur.model.TypedValue;
 import io.murmur.model.TypedValue.Kind;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +36,7 @@ public final class Root {
      *
      * @throws DamagedCollectionException if the value is malformed
      */
-    public static Root decode(byte[] value, PageContext context) {
+    public static Root decode(TypedValue value, PageContext context) {
         StoredRoot stored = StoredRoot.of(value);
         PageTable pages = new PageTable(stored.id(), context, stored.nextPageNumber(), stored.inlinePages());
         Root root = new Root(stored.kind(), stored.header(), pages);
@@ -77,7 +78,7 @@ public final class Root {
      *
      * @throws MissingPages if rebalancing needs pages that are not in memory; the root must then be discarded
      */
-    public byte[] encode() {
+    public TypedValue encode() {
         return StoredRoot.encode(kind, header, writeTrees(), pages);
     }
 

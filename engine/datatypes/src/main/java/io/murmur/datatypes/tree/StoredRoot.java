@@ -21,12 +21,12 @@ import java.util.function.Predicate;
  * An encoded root of any type, for code that stores, copies or deletes pages. It is parsed lazily, so any method may
  * throw {@link DamagedCollectionException}. Immutable.
  *
- * <p>The format is: the {@link TypedValue} header, the total size (8 bytes), the collection id, the next page number
+ * <p>The format is: the total size (8 bytes), the collection id, the next page number
  * (varint), the type's header and the top levels of the trees (each with its length), and the list of inline pages.
  */
 public final class StoredRoot {
 
-    private static final int ID_OFFSET = TypedValue.HEADER_BYTES + Long.BYTES;
+    private static final int ID_OFFSET = Long.BYTES;
     private static final int FIXED_BYTES = ID_OFFSET + CollectionId.BYTES;
 
     private final byte[] value;
@@ -55,31 +55,29 @@ public final class StoredRoot {
     }
 
     /** Wraps a value for which {@link TypedValue#isPaged} is true. The array is not copied. */
-    public static StoredRoot of(byte[] value) {
-        Kind kind = TypedValue.kindOf(value);
-        if (kind == null || !kind.isPaged() || value.length < FIXED_BYTES) {
+    public static StoredRoot of(TypedValue value) {
+        if (!value.isPaged() || value.length() < FIXED_BYTES) {
             throw new DamagedCollectionException("the value is not a root");
         }
         try {
-            return new StoredRoot(value, kind);
+            return new StoredRoot(value.bytes(), value.kind());
         } catch (MalformedException e) {
             throw new DamagedCollectionException("malformed root (" + e.getMessage() + ")");
         }
     }
 
-    static byte[] encode(Kind kind, byte[] header, PageWriter trees, PageTable pages) {
+    static TypedValue encode(Kind kind, byte[] header, PageWriter trees, PageTable pages) {
         PageWriter out = new PageWriter();
         out.writeNumber(pages.nextNumber());
         out.writeBytes(header);
         out.writeBytes(trees.toByteArray());
         writeInline(out, pages.inlinePages());
         byte[] rest = out.toByteArray();
-        return ByteBuffer.allocate(FIXED_BYTES + rest.length)
-                .put(TypedValue.header(kind))
+        ByteBuffer root = ByteBuffer.allocate(FIXED_BYTES + rest.length)
                 .putLong(trees.totalBytes() + FIXED_BYTES + header.length)
                 .put(pages.collection().bytes())
-                .put(rest)
-                .array();
+                .put(rest);
+        return new TypedValue(kind, root.array());
     }
 
     private static void writeInline(PageWriter out, Collection<Page> pages) {
@@ -87,6 +85,11 @@ public final class StoredRoot {
             out.writeReference(page.name(), 0);
             out.writeBytes(page.content());
         });
+    }
+
+    /** Returns the root as it is stored. */
+    public TypedValue value() {
+        return new TypedValue(kind, value);
     }
 
     public Kind kind() {
@@ -103,11 +106,11 @@ public final class StoredRoot {
     }
 
     /** Returns the root with another header, which must have the same length. */
-    public byte[] withHeader(byte[] newHeader) {
+    public TypedValue withHeader(byte[] newHeader) {
         if (newHeader.length != header.length) {
             throw new IllegalArgumentException("the header must have " + header.length + " bytes");
         }
-        return ByteBuffer.wrap(value.clone()).put(headerOffset, newHeader).array();
+        return new TypedValue(kind, ByteBuffer.wrap(value.clone()).put(headerOffset, newHeader).array());
     }
 
     /** Returns a number that is above those of all existing pages, and not above that of any future page. */
@@ -117,7 +120,7 @@ public final class StoredRoot {
 
     /** Returns the size of the root, apart from a few length fields, and of all reachable pages. */
     public long totalBytes() {
-        return TypedValue.totalBytes(value);
+        return ByteBuffer.wrap(value).getLong();
     }
 
     /** Returns the pages that are stored in the root itself, children before their parents. */
@@ -135,7 +138,7 @@ public final class StoredRoot {
      * Returns the root without the inline pages that are stored elsewhere. A page stays inline while one of its children
      * does, so a stored page never refers to an inline page.
      */
-    public byte[] without(Predicate<PageName> isStored) {
+    public TypedValue without(Predicate<PageName> isStored) {
         Map<PageName, Page> kept = new LinkedHashMap<>();
         for (Page page : inlinePages()) {
             if (!isStored.test(page.name())
@@ -146,39 +149,40 @@ public final class StoredRoot {
         return withInline(kept.values());
     }
 
-    private byte[] withInline(Collection<Page> pages) {
+    private TypedValue withInline(Collection<Page> pages) {
         PageWriter out = new PageWriter();
         writeInline(out, pages);
         byte[] inline = out.toByteArray();
-        return ByteBuffer.allocate(inlineOffset + inline.length)
+        ByteBuffer root = ByteBuffer.allocate(inlineOffset + inline.length)
                 .put(value, 0, inlineOffset)
-                .put(inline)
-                .array();
+                .put(inline);
+        return new TypedValue(kind, root.array());
     }
 
     /** Returns whether two roots differ at most in which pages are inline. */
     public boolean hasSameContent(StoredRoot other) {
-        return Arrays.equals(value, 0, inlineOffset, other.value, 0, other.inlineOffset);
+        return kind == other.kind && Arrays.equals(value, 0, inlineOffset, other.value, 0, other.inlineOffset);
     }
 
     /**
      * Returns the root of a copy. The caller stores each page of {@link #walk()} unchanged under its
      * {@linkplain PageName#withCollection new name}.
      */
-    public byte[] withId(CollectionId newId) {
-        return ByteBuffer.wrap(value.clone()).put(ID_OFFSET, newId.bytes()).array();
+    public TypedValue withId(CollectionId newId) {
+        return new TypedValue(kind, ByteBuffer.wrap(value.clone()).put(ID_OFFSET, newId.bytes()).array());
     }
 
     /** Returns a root whose future pages have numbers above {@code number}, which is at least the next page number. */
-    public byte[] withPageNumbersAbove(long number) {
+    public TypedValue withPageNumbersAbove(long number) {
         WireReader in = new WireReader(value, FIXED_BYTES, value.length);
         in.readVarint();
         PageWriter next = new PageWriter();
         next.writeNumber((number | 1) + 1);
-        return Bytes.concat(
+        byte[] root = Bytes.concat(
                 Arrays.copyOf(value, FIXED_BYTES),
                 next.toByteArray(),
                 Arrays.copyOfRange(value, in.position(), value.length));
+        return new TypedValue(kind, root);
     }
 
     /** Returns the number of entries in all trees. */
@@ -195,7 +199,7 @@ public final class StoredRoot {
      * @param isCopied tests whether a page and its descendants are already stored under the new id
      * @throws MissingPages if {@code source} lacks any of the other pages
      */
-    public byte[] copy(CollectionId newId, PageContext source, Predicate<PageName> isCopied) {
+    public TypedValue copy(CollectionId newId, PageContext source, Predicate<PageName> isCopied) {
         List<Page> pages = new ArrayList<>(inlinePages());
         List<PageName> missing = new ArrayList<>();
         PageWalk walk = walk();

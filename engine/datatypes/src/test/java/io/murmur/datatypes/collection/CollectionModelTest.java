@@ -10,7 +10,6 @@ import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.MemoryPages;
 import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.model.Cell;
-import io.murmur.model.TypedValue;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -207,7 +206,7 @@ final class CollectionModelTest {
         MemberSet set = MemberSet.empty(new MemoryPages(TreeShape.TINY, () -> new CollectionId(0, 0, 1)));
         IntStream.range(0, 300).forEach(i -> set.add(word("m" + i)));
         ScanPage<BinaryString> first = set.scan(0, 100);
-        assertTrue(TypedValue.isPaged(set.encode()));
+        assertTrue(set.encode().isPaged());
 
         Set<BinaryString> seen = new HashSet<>(first.elements());
         seen.addAll(set.scan(first.cursor(), 1000).elements());

@@ -80,7 +80,7 @@ final class StoredKey<C extends StoredCollection> {
     }
 
     private Cell.Live store(ExpiringValue value) {
-        byte[] bytes = TypedValue.isPaged(value.bytes()) ? stored.store(value.bytes()) : value.bytes();
-        return new Cell.Live(new Version(1, new NodeId(0, 1)), value.expiresAtMillis(), bytes);
+        TypedValue flushed = value.value().isPaged() ? stored.store(value.value()) : value.value();
+        return new Cell.Live(new Version(1, new NodeId(0, 1)), value.expiresAtMillis(), flushed);
     }
 }

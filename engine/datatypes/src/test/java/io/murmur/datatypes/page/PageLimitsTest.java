@@ -66,7 +66,7 @@ class PageLimitsTest {
 
         startRead(65);
         completeFetches();
-        change(operation -> new byte[usePages(operation, 65)]);
+        change(operation -> TypedValue.string(new byte[usePages(operation, 65)]));
         assertRejected(2, "reads more than 64 MiB");
     }
 
@@ -82,7 +82,7 @@ class PageLimitsTest {
         assertThat(other.tryGrowTo(2L * AtomicExecutor.MAX_BYTES)).isTrue();
 
         startRead(2);
-        change(operation -> new byte[usePages(operation, 2)]);
+        change(operation -> TypedValue.string(new byte[usePages(operation, 2)]));
         change(operation -> newList(operation, 2));
         assertThat(failures).hasSize(3).containsOnly(PageBudget.EXHAUSTED);
         assertThat(store.budget().newReservation().tryGrowTo(PageBudget.FREE_BYTES))
@@ -139,7 +139,7 @@ class PageLimitsTest {
         operation.read(KEY, null, DEADLINE, cell -> usePages(operation, pages), this::record);
     }
 
-    private void change(Function<AtomicExecutor, byte[]> value) {
+    private void change(Function<AtomicExecutor, TypedValue> value) {
         AtomicExecutor operation = store.newOperation(Runnable::run);
         UpdateFunction<Boolean> put = (cell, now) -> new Update.Put<>(value.apply(operation), Cell.NEVER, true);
         operation.update(KEY, Consistency.SERIAL, 0, DEADLINE, null, put, this::record);
@@ -159,7 +159,7 @@ class PageLimitsTest {
         return count;
     }
 
-    private static byte[] newList(AtomicExecutor operation, int pages) {
+    private static TypedValue newList(AtomicExecutor operation, int pages) {
         Root root = Root.create(TypedValue.Kind.PAGED_LIST, 1, operation.pages(KEY));
         for (int i = 0; i < pages; i++) {
             root.tree(0).insert(i, PAGE);
@@ -207,7 +207,7 @@ class PageLimitsTest {
         public void call(Key key, ClientRequest request, Consumer<ClientReply> callback) {
             if (request instanceof ClientRequest.GetAll get) {
                 ClientReply.Result page =
-                        new ClientReply.Value(new Cell.Live(Version.ZERO, Cell.NEVER, PAGE), null, 1, List.of());
+                        new ClientReply.Value(new Cell.Live(Version.ZERO, Cell.NEVER, TypedValue.string(PAGE)), null, 1, List.of());
                 fetches.add(() -> callback.accept(new ClientReply.Many(
                         0, 0, Collections.nCopies(get.keys().size(), page))));
             } else {

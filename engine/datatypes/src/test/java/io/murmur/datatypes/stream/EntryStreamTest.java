@@ -196,7 +196,7 @@ class EntryStreamTest {
         for (Consumer<EntryStream> operation : operations) {
             change(operation);
             assertThat(pagesRead).isLessThan(25);
-            assertThat(requireNonNull(cell).value().length).isLessThan(8192);
+            assertThat(requireNonNull(cell).value().length()).isLessThan(8192);
         }
     }
 

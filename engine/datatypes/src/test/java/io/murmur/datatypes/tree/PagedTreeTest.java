@@ -65,7 +65,7 @@ class PagedTreeTest {
 
     private static void checkSizes(TreeFixture fixture) {
         StoredRoot stored = StoredRoot.of(fixture.root());
-        long rootBytes = fixture.root().length - stored.inlineBytes();
+        long rootBytes = fixture.root().length() - stored.inlineBytes();
         long bytes = rootBytes
                 + fixture.disk().pages().values().stream()
                         .mapToLong(page -> page.length)

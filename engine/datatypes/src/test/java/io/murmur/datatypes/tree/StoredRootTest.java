@@ -3,6 +3,7 @@ package io.murmur.datatypes.tree;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.model.TypedValue;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -20,7 +21,7 @@ class StoredRootTest {
         fixture.fill(SIZE, (tree, i) -> tree.append(TreeFixture.key(i), new byte[i % 40]));
     }
 
-    private static List<TreeEntry> readAll(byte[] root, PageContext pages) {
+    private static List<TreeEntry> readAll(TypedValue root, PageContext pages) {
         return Root.decode(root, pages).tree(0).range(0, SIZE);
     }
 
@@ -46,8 +47,8 @@ class StoredRootTest {
     @Test
     void rejectsTruncatedRoot() {
         fixture.change(tree -> tree.put(TreeFixture.key(0), new byte[50]));
-        for (int length = 0; length < fixture.root().length; length++) {
-            byte[] truncated = Arrays.copyOf(fixture.root(), length);
+        for (int length = 0; length < fixture.root().length(); length++) {
+            TypedValue truncated = fixture.root().withBytes(Arrays.copyOf(fixture.root().bytes(), length));
             assertThatThrownBy(() -> Root.decode(truncated, fixture.disk()))
                     .isInstanceOf(DamagedCollectionException.class);
         }

@@ -30,7 +30,7 @@ class TreeCostTest {
             StoredRoot stored = StoredRoot.of(fixture.root());
             pagesRead += fixture.pagesRead();
             pagesWritten += stored.inlinePages().size();
-            bytes += fixture.root().length + stored.inlineBytes();
+            bytes += fixture.root().length() + stored.inlineBytes();
             fixture.flush(name -> true);
         }
         return new Cost(pagesRead / OPERATIONS, pagesWritten / OPERATIONS, bytes / OPERATIONS);

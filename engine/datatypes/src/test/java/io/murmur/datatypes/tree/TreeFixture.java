@@ -2,6 +2,7 @@ package io.murmur.datatypes.tree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.model.TypedValue;
 import io.murmur.model.TypedValue.Kind;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
@@ -19,7 +20,7 @@ final class TreeFixture {
 
     private final MemoryPages disk;
     private final MemoryPages cache;
-    private byte[] root;
+    private TypedValue root;
     private int fetches;
 
     TreeFixture(TreeShape shape) {
@@ -32,7 +33,7 @@ final class TreeFixture {
         return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
     }
 
-    byte[] root() {
+    TypedValue root() {
         return root;
     }
 

@@ -3,7 +3,6 @@ package io.murmur.node.http.endpoints;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Utf8;
-import io.murmur.model.Placeholder;
 import io.murmur.model.TypedValue;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -18,16 +17,16 @@ public final class ChangeEventJson {
 
     private ChangeEventJson() {}
 
-    /** Renders a write event. {@code stored} is the value in its storage encoding. */
-    public static String put(byte[] key, byte[] stored, Instant writtenAt, Optional<Instant> expiresAt) {
-        if (Placeholder.isPlaceholder(stored)) {
+    /** Renders a write event. */
+    public static String put(byte[] key, TypedValue stored, Instant writtenAt, Optional<Instant> expiresAt) {
+        if (stored.isPlaceholder()) {
             return removed(key);
         }
-        if (TypedValue.isCollection(stored)) {
+        if (stored.isCollection()) {
             return unreadable(key, "this key holds a hash, a set, a list or a stream");
         }
         ObjectNode line =
-                putBytes(putBytes(line("put"), "key", key), "value", stored).put("writtenAt", writtenAt.toString());
+                putBytes(putBytes(line("put"), "key", key), "value", stored.bytes()).put("writtenAt", writtenAt.toString());
         expiresAt.ifPresent(expiry -> line.put("expiresAt", expiry.toString()));
         return line.toString();
     }

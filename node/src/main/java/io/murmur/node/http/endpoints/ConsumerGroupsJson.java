@@ -76,7 +76,7 @@ final class ConsumerGroupsJson {
                 throw new IllegalStateException(failed.failure().message());
             }
             Cell.Live cell = ((ClientReply.Value) results.getFirst()).cell();
-            return entry.decode(cell == null ? null : cell.value());
+            return entry.decode(cell == null ? null : cell.bytes());
         });
     }
 }

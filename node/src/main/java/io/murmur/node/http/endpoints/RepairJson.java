@@ -449,7 +449,7 @@ public final class RepairJson {
             when Cell.isEvictionTombstone(evictionTombstone) -> line.put("kind", "evicted");
             case Cell.Live live -> {
                 line.put("kind", "value");
-                line.put("bytes", ExpiredStub.isStub(live) ? 0 : live.value().length);
+                line.put("bytes", ExpiredStub.isStub(live) ? 0 : live.value().length());
                 if (live.expiresAtMillis() == Cell.NEVER) {
                     line.putNull("expires");
                 } else {

@@ -14,6 +14,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
@@ -59,7 +60,7 @@ class RepairJsonTest {
     }
 
     private static Cell value(long millis, String text) {
-        return new Cell.Live(version(millis), Cell.NEVER, text.getBytes(StandardCharsets.UTF_8));
+        return new Cell.Live(version(millis), Cell.NEVER, TypedValue.string(text.getBytes(StandardCharsets.UTF_8)));
     }
 
     private JsonNode page(long purgeBoundary, Response ofA, Response ofB) {
@@ -114,7 +115,7 @@ class RepairJsonTest {
 
     @Test
     void marksExpiredValue() {
-        Cell expired = new Cell.Live(version(NOW - 10), NOW - 1, new byte[3]);
+        Cell expired = new Cell.Live(version(NOW - 10), NOW - 1, TypedValue.string(new byte[3]));
 
         JsonNode copy = page(PurgeBoundaries.NONE, holds(expired), holds(expired))
                 .path("copies")

@@ -34,8 +34,8 @@ record AppliedChange<R>(
             public Update<AppliedChange<R>> applyToCell(Cell current, long now) {
                 try {
                     Update<R> step = change.applyToCell(current, now);
-                    AppliedChange<R> applied =
-                            new AppliedChange<>(step.result(), KeyChange.of(Cell.visible(current, now), step), null);
+                    Cell.Live before = Placeholders.toNull(Cell.visible(current, now));
+                    AppliedChange<R> applied = new AppliedChange<>(step.result(), KeyChange.of(before, step), null);
                     return switch (step) {
                         case Update.Keep<R> ignored -> new Update.Keep<>(applied);
                         case Update.Put<R> put -> new Update.Put<>(put.value(), put.expiresAtMillis(), applied);

@@ -12,6 +12,7 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
 import io.murmur.model.RangeTombstone;
+import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
@@ -188,11 +189,12 @@ public final class ClusterKeyspace implements Keyspace {
         dispatch(call, get, reply -> {
             switch (((ClientReply.One) reply).result()) {
                 case ClientReply.Value value -> {
-                    if (value.cell() == null) {
+                    Cell.Live cell = Placeholders.toNull(value.cell());
+                    if (cell == null) {
                         notifier.missed(call, key);
                     }
                     call.session().tracking().readVersion(get.key(), value.seen(), value.cell());
-                    callback.accept(value.cell());
+                    callback.accept(cell);
                 }
                 case ClientReply.Failed failed -> fail(call, failed.failure());
                 default -> throw new IllegalStateException("unexpected reply to a read: " + reply);
@@ -228,7 +230,7 @@ public final class ClusterKeyspace implements Keyspace {
                 keys,
                 (cell, index) -> {
                     found.set(index, cell);
-                    bytes[0] += cell == null ? 0 : cell.value().length;
+                    bytes[0] += cell == null ? 0 : cell.value().length();
                     if (bytes[0] > MAX_VALUE_BYTES) {
                         throw new CommandException("ERR the requested values exceed " + MAX_VALUE_BYTES
                                 + " bytes in total; request fewer keys at a time");
@@ -315,7 +317,7 @@ public final class ClusterKeyspace implements Keyspace {
                 (result, index) -> {
                     ClientReply.Value value = (ClientReply.Value) result;
                     call.session().tracking().readVersion(all.get(index), value.seen(), value.cell());
-                    each.accept(value.cell(), index);
+                    each.accept(Placeholders.toNull(value.cell()), index);
                 },
                 callback);
     }
@@ -323,7 +325,6 @@ public final class ClusterKeyspace implements Keyspace {
     @Override
     public void put(CommandCall call, byte[] key, byte[] value, long timeToLiveMillis, Runnable callback) {
         if (KeyEvent.needPreviousValue(call.cache().events())) {
-            CommandException.checkStringValue(value);
             // The enabled notifications depend on the previous value, which only an atomic operation can provide.
             long expiresAtMillis = StagedKeyspace.expiresAtMillis(call, timeToLiveMillis, wallMillis());
             call.session().tracking().wrote(key(call, key), timeToLiveMillis, clock);
@@ -331,7 +332,7 @@ public final class ClusterKeyspace implements Keyspace {
                     call,
                     key,
                     unconditionalLevel(call),
-                    (current, now) -> new UpdateFunction.Update.Put<>(value, expiresAtMillis, value),
+                    (current, now) -> new UpdateFunction.Update.Put<>(TypedValue.string(value), expiresAtMillis, value),
                     done -> callback.run());
             return;
         }
@@ -341,7 +342,7 @@ public final class ClusterKeyspace implements Keyspace {
                 0,
                 writeDeadline(call),
                 to,
-                value,
+                TypedValue.string(value),
                 timeToLiveMillis,
                 call.levels().write());
         dispatch(
@@ -438,7 +439,7 @@ public final class ClusterKeyspace implements Keyspace {
         }
         List<ClientRequest.PutEntry> entries = new ArrayList<>();
         for (int i = 0; i < pairs.size(); i += 2) {
-            entries.add(new ClientRequest.PutEntry(key(call, pairs.get(i)), pairs.get(i + 1)));
+            entries.add(new ClientRequest.PutEntry(key(call, pairs.get(i)), TypedValue.string(pairs.get(i + 1))));
         }
         sendInBatches(
                 call,
@@ -544,7 +545,7 @@ public final class ClusterKeyspace implements Keyspace {
                 operation,
                 key(call, key),
                 level,
-                change,
+                Placeholders.hideFrom(change),
                 outcome -> handleOutcome(call, outcome, done -> {
                     notifier.changed(call, key, done.change());
                     callback.accept(done.result());
@@ -710,7 +711,7 @@ public final class ClusterKeyspace implements Keyspace {
         int[] missing = {part.size()};
         for (int index = 0; index < part.size(); index++) {
             int at = index;
-            update(call, newOperation(call), part.get(index), level, change, outcome -> {
+            update(call, newOperation(call), part.get(index), level, Placeholders.hideFrom(change), outcome -> {
                 outcomes.set(at, outcome);
                 if (--missing[0] > 0) {
                     return;
@@ -776,7 +777,7 @@ public final class ClusterKeyspace implements Keyspace {
                 (result, index) -> {
                     Key key = selected.get(index);
                     // A repeated key counts only once.
-                    Cell.Live found = changes.containsKey(key) ? null : ((ClientReply.Value) result).cell();
+                    Cell.Live found = changes.containsKey(key) ? null : Placeholders.toNull(((ClientReply.Value) result).cell());
                     if (found != null) {
                         changes.put(key, KeyChange.removed(found));
                     }

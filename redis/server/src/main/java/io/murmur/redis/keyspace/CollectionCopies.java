@@ -9,6 +9,7 @@ import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.PageWalk;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.Failure;
 import io.murmur.redis.session.CommandCall;
 import java.time.Duration;
@@ -49,7 +50,7 @@ final class CollectionCopies {
     }
 
     /** Returns the root of a copy, or restarts the transaction after an upload. */
-    byte[] copy(StoredRoot root, Key source, Key target, Function<Key, PageContext> pages) {
+    TypedValue copy(StoredRoot root, Key source, Key target, Function<Key, PageContext> pages) {
         Copy copy = new Copy(root.id(), target);
         Upload upload = uploads.get(copy);
         if (upload != null) {
@@ -67,7 +68,7 @@ final class CollectionCopies {
     }
 
     /** Returns the root of a copy with all pages inline. */
-    static byte[] inline(StoredRoot root, Key source, Key target, Function<Key, PageContext> pages) {
+    static TypedValue inline(StoredRoot root, Key source, Key target, Function<Key, PageContext> pages) {
         return root.copy(pages.apply(target).newId(), pages.apply(source), name -> false);
     }
 

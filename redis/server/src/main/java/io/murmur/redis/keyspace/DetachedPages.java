@@ -5,6 +5,7 @@ import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.datatypes.tree.TreeShape;
+import io.murmur.model.TypedValue;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,7 @@ final class DetachedPages {
     private long bytes;
 
     /** Returns an encoded root, without its inline pages if they are worth detaching. */
-    byte[] detach(byte[] value, TreeShape shape) {
+    TypedValue detach(TypedValue value, TreeShape shape) {
         StoredRoot root = StoredRoot.of(value);
         if (root.inlineBytes() <= MIN_PAGES * shape.pageBytes() || bytes + root.inlineBytes() > MAX_BYTES) {
             return value;
@@ -40,7 +41,7 @@ final class DetachedPages {
     }
 
     /** Returns the encoded root with its reachable detached pages inline again. */
-    byte[] attach(StoredRoot root, PageContext stored) {
+    TypedValue attach(StoredRoot root, PageContext stored) {
         return root.copy(root.id(), over(stored), name -> !contents.containsKey(name));
     }
 

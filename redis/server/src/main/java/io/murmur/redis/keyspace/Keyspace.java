@@ -6,11 +6,9 @@ import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
-import io.murmur.model.TypedValue;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
-import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -62,7 +60,7 @@ public interface Keyspace {
     void count(CommandCall call, List<byte[]> keys, LongConsumer callback);
 
     /**
-     * Writes a value unconditionally.
+     * Writes a string unconditionally.
      *
      * @param timeToLiveMillis as in {@link ClientRequest.Put}: milliseconds, {@link ClientRequest#TTL_CACHE_DEFAULT} or
      *     {@link ClientRequest#TTL_NONE}
@@ -70,7 +68,7 @@ public interface Keyspace {
     void put(CommandCall call, byte[] key, byte[] value, long timeToLiveMillis, Runnable callback);
 
     /**
-     * Writes several values unconditionally, in one transaction if the write level is a majority.
+     * Writes several strings unconditionally, in one transaction if the write level is a majority.
      *
      * @param pairs alternating keys and values
      */
@@ -178,11 +176,10 @@ public interface Keyspace {
 
     /** Returns a cell without its inline pages, so that a comparison does not mistake a flush for a change. */
     static Cell withoutInlinePages(Cell cell) {
-        if (!(cell instanceof Cell.Live live) || !TypedValue.isPaged(live.value())) {
+        if (!(cell instanceof Cell.Live live) || !live.value().isPaged()) {
             return cell;
         }
-        byte[] root = StoredRoot.of(live.value()).without(name -> true);
-        return new Cell.Live(live.version(), live.expiresAtMillis(), root, live.lastChange());
+        return live.withValue(StoredRoot.of(live.value()).without(name -> true));
     }
 
     /** Returns whether two cells have the same value and expiry time, or are both null. */
@@ -190,7 +187,7 @@ public interface Keyspace {
         if (first == null || second == null) {
             return first == null && second == null;
         }
-        return first.expiresAtMillis() == second.expiresAtMillis() && Arrays.equals(first.value(), second.value());
+        return first.expiresAtMillis() == second.expiresAtMillis() && first.value().equals(second.value());
     }
 
     /**

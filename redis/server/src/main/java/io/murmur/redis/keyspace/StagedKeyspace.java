@@ -184,11 +184,11 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     }
 
     private Cell withDetachedPages(Key key, Cell cell) {
-        if (detached.isEmpty() || !(cell instanceof Cell.Live live) || !TypedValue.isPaged(live.value())) {
+        if (detached.isEmpty() || !(cell instanceof Cell.Live live) || !live.value().isPaged()) {
             return cell;
         }
-        byte[] value = detached.attach(StoredRoot.of(live.value()), pages.apply(key));
-        return value.length == live.value().length ? cell : new Cell.Live(Version.ZERO, live.expiresAtMillis(), value);
+        TypedValue value = detached.attach(StoredRoot.of(live.value()), pages.apply(key));
+        return value.length() == live.value().length() ? cell : new Cell.Live(Version.ZERO, live.expiresAtMillis(), value);
     }
 
     /** Returns whether sorted keys and their cells confirm a dry run, in which all missing keys appeared absent. */
@@ -255,7 +255,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
 
     /** Returns the current {@linkplain Cell#valueOrTombstone value or tombstone} of a key. */
     public Cell currentCell(Key key) {
-        return Cell.valueOrTombstone(states.get(use(key)), wallMillis);
+        return Placeholders.toTombstone(Cell.valueOrTombstone(states.get(use(key)), wallMillis));
     }
 
     /**
@@ -281,7 +281,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     }
 
     /** Returns the root of an independent copy of a paged collection. Call it within the target's change function. */
-    public byte[] copyOf(StoredRoot staged, Key source, Key target) {
+    public TypedValue copyOf(StoredRoot staged, Key source, Key target) {
         StoredRoot root = StoredRoot.of(detached.attach(staged, pages.apply(source)));
         return copies == null
                 ? CollectionCopies.inline(root, source, target, pages)
@@ -356,16 +356,16 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     }
 
     private Cell.@Nullable Live liveCell(int index) {
-        return Cell.visible(states.get(index), wallMillis);
+        return Placeholders.toNull(Cell.visible(states.get(index), wallMillis));
     }
 
-    private void stageWrite(int index, byte[] value, long expiresAtMillis) {
+    private void stageWrite(int index, TypedValue value, long expiresAtMillis) {
         written.set(index);
         states.set(index, new Cell.Live(Version.ZERO, expiresAtMillis, value));
     }
 
     private void remove(int index) {
-        if (liveCell(index) != null) {
+        if (Cell.visible(states.get(index), wallMillis) != null) {
             written.set(index);
             states.set(index, new Cell.Tombstone(Version.ZERO));
         }
@@ -386,9 +386,11 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
             notifyAfterCommit(call, bytes, keyChange);
         }
         switch (step) {
+            // A deletion also removes a placeholder, which its function does not see.
+            case UpdateFunction.Update.Keep<R> ignored when change.isDeletion() -> remove(index);
             case UpdateFunction.Update.Keep<R> ignored -> {}
             case UpdateFunction.Update.Put<R> put
-            when TypedValue.isPaged(put.value()) -> {
+            when put.value().isPaged() -> {
                 if (++pagedChanges > MAX_PAGED_CHANGES_ON_SHARD) {
                     requireWorkerThread();
                 }
@@ -436,8 +438,8 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     }
 
     @Override
-    public void put(CommandCall call, byte[] key, byte[] value, long timeToLiveMillis, Runnable callback) {
-        CommandException.checkStringValue(value);
+    public void put(CommandCall call, byte[] key, byte[] string, long timeToLiveMillis, Runnable callback) {
+        TypedValue value = TypedValue.string(string);
         int index = use(call, key);
         notifyAfterCommit(call, key, KeyChange.written(liveCell(index), value, timeToLiveMillis > 0, List.of()));
         stageWrite(index, value, expiresAtMillis(call, timeToLiveMillis, wallMillis));

@@ -4,6 +4,7 @@ import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.datatypes.collection.FieldChange;
 import io.murmur.datatypes.stream.StreamEvent;
 import io.murmur.model.Cell;
+import io.murmur.model.TypedValue;
 import io.murmur.redis.value.ValueType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +66,7 @@ public record KeyChange(
 
     /** Describes a write whose previous value is known. */
     public static KeyChange written(
-            Cell.@Nullable Live before, byte[] value, boolean hasNewExpiry, List<FieldChange> fieldChanges) {
+            Cell.@Nullable Live before, TypedValue value, boolean hasNewExpiry, List<FieldChange> fieldChanges) {
         boolean hasTypeChanged = before != null && !ValueType.name(before).equals(ValueType.name(value));
         return new KeyChange(before != null, true, hasNewExpiry, hasTypeChanged, fieldChanges, true);
     }

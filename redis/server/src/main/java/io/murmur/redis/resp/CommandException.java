@@ -1,7 +1,5 @@
 package io.murmur.redis.resp;
 
-import io.murmur.model.TypedValue;
-
 /** Thrown to fail a command with an error reply. The message is the complete error text, including the code. */
 public final class CommandException extends RuntimeException {
 
@@ -19,18 +17,6 @@ public final class CommandException extends RuntimeException {
 
     public static CommandException syntax() {
         return new CommandException(SYNTAX);
-    }
-
-    /**
-     * Validates a string value that a client wants to store, and returns it.
-     *
-     * @throws CommandException if it starts with the prefix reserved for encoded collections, such as hashes and lists
-     */
-    public static byte[] checkStringValue(byte[] value) {
-        if (TypedValue.isReserved(value)) {
-            throw new CommandException("ERR value starts with a prefix reserved for collections; prepend a byte");
-        }
-        return value;
     }
 
     /** Returns the error for a key that holds the wrong data type. */

@@ -5,6 +5,7 @@ import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.ReservedKey;
+import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Caches;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.StagedKeyspace;
@@ -67,7 +68,7 @@ final class LibraryStore {
         }
         if (isLocal) {
             keyspace.get(call.child(CACHE, LOCAL_REGION, call::reply), KEY, cell -> {
-                Libraries libraries = Libraries.of(cell == null ? null : cell.value(), regional.libraries());
+                Libraries libraries = Libraries.of(cell == null ? null : cell.bytes(), regional.libraries());
                 regional = new CachedLibraries(libraries, startNanos, startNanos);
                 callback.accept(libraries);
             });
@@ -91,7 +92,7 @@ final class LibraryStore {
                 if (next != previous) {
                     Libraries versioned = next.withVersionAfter(previous, wallMillis);
                     return new UpdateFunction.Update.Put<>(
-                            versioned.toBytes(), Cell.NEVER, new Changed(versioned, null));
+                            TypedValue.string(versioned.toBytes()), Cell.NEVER, new Changed(versioned, null));
                 }
                 return new UpdateFunction.Update.Keep<>(new Changed(previous, null));
             } catch (CommandException e) {
@@ -116,7 +117,7 @@ final class LibraryStore {
     }
 
     private Libraries of(Cell.@Nullable Live cell) {
-        return Libraries.of(cell == null ? null : cell.value(), cached.libraries());
+        return Libraries.of(cell == null ? null : cell.bytes(), cached.libraries());
     }
 
     private synchronized CachedLibraries refreshCache(Libraries libraries, long startNanos) {

@@ -67,7 +67,7 @@ final class ScriptStore {
         keyspace.get(
                 onDatabaseZero(call),
                 key(call, sha1),
-                found -> callback.accept(found != null && sha1(found.value()).equals(sha1) ? found.value() : null));
+                found -> callback.accept(found != null && sha1(found.bytes()).equals(sha1) ? found.bytes() : null));
     }
 
     /** Looks up a script in the local cache, and then in the cluster. The callback receives null if it is not found. */

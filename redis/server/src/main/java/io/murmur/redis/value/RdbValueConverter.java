@@ -25,9 +25,9 @@ public final class RdbValueConverter {
      *
      * @throws CommandException if a collection is empty or has duplicate fields or members
      */
-    public static byte[] fromRedis(RedisValue dumped, PageContext pages) {
+    public static TypedValue fromRedis(RedisValue dumped, PageContext pages) {
         return switch (dumped) {
-            case RedisValue.Text text -> CommandException.checkStringValue(text.bytes());
+            case RedisValue.Text text -> TypedValue.string(text.bytes());
             case RedisValue.Elements elements -> {
                 ElementList list = ElementList.empty(pages);
                 elements.elements().forEach(element -> list.push(new BinaryString(element), false));
@@ -58,7 +58,7 @@ public final class RdbValueConverter {
         };
     }
 
-    private static byte[] of(StoredCollection collection, int expectedSize) {
+    private static TypedValue of(StoredCollection collection, int expectedSize) {
         if (expectedSize == 0 || collection.size() != expectedSize) {
             throw new CommandException("ERR Bad data format");
         }
@@ -67,9 +67,8 @@ public final class RdbValueConverter {
 
     /** Converts a stored value to an RDB value, omitting expired fields and members. */
     public static RedisValue toRedis(Cell.Live cell, long nowMillis, PageContext pages) {
-        TypedValue.Kind kind = TypedValue.kindOf(cell.value());
-        return switch (kind) {
-            case null -> new RedisValue.Text(cell.value());
+        return switch (cell.kind()) {
+            case STRING -> new RedisValue.Text(cell.bytes());
             case LIST, PAGED_LIST ->
                 new RedisValue.Elements(
                         bytes(ElementList.of(cell, nowMillis, pages).elements()));
@@ -90,7 +89,8 @@ public final class RdbValueConverter {
                 yield new RedisValue.Fields(fields);
             }
             case STREAM -> RdbStreamConverter.toRedis(EntryStream.of(cell, nowMillis, pages));
-            case LOCK, DECISION, TAG_ENVELOPE -> throw new IllegalStateException("cannot dump an internal value");
+            case CACHED_MISS, LOAD_LEASE, PENDING_DELETION, TAG_ENVELOPE, LOCK, DECISION, EXPIRED_STUB, EVICTED ->
+                throw new IllegalStateException("cannot dump a value of kind " + cell.kind());
         };
     }
 

@@ -5,7 +5,6 @@ import io.murmur.datatypes.collection.HashFields;
 import io.murmur.datatypes.collection.MemberSet;
 import io.murmur.datatypes.collection.ScoredMembers;
 import io.murmur.datatypes.tree.PageContext;
-import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
 import org.jspecify.annotations.Nullable;
@@ -27,23 +26,23 @@ public final class ValueType {
     }
 
     /** Returns the type name of a stored value. */
-    public static String name(byte[] value) {
-        return switch (TypedValue.kindOf(value)) {
-            case null -> "string";
+    public static String name(TypedValue value) {
+        return switch (value.kind()) {
+            case STRING -> "string";
             case HASH, PAGED_HASH -> "hash";
             case SET, EXPIRING_SET, PAGED_SET -> "set";
             case SORTED_SET, PAGED_SORTED_SET -> "zset";
             case LIST, PAGED_LIST -> "list";
             case STREAM -> "stream";
-            case LOCK, DECISION, TAG_ENVELOPE -> throw new IllegalStateException("unexpected internal value");
+            case CACHED_MISS, LOAD_LEASE, PENDING_DELETION, TAG_ENVELOPE, LOCK, DECISION, EXPIRED_STUB, EVICTED ->
+                throw new IllegalStateException("unexpected internal value");
         };
     }
 
     /** Returns the name that OBJECT ENCODING reports for a collection, or null for a string. */
     public static @Nullable String encoding(Cell.Live found, PageContext pages) {
-        TypedValue.Kind kind = TypedValue.kindOf(found.value());
-        return switch (kind) {
-            case null -> null;
+        return switch (found.kind()) {
+            case STRING -> null;
             case HASH -> isSmall(HashFields.of(found, 0, pages).size(), found) ? "listpack" : "hashtable";
             case SET, EXPIRING_SET -> isSmall(MemberSet.of(found, 0, pages).size(), found) ? "listpack" : "hashtable";
             case SORTED_SET -> isSmall(ScoredMembers.of(found, 0, pages).size(), found) ? "listpack" : "skiplist";
@@ -52,16 +51,17 @@ public final class ValueType {
             case PAGED_SORTED_SET -> "skiplist";
             case PAGED_LIST -> "quicklist";
             case STREAM -> "stream";
-            case LOCK, DECISION, TAG_ENVELOPE -> throw new IllegalStateException("unexpected internal value");
+            case CACHED_MISS, LOAD_LEASE, PENDING_DELETION, TAG_ENVELOPE, LOCK, DECISION, EXPIRED_STUB, EVICTED ->
+                throw new IllegalStateException("unexpected internal value");
         };
     }
 
     /** Returns the stored size of a value in bytes, including its pages. */
     public static long storedBytes(Cell.Live found) {
-        return TypedValue.isPaged(found.value()) ? StoredRoot.of(found.value()).totalBytes() : found.value().length;
+        return found.value().totalBytes();
     }
 
     private static boolean isSmall(int size, Cell.Live found) {
-        return size <= MAX_LISTPACK_ENTRIES && found.value().length <= MAX_LISTPACK_BYTES;
+        return size <= MAX_LISTPACK_ENTRIES && found.value().length() <= MAX_LISTPACK_BYTES;
     }
 }

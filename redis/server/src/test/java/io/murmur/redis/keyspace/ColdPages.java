@@ -53,8 +53,8 @@ final class ColdPages implements PageContext {
     }
 
     /** Stores the inline pages of a value, and returns the value without them. */
-    byte[] flush(byte[] value) {
-        if (!TypedValue.isPaged(value)) {
+    TypedValue flush(TypedValue value) {
+        if (!value.isPaged()) {
             return value;
         }
         StoredRoot root = StoredRoot.of(value);

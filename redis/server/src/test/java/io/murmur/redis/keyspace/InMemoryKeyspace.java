@@ -8,6 +8,7 @@ import io.murmur.model.Glob;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.redis.pubsub.KeyspaceNotifier;
 import io.murmur.redis.session.CommandCall;
@@ -106,7 +107,7 @@ public final class InMemoryKeyspace implements Keyspace {
         return new String(key, StandardCharsets.ISO_8859_1);
     }
 
-    private void store(byte[] key, byte[] value, long expiresAtMillis) {
+    private void store(byte[] key, TypedValue value, long expiresAtMillis) {
         cells.put(
                 name(key),
                 new Cell.Live(
@@ -150,14 +151,14 @@ public final class InMemoryKeyspace implements Keyspace {
 
     @Override
     public void put(CommandCall call, byte[] key, byte[] value, long timeToLiveMillis, Runnable callback) {
-        store(key, value, timeToLiveMillis <= 0 ? Cell.NEVER : wallMillis + timeToLiveMillis);
+        store(key, TypedValue.string(value), timeToLiveMillis <= 0 ? Cell.NEVER : wallMillis + timeToLiveMillis);
         callback.run();
     }
 
     @Override
     public void putAll(CommandCall call, List<byte[]> pairs, long timeToLiveMillis, Runnable callback) {
         for (int i = 0; i < pairs.size(); i += 2) {
-            store(pairs.get(i), pairs.get(i + 1), timeToLiveMillis <= 0 ? Cell.NEVER : wallMillis + timeToLiveMillis);
+            store(pairs.get(i), TypedValue.string(pairs.get(i + 1)), timeToLiveMillis <= 0 ? Cell.NEVER : wallMillis + timeToLiveMillis);
         }
         callback.run();
     }

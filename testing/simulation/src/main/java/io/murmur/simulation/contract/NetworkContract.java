@@ -9,6 +9,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.Message;
 import java.time.Duration;
@@ -66,7 +67,7 @@ public abstract class NetworkContract {
 
     @Test
     void deliversMessageUnchangedWithSenderId() {
-        Cell cell = new Cell.Live(new Version(77, a.id()), 12_345, new byte[] {1, 2, 3});
+        Cell cell = new Cell.Live(new Version(77, a.id()), 12_345, TypedValue.string(new byte[] {1, 2, 3}));
         Message sent = new PeerReply.ReadReply(42, 7, cell);
 
         a.runOnEventLoop(() -> a.network().send(b.id(), sent));
@@ -79,7 +80,7 @@ public abstract class NetworkContract {
     @Test
     void deliversCopyOfMessage() {
         byte[] value = {1, 2, 3};
-        Cell.Live cell = new Cell.Live(new Version(77, a.id()), Cell.NEVER, value);
+        Cell.Live cell = new Cell.Live(new Version(77, a.id()), Cell.NEVER, TypedValue.string(value));
 
         a.runOnEventLoop(() -> {
             a.network().send(b.id(), new PeerReply.ReadReply(1, 1, cell));

@@ -266,10 +266,10 @@ class RollingUpgradeTest {
             assertThat(redis.smembers("set")).containsExactlyInAnyOrderElementsOf(all);
             assertThat(redis.zrange("zset", 0, -1)).isEqualTo(all);
             for (String key : List.of("list", "hash", "set", "zset")) {
-                byte[] stored = java.cache("default.db8", Codec.string(), Codec.raw())
+                TypedValue stored = java.cache("default.db8", Codec.string(), Codec.raw(TypedValue::kindCode, TypedValue::bytes, TypedValue::of))
                         .get(key)
                         .orElseThrow();
-                assertThat(TypedValue.isPaged(stored)).as(key).isEqualTo(isPaged);
+                assertThat(stored.isPaged()).as(key).isEqualTo(isPaged);
             }
         }
     }

@@ -3,6 +3,7 @@ package io.murmur.redis.command.data;
 import static io.murmur.redis.command.data.StringUpdates.bytes;
 
 import io.murmur.cluster.atomic.UpdateFunction.Update;
+import io.murmur.model.TypedValue;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.data.Bits.Operation;
@@ -187,12 +188,12 @@ public final class BitCommands implements CommandGroup {
             throw new CommandException("ERR BITOP takes at most " + MAX_SOURCES + " source keys");
         }
         sources(call, request.arguments(3), new ArrayList<>(), strings -> {
-            byte[] result = CommandException.checkStringValue(operation.apply(strings));
-            Reply length = Reply.number(result.length);
+            TypedValue result = TypedValue.string(operation.apply(strings));
+            Reply length = Reply.number(result.length());
             keyspace.update(
                     call,
                     request.argument(2),
-                    (current, now) -> result.length > 0
+                    (current, now) -> result.length() > 0
                             ? new Update.Put<>(result, defaultExpiry.expiresAtMillis(null, now), length)
                             : current == null ? new Update.Keep<>(length) : new Update.Remove<>(length),
                     call::reply);

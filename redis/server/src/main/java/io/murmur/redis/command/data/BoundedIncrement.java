@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.model.Cell;
+import io.murmur.model.TypedValue;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
@@ -134,7 +135,7 @@ final class BoundedIncrement {
                 throw new CommandException("ERR applied increment would overflow");
             }
             return StringUpdates.put(
-                    text(next), expiresAt(current, defaultExpiry, now), now, resultReply(next, applied));
+                    TypedValue.string(text(next)), expiresAt(current, defaultExpiry, now), now, resultReply(next, applied));
         };
     }
 

@@ -32,19 +32,19 @@ final class DecodedCollections {
      * Weak keys are compared by identity, which is safe because values are immutable. An entry is collected with its
      * cell.
      */
-    private final Cache<byte[], Decoded> cache = CacheBuilder.newBuilder()
+    private final Cache<TypedValue, Decoded> cache = CacheBuilder.newBuilder()
             .weakKeys()
             .concurrencyLevel(1)
             .maximumWeight(MAX_BYTES)
-            .weigher((byte[] value, Decoded decoded) ->
-                    value.length + ELEMENT_OVERHEAD_BYTES * decoded.collection.size())
+            .weigher((TypedValue value, Decoded decoded) ->
+                    value.length() + ELEMENT_OVERHEAD_BYTES * decoded.collection.size())
             .build();
 
     /** Removes and returns the cached collection for a cell, or decodes the cell on a miss. */
     @SuppressWarnings("unchecked") // The same decoder always produces the same type.
     <C extends StoredCollection> C take(
             StoredCollection.Decoder<C> decoder, Cell.@Nullable Live cell, long nowMillis, PageContext pages) {
-        Decoded cached = cell == null || cell.value().length < MIN_VALUE_BYTES || TypedValue.isPaged(cell.value())
+        Decoded cached = cell == null || cell.value().length() < MIN_VALUE_BYTES || cell.value().isPaged()
                 ? null
                 : cache.asMap().remove(cell.value());
         if (cached == null || !cached.decoder.equals(decoder)) {
@@ -71,8 +71,8 @@ final class DecodedCollections {
         }
     }
 
-    private void store(StoredCollection.Decoder<?> decoder, byte[] value, StoredCollection collection) {
-        if (value.length >= MIN_VALUE_BYTES
+    private void store(StoredCollection.Decoder<?> decoder, TypedValue value, StoredCollection collection) {
+        if (value.length() >= MIN_VALUE_BYTES
                 && collection instanceof ElementCollection elements
                 && elements.isReusable()) {
             elements.setPageContext(null);

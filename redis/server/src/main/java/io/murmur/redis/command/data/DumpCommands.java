@@ -6,6 +6,7 @@ import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
 import io.murmur.model.Limits;
+import io.murmur.model.TypedValue;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
@@ -148,7 +149,7 @@ public final class DumpCommands implements CommandGroup {
             CommandRequest request = call.request();
             long millis = request.integer(2);
             check(millis >= 0, "ERR Invalid TTL value, must be >= 0");
-            byte[] value = RdbValueConverter.fromRedis(
+            TypedValue value = RdbValueConverter.fromRedis(
                     DumpPayload.read(request.argument(3), MAX_DECODED_BYTES),
                     keyspace.pages(call, request.argument(1)));
             Expiry expiry = millis == 0

@@ -4,6 +4,7 @@ import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.datatypes.collection.ExpiringValue;
 import io.murmur.model.Cell;
+import io.murmur.model.TypedValue;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.Reply;
 import java.util.Set;
@@ -52,9 +53,9 @@ final class ExpiryUpdates {
     }
 
     /** Stores a value of any type under a key with the given expiry time, or removes the key if it has expired. */
-    static <R> Update<R> put(byte[] value, long keyExpiresAtMillis, long nowMillis, R reply) {
+    static <R> Update<R> put(TypedValue value, long keyExpiresAtMillis, long nowMillis, R reply) {
         ExpiringValue stored = ExpiringValue.of(value, keyExpiresAtMillis);
-        return StringUpdates.put(stored.bytes(), stored.expiresAtMillis(), nowMillis, reply);
+        return StringUpdates.put(stored.value(), stored.expiresAtMillis(), nowMillis, reply);
     }
 
     static UpdateFunction<Reply> persist() {

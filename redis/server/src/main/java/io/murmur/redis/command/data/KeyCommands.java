@@ -243,15 +243,15 @@ public final class KeyCommands implements CommandGroup {
     }
 
     /** Returns a function that writes a value and the source's expiry time to the destination key. */
-    private static UpdateFunction<Boolean> store(Cell.Live source, boolean overwrite, Supplier<byte[]> value) {
+    private static UpdateFunction<Boolean> store(Cell.Live source, boolean overwrite, Supplier<TypedValue> value) {
         return (current, now) -> !overwrite && current != null
                 ? new Update.Keep<>(false)
                 : StringUpdates.put(value.get(), source.expiresAtMillis(), now, true);
     }
 
     /** Returns a copy of the value of the command's first key, which shares no pages with it. */
-    private static byte[] copyOf(Cell.Live source, CommandCall call, CommandCall target, byte[] targetKey) {
-        if (!TypedValue.isPaged(source.value())) {
+    private static TypedValue copyOf(Cell.Live source, CommandCall call, CommandCall target, byte[] targetKey) {
+        if (!source.value().isPaged()) {
             return source.value();
         }
         StagedKeyspace staged = (StagedKeyspace) Objects.requireNonNull(call.stagingArea());
@@ -304,7 +304,7 @@ public final class KeyCommands implements CommandGroup {
             return Reply.bulk(collectionEncoding);
         }
         return Reply.bulk(
-                isNumber(found.value()) ? "int" : found.value().length <= MAX_EMBEDDED_BYTES ? "embstr" : "raw");
+                isNumber(found.bytes()) ? "int" : found.value().length() <= MAX_EMBEDDED_BYTES ? "embstr" : "raw");
     }
 
     private static boolean isNumber(byte[] value) {

@@ -145,7 +145,7 @@ public final class SortCommands implements CommandGroup {
     }
 
     private static List<BinaryString> elements(Cell.@Nullable Live found, long nowMillis, PageContext pages) {
-        TypedValue.Kind kind = found == null ? TypedValue.Kind.LIST : TypedValue.kindOf(found.value());
+        TypedValue.Kind kind = found == null ? TypedValue.Kind.LIST : found.kind();
         return switch (kind) {
             case LIST, PAGED_LIST -> ElementList.of(found, 0, pages).elements();
             case SET, EXPIRING_SET, PAGED_SET ->
@@ -154,7 +154,7 @@ public final class SortCommands implements CommandGroup {
                 ScoredMembers.of(found, 0, pages).sorted().stream()
                         .map(Scored::member)
                         .toList();
-            case null, default -> throw CommandException.wrongType();
+            default -> throw CommandException.wrongType();
         };
     }
 
@@ -239,8 +239,8 @@ public final class SortCommands implements CommandGroup {
         }
         PageContext pages = keyspace.pages(call, pattern.key(element));
         long now = keyspace.wallMillis();
-        if (!TypedValue.isPaged(cell.value())) {
-            return new Lookup(cell.value().length, () -> pattern.value(cell, now, pages));
+        if (!cell.value().isPaged()) {
+            return new Lookup(cell.value().length(), () -> pattern.value(cell, now, pages));
         }
         byte[] value = pattern.value(cell, now, pages);
         return new Lookup(value == null ? 0 : value.length, () -> value);

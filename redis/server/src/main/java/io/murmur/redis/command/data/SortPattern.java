@@ -7,7 +7,6 @@ import io.murmur.datatypes.collection.HashFields;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
 import io.murmur.model.Limits;
-import io.murmur.model.TypedValue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,9 +69,8 @@ final class SortPattern {
 
     /** Extracts the referenced string or hash field from a cell. Returns null if it is absent or has the wrong type. */
     byte @Nullable [] value(Cell.Live found, long nowMillis, PageContext pages) {
-        TypedValue.Kind kind = TypedValue.kindOf(found.value());
         if (field == null) {
-            return kind == null ? found.value() : null;
+            return found.value().isString() ? found.bytes() : null;
         }
         return HashFields.isHash(found) ? HashFields.of(found, nowMillis, pages).value(field) : null;
     }

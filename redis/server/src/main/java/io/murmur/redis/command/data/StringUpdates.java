@@ -32,10 +32,10 @@ final class StringUpdates {
         if (current == null) {
             return EMPTY;
         }
-        if (TypedValue.kindOf(current.value()) != null) {
+        if (!current.value().isString()) {
             throw CommandException.wrongType();
         }
-        return current.value();
+        return current.bytes();
     }
 
     /**
@@ -53,11 +53,11 @@ final class StringUpdates {
     }
 
     static boolean isStringOrAbsent(Cell.@Nullable Live current) {
-        return current == null || TypedValue.kindOf(current.value()) == null;
+        return current == null || current.value().isString();
     }
 
     /** Returns a step that stores a value, or that deletes the key if the expiry time has already passed. */
-    static <R> Update<R> put(byte[] value, long expiresAtMillis, long nowMillis, R reply) {
+    static <R> Update<R> put(TypedValue value, long expiresAtMillis, long nowMillis, R reply) {
         return expiresAtMillis <= nowMillis
                 ? new Update.Remove<>(reply)
                 : new Update.Put<>(value, expiresAtMillis, reply);
@@ -71,17 +71,15 @@ final class StringUpdates {
      */
     static UpdateFunction<Reply> set(
             byte[] value, Expiry lifetime, Condition condition, Reply successReply, Reply failureReply) {
-        CommandException.checkStringValue(value);
         return (current, now) -> condition.isMetBy(current)
-                ? put(value, lifetime.expiresAtMillis(current, now), now, successReply)
+                ? put(TypedValue.string(value), lifetime.expiresAtMillis(current, now), now, successReply)
                 : new Update.Keep<>(failureReply);
     }
 
     /** Returns a function like {@link #set} that replies with the previous value. */
     static UpdateFunction<Reply> getAndSet(byte[] value, Expiry lifetime, Condition condition) {
-        CommandException.checkStringValue(value);
         return (current, now) -> condition.isMetBy(current)
-                ? put(value, lifetime.expiresAtMillis(current, now), now, bulk(current))
+                ? put(TypedValue.string(value), lifetime.expiresAtMillis(current, now), now, bulk(current))
                 : new Update.Keep<>(bulk(current));
     }
 
@@ -97,7 +95,7 @@ final class StringUpdates {
             long expiresAt = lifetime.expiresAtMillis(current, now);
             return expiresAt == Cell.NEVER && current.expiresAtMillis() == Cell.NEVER
                     ? new Update.Keep<>(bulk(current))
-                    : put(bytes(current), expiresAt, now, bulk(current));
+                    : put(current.value(), expiresAt, now, bulk(current));
         };
     }
 
@@ -179,7 +177,7 @@ final class StringUpdates {
     static <R> Update<R> putKeepingTtl(
             Cell.@Nullable Live current, long now, Expiry defaultExpiry, byte[] next, R reply) {
         return new Update.Put<>(
-                CommandException.checkStringValue(next),
+                TypedValue.string(next),
                 new Expiry.KeepTtl(defaultExpiry).expiresAtMillis(current, now),
                 reply);
     }

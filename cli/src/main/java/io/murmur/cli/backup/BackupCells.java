@@ -1,0 +1,45 @@
+package io.murmur.cli.backup;
+
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.quorum.transaction.BackupValueResolver;
+import io.murmur.storage.BackupSsTables;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the cells of a backup, and translates those of the {@link LegacyFormat}. Blocks. Not thread-safe. */
+public final class BackupCells implements BackupValueResolver.Cells {
+
+    private final BackupSsTables tables;
+    private final boolean isLegacy;
+
+    /** Receives the values of a backup. */
+    public interface Visitor {
+        void visit(Key key, Cell.Live value) throws IOException, InterruptedException;
+    }
+
+    public BackupCells(Backup backup, BackupSsTables tables) {
+        this.tables = tables;
+        this.isLegacy = backup.clusterVersion() <= LegacyFormat.LAST_VERSION;
+    }
+
+    @Override
+    public @Nullable Cell get(Key key) throws IOException {
+        Cell cell = tables.get(key);
+        return cell == null ? null : translate(cell);
+    }
+
+    /** Visits each key that has a value, even an expired one. A locked key has the value that its transaction left. */
+    public void forEach(Visitor visitor) throws IOException, InterruptedException {
+        tables.forEach(entry -> {
+            Cell.Live value = BackupValueResolver.of(entry.key(), translate(entry.cell()), this);
+            if (value != null) {
+                visitor.visit(entry.key(), (Cell.Live) translate(value));
+            }
+        });
+    }
+
+    private Cell translate(Cell cell) {
+        return isLegacy ? LegacyFormat.cell(cell) : cell;
+    }
+}
