@@ -125,6 +125,7 @@ enum SimulationProfile {
                 purgeAfter,
                 true,
                 true,
+                true,
                 eviction,
                 this == KEPT,
                 hasConsumers,

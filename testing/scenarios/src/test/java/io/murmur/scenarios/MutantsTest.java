@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -62,7 +63,7 @@ class MutantsTest {
         Long stored = SEEDS.get(mutant.name());
         boolean isKilled = stored != null && fails(mutant, stored);
         if (Boolean.getBoolean("seeds.update")) {
-            store(mutant, isKilled ? stored : findSeed(mutant));
+            store(mutant, isKilled ? stored : findSeed(mutant, stored == null ? 1 : stored));
         } else {
             assertThat(isKilled)
                     .withFailMessage("%s survives seed %s; %s", mutant, stored, HOW_TO_UPDATE)
@@ -124,8 +125,13 @@ class MutantsTest {
                 .build();
     }
 
-    private static long findSeed(Mutant mutant) {
-        return LongStream.rangeClosed(1, MAX_SEED)
+    /** Prefers the seeds that have the stale seed's remainder modulo 4, which selects some rare faults. */
+    private static long findSeed(Mutant mutant, long stale) {
+        List<Long> candidates = LongStream.rangeClosed(1, MAX_SEED)
+                .boxed()
+                .sorted(Comparator.comparing(seed -> (seed - stale) % 4 == 0 ? seed / 4 : seed))
+                .toList();
+        return candidates.stream()
                 .filter(seed -> fails(mutant, seed) && !mutant.whileDisabled(() -> fails(mutant, seed)))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError(

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Simulates a cluster whose ring changes. The cluster bootstraps from its seed nodes. Under client load and faults,
  * nodes join, leave, move, fail permanently, and are removed or replaced. Some changes are requested concurrently, and
  * some are aborted. After the faults end, all nodes must converge on one ring. Then every key is read, and
- * {@link PlainWorkload} or {@link AtomicWorkload} checks the history.
+ * the {@link Workload} checks the history.
  *
  * <p>Some seeds target a case that random faults rarely produce: a node leaves without receiving the new ring, and its
  * clients keep using it. That node and one remaining replica form a majority of the old replicas but not of the new
@@ -154,9 +154,10 @@ public final class ChangeScenario {
                 settings));
         long maxSkewMillis =
                 random.nextBoolean() ? ClusterScenario.MAX_CLOCK_DRIFT.toMillis() / 2 : random.nextLong(50);
+        // No clock steps: a changing ring may shrink to one member, whose clock is then a majority.
         this.faults = hasStaleLeave
                 ? new FaultSchedule(world, world.newRandom(), maxSkewMillis, List.of(FaultSchedule.Kind.LOSS))
-                : new FaultSchedule(world, world.newRandom(), maxSkewMillis, true);
+                : new FaultSchedule(world, world.newRandom(), maxSkewMillis, true, false);
     }
 
     private Plan plan(NodeId id) {

@@ -6,14 +6,16 @@ import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.ring.Member;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
  * Simulates a cluster with a fixed ring. The seed determines the topology, workload and faults. After the faults end
  * and all nodes are up, the replicas must converge without client traffic (invariant 4). Then every key is read, and
- * {@link PlainWorkload} or {@link AtomicWorkload} checks the history.
+ * the {@link Workload} checks the history.
  */
 public final class ClusterScenario {
 
@@ -26,8 +28,9 @@ public final class ClusterScenario {
     public static final CacheSettings SMALL =
             new CacheSettings("small", 2, Consistency.LOCAL_QUORUM, Consistency.LOCAL_QUORUM, Durability.FSYNC, null);
 
-    /** The caches that every process must define, by cache name. */
-    public static final Map<String, CacheSettings> CACHES = Map.of(CACHE.name(), CACHE, SMALL.name(), SMALL);
+    /** The caches that every process must define. Sorted by name, because the order of Map.of differs between JVMs. */
+    public static final Map<String, CacheSettings> CACHES =
+            Collections.unmodifiableMap(new TreeMap<>(Map.of(CACHE.name(), CACHE, SMALL.name(), SMALL)));
 
     /** Returns the number of replicas of {@code key} per region. */
     public static int replicasOf(Key key) {
@@ -84,7 +87,7 @@ public final class ClusterScenario {
                 true,
                 settings));
         long maxSkewMillis = random.nextBoolean() ? MAX_CLOCK_DRIFT.toMillis() / 2 : random.nextLong(50);
-        this.faults = new FaultSchedule(world, world.newRandom(), maxSkewMillis, false);
+        this.faults = new FaultSchedule(world, world.newRandom(), maxSkewMillis, false, settings.hasClockSteps());
     }
 
     /** Runs the scenario for one random seed, with the given workload. */

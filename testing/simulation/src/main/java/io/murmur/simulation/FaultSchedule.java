@@ -55,13 +55,12 @@ final class FaultSchedule {
      * Creates a schedule that injects a random subset of the fault kinds.
      *
      * @param maxSkewMillis the maximum skew of each clock
-     * @param ringsChange whether the ring changes, which enables faults that block ring updates and disables large
-     *     clock steps
+     * @param ringsChange whether the ring changes, which enables faults that block ring updates
+     * @param hasClockSteps whether a clock may be wrong by much more than the maximum skew
      */
-    FaultSchedule(World world, RandomGenerator random, long maxSkewMillis, boolean ringsChange) {
+    FaultSchedule(World world, RandomGenerator random, long maxSkewMillis, boolean ringsChange, boolean hasClockSteps) {
         this(world, random, maxSkewMillis, draw(random, ringsChange));
-        // A changing ring may shrink to one member, whose clock is then a majority.
-        this.hasClockSteps = !ringsChange;
+        this.hasClockSteps = hasClockSteps;
     }
 
     /** Creates a schedule that injects only the given kinds of faults. */

@@ -12,6 +12,7 @@ import java.time.Duration;
  * @param purgeAfter the minimum age at which processes purge tombstones and expired values
  * @param allowsRetries whether clients retry through other nodes. Requires idempotent retries
  * @param areCachesCleared whether clients clear whole caches
+ * @param hasClockSteps whether a clock may be wrong by hours on a fixed ring. Requires an agreed cluster time
  * @param eviction the eviction policy. A read of an evicted key may return nothing, but never an older value
  * @param hasClientCaching whether clients cache values. Requires invalidation messages
  * @param hasConsumers whether clients consume the change feed. Requires support for
@@ -24,6 +25,7 @@ public record ScenarioSettings(
         Duration purgeAfter,
         boolean allowsRetries,
         boolean areCachesCleared,
+        boolean hasClockSteps,
         CacheSizeLimit.Eviction eviction,
         boolean hasClientCaching,
         boolean hasConsumers,

@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -104,7 +103,7 @@ final class SimulatedFeedConsumer {
             List<Key> keys,
             Consumer<Operation> reads) {
         List<SimulatedFeedConsumer> all = new ArrayList<>();
-        for (String cache : new TreeSet<>(ClusterScenario.CACHES.keySet())) {
+        for (String cache : ClusterScenario.CACHES.keySet()) {
             NodeId id = Topology.idOf("=", all.size() + 1);
             SimulatedFeedConsumer consumer =
                     new SimulatedFeedConsumer(world, nodes, areValuesEvicted, id, cache, keys, reads);

@@ -41,11 +41,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class ToyRegister implements SimulatedProcess {
 
-    /** The toy has no hints, purging, idempotent retries, clears or eviction. */
+    /** The toy has no hints, purging, idempotent retries, clears, cluster time or eviction. */
     static final ScenarioSettings SETTINGS = new ScenarioSettings(
             0,
             Duration.ofSeconds(3),
             Duration.ofHours(1),
+            false,
             false,
             false,
             CacheSizeLimit.Eviction.NONE,
