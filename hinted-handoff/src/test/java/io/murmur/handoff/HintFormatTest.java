@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.Base64;
 import org.junit.jupiter.api.Test;
 
-/** Verifies that hint files keep the format of cluster version 1. A new format needs a new version; see CONTRIBUTING.md. */
+/** Verifies that hint files keep the format of their cluster version. See CONTRIBUTING.md. */
 class HintFormatTest {
 
     @Test

@@ -134,8 +134,14 @@ class HandshakeTest {
     }
 
     @Test
+    void rejectsClientOfUnpublishedBuild() throws IOException {
+        assertThat(rejectionReason(new Handshake.Hello(new VersionRange(1, 3), "", null, "old")))
+                .contains("'old' supports protocol version 1 to 3", "upgrade the older of the two");
+    }
+
+    @Test
     void rejectsNodeThatDoesNotSupportClusterVersion() throws IOException {
-        assertThat(rejectionReason(new Handshake.Hello(new VersionRange(1, 1), "murmur", new NodeId(7, 7), "old")))
+        assertThat(rejectionReason(new Handshake.Hello(new VersionRange(1, 3), "murmur", new NodeId(7, 7), "old")))
                 .contains("newer than this build supports");
     }
 

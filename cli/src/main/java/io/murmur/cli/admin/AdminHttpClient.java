@@ -301,11 +301,6 @@ final class AdminHttpClient {
             this.status = status;
         }
 
-        /** Returns whether the node lacks the endpoint, as an older release may. */
-        boolean isNotFound() {
-            return status == 404;
-        }
-
         /** Returns whether the request is invalid, so that retrying on another node would fail too. */
         boolean isPermanent() {
             return status == 400;

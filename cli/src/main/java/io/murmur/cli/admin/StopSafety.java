@@ -33,14 +33,7 @@ final class StopSafety {
     /** Queries the contacted node, and the other live members in {@code status}. */
     static StopSafety query(AdminHttpClient client, ClusterStatus status) throws IOException, InterruptedException {
         StopSafety safety = new StopSafety(status);
-        try {
-            safety.add(client.safeToStop());
-        } catch (AdminHttpClient.Refused e) {
-            if (!e.isNotFound()) {
-                throw e;
-            }
-            safety.requireAllAlive();
-        }
+        safety.add(client.safeToStop());
         for (ClusterStatus.NodeStatus member : safety.members()) {
             if (member.state().equals("alive") && !member.name().equals(status.respondingNode())) {
                 try {
@@ -65,15 +58,6 @@ final class StopSafety {
                 blockers.putIfAbsent(
                         node.path("id").asText(), node.path("reason").asText());
             }
-        }
-    }
-
-    /** Applies a coarser rule instead of the view of a node whose release does not check quorums. */
-    private void requireAllAlive() {
-        unanswered.add(status.respondingNode());
-        if (status.change() != null
-                || members().stream().anyMatch(member -> !member.state().equals("alive"))) {
-            members().forEach(member -> blockers.put(member.id(), "a member is down, or a ring change is in progress"));
         }
     }
 
@@ -122,7 +106,7 @@ final class StopSafety {
     void printUnanswered(PrintWriter out) {
         if (!unanswered.isEmpty()) {
             out.println("Not confirmed by " + String.join(", ", unanswered)
-                    + " (unreachable HTTP port, or an older release)");
+                    + " (unreachable HTTP port)");
         }
     }
 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.io.CountingOutputStream;
 import io.murmur.model.ring.ClusterVersion;
+import io.murmur.model.ring.VersionRange;
 import io.murmur.node.snapshot.Snapshots;
 import io.murmur.storage.BackupSsTables;
 import io.murmur.storage.file.FileDisk;
@@ -40,6 +41,9 @@ public final class BackupRepository {
      */
     public static final String REMEDY =
             "delete the damaged files; the next backup fetches them again, if a node still has them";
+
+    /** Includes the versions at which no node of this build can run, because a backup is their only way to upgrade. */
+    private static final VersionRange RESTORABLE_VERSIONS = new VersionRange(1, ClusterVersion.SUPPORTED.newest());
 
     private static final String TABLES = "tables";
     private static final String MANIFESTS = "backups";
@@ -147,9 +151,9 @@ public final class BackupRepository {
                     throw damaged(manifest, null);
                 }
                 int version = json.path(Backup.CLUSTER_VERSION).asInt();
-                if (version > ClusterVersion.SUPPORTED.newest()) {
+                if (!RESTORABLE_VERSIONS.contains(version)) {
                     throw new IOException(
-                            ClusterVersion.unsupported(store.locate(manifest), version, ClusterVersion.SUPPORTED));
+                            ClusterVersion.unsupported(store.locate(manifest), version, RESTORABLE_VERSIONS));
                 }
                 Backup backup = Backup.of(json);
                 if (backup.files().stream().allMatch(BackupRepository::hasSafeName)) {

@@ -282,10 +282,6 @@ public final class LocalCluster implements AutoCloseable {
     /** Returns whether the node is ready and reaches enough replicas to serve every key. */
     public boolean isReady(int node) throws IOException, InterruptedException {
         HttpResponse<String> response = httpGet(node, "/health/cluster", HEALTH_TIMEOUT);
-        if (response != null && response.statusCode() == 404) {
-            // In 0.1.0-rc.1, the readiness check includes the cluster.
-            response = httpGet(node, "/health/ready", HEALTH_TIMEOUT);
-        }
         return response != null && response.statusCode() == 200;
     }
 

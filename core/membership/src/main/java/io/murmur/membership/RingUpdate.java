@@ -74,6 +74,7 @@ sealed interface RingUpdate {
                     yield member != null && member.host().equals(relocate.host()) && member.port() == relocate.port();
                 }
                 case RingChange.SetReplicas set -> ReplicationSteps.isDone(ring, set);
+                case RingChange.TestOnly ignored -> false;
                 // Never counts as applied, so that the caller gets an error if there is nothing to abort.
                 case RingChange.Abort ignored -> false;
             };

@@ -36,7 +36,7 @@ public record TransactionLock(
      */
     public record CrossSlot(Key decisionKey, Version finished, Version priority, int keyCount) {}
 
-    /** Precedes the cross-slot fields. Older locks have a 0 here only as their last byte, for an empty region. */
+    /** Precedes the cross-slot fields. Other locks have a 0 here only as their last byte, for an empty region. */
     private static final int CROSS_SLOT_TAG = 0;
 
     /** Creates the lock of a transaction within one slot. */

@@ -896,7 +896,9 @@ enum Mutant {
                     List<List<NodeId>> owners = IntStream.range(0, ring.partitions())
                             .mapToObj(ring::owners)
                             .toList();
-                    return new Ring(ring.epoch(), ring.partitions(), ring.replicas(), members, owners);
+                    int replicas = owners.getFirst().size();
+                    return new Ring(ring.epoch(), ring.partitions(), replicas, members, owners)
+                            .withCaches(List.of(ClusterScenario.CACHE.withReplicas(replicas)), List.of());
                 }
 
                 @Override

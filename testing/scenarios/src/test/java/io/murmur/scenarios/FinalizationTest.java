@@ -3,7 +3,9 @@ package io.murmur.scenarios;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
+import io.murmur.model.ring.RingChange;
 import io.murmur.simulation.ChangeScenario;
 import io.murmur.simulation.InstalledBuilds;
 import io.murmur.simulation.NodeEnvironment;
@@ -55,6 +57,15 @@ class FinalizationTest {
 
         assertThat(builds.isFinalized()).isTrue();
         assertThat(finalizeUpgrade()).isEqualTo(FINALIZED);
+    }
+
+    @Test
+    void acceptsNewFeatureOnlyAfterFinalization() {
+        foundAndUpgrade();
+
+        assertThat(useNewFeature()).contains("needs cluster version " + ClusterVersion.TEST_ONLY, "upgrade finalize");
+        assertThat(finalizeUpgrade()).isEqualTo(FINALIZED);
+        assertThat(useNewFeature()).isEqualTo("accepted");
     }
 
     @Test
@@ -189,6 +200,15 @@ class FinalizationTest {
 
     private String finalizeUpgrade() {
         requestFinalization();
+        return awaitResult();
+    }
+
+    private String useNewFeature() {
+        world.runInProcess(A, process -> ((MurmurProcess) process)
+                .engine()
+                .change(
+                        new RingChange.TestOnly(A),
+                        (ring, rejection) -> results.add(rejection == null ? "accepted" : rejection)));
         return awaitResult();
     }
 

@@ -354,6 +354,7 @@ class RegionRulesTest {
         ClientReply.Result attempt(NodeId coordinator, LongFunction<ClientRequest> request) {
             List<ClientReply> replies = send(coordinator, request);
             world.runUntil(() -> !replies.isEmpty(), TIMEOUT.multipliedBy(2));
+            assertThat(replies).as("%s", world.violations()).isNotEmpty();
             return ((ClientReply.One) replies.getFirst()).result();
         }
 

@@ -142,7 +142,7 @@ class MessageCodecTest {
         }
     }
 
-    /** Strips the optional trailing handshake fields that were added after protocol version 1. */
+    /** Strips the optional trailing handshake fields. */
     private static Message withoutOptionalFields(Message message) {
         return switch (message) {
             case Handshake.Hello m -> new Handshake.Hello(m.versions(), m.cluster(), m.node(), m.name());

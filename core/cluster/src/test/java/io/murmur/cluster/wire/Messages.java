@@ -831,6 +831,7 @@ final class Messages {
                 Combinators.combine(nodes(), names(), Arbitraries.integers().between(1, 65535))
                         .as(RingChange.Relocate::new));
         kinds.put(RingChange.Abort.class, nodes().map(RingChange.Abort::new));
+        kinds.put(RingChange.TestOnly.class, nodes().map(RingChange.TestOnly::new));
         kinds.put(
                 RingChange.SetReplicas.class,
                 Combinators.combine(
@@ -962,7 +963,10 @@ final class Messages {
         Arbitrary<List<CacheSettings>> cacheLists =
                 caches().list().uniqueElements(CacheSettings::name).ofMaxSize(3);
         return Combinators.combine(
-                        stable, changes(), cacheLists, members().list().ofMaxSize(2))
+                        stable,
+                        changes().filter(change -> !(change instanceof RingChange.TestOnly)),
+                        cacheLists,
+                        members().list().ofMaxSize(2))
                 .as((ring, change, caches, fenced) -> inTransition(ring, change)
                         .withFenced(fenced)
                         .withFixedSettings(Map.of("hint-window", caches.size() + "h"))

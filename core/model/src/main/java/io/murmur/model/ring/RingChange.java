@@ -66,6 +66,17 @@ public sealed interface RingChange {
     }
 
     /**
+     * Advances the epoch and changes nothing else. It is the only feature of {@link ClusterVersion#TEST_ONLY}, with
+     * which tests observe that a feature is rejected before finalization, and accepted afterwards.
+     */
+    record TestOnly(NodeId subject) implements RingChange {
+        @Override
+        public int sinceVersion() {
+            return ClusterVersion.TEST_ONLY;
+        }
+    }
+
+    /**
      * Aborts the change in progress and keeps the current owners.
      *
      * @param subject the subject of that change, so that a delayed request cannot abort a different one

@@ -86,6 +86,9 @@ public final class RingSteps {
             }
             return abort(ring);
         }
+        if (change instanceof RingChange.TestOnly) {
+            return ClusterVersion.nextRing(ring, ring.version());
+        }
         if (change instanceof RingChange.Relocate relocate) {
             return relocate(ring, relocate);
         }
@@ -427,6 +430,9 @@ public final class RingSteps {
         }
         if (change instanceof RingChange.Relocate relocate) {
             return subject + " changes its address to " + relocate.host() + ":" + relocate.port();
+        }
+        if (change instanceof RingChange.TestOnly) {
+            return "nothing changes";
         }
         if (change instanceof RingChange.Abort) {
             return "the current change is aborted";

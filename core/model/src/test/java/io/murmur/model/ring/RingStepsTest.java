@@ -511,6 +511,7 @@ class RingStepsTest {
                         : member);
             case RingChange.SetReplicas ignored -> {}
             case RingChange.Relocate ignored -> throw new IllegalStateException("moves nothing");
+            case RingChange.TestOnly ignored -> throw new IllegalStateException("moves nothing");
             case RingChange.Abort ignored -> throw new IllegalStateException("moves nothing");
         }
         return members;

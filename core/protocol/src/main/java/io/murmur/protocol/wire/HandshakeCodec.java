@@ -92,7 +92,7 @@ final class HandshakeCodec {
         };
     }
 
-    /** Writes credentials, or no bytes if they are null, which matches protocol versions without authentication. */
+    /** Writes credentials, or no bytes if they are null. */
     private static void writeCredentials(WireWriter out, @Nullable WireCredentials credentials) {
         if (credentials instanceof WireCredentials.Password m) {
             out.writeByte(PASSWORD);

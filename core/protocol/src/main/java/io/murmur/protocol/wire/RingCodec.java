@@ -37,6 +37,7 @@ public final class RingCodec {
     private static final int RELOCATE = 6;
     private static final int ABORT = 7;
     private static final int SET_REPLICAS = 8;
+    private static final int TEST_ONLY = 127;
 
     private RingCodec() {}
 
@@ -233,6 +234,8 @@ public final class RingCodec {
             out.writeCount(relocate.port(), MAX_PORT);
         } else if (change instanceof RingChange.Abort abort) {
             writeKindAndSubject(out, ABORT, abort);
+        } else if (change instanceof RingChange.TestOnly) {
+            writeKindAndSubject(out, TEST_ONLY, change);
         } else if (change instanceof RingChange.SetReplicas set) {
             out.writeByte(SET_REPLICAS);
             out.writeText(Objects.requireNonNullElse(set.cache(), ""), CacheSettings.MAX_NAME_LENGTH);
@@ -264,6 +267,7 @@ public final class RingCodec {
                     new RingChange.Relocate(
                             CellCodec.readNode(in), in.readText(Member.MAX_TEXT_BYTES), in.readCount(MAX_PORT));
                 case ABORT -> new RingChange.Abort(CellCodec.readNode(in));
+                case TEST_ONLY -> new RingChange.TestOnly(CellCodec.readNode(in));
                 case SET_REPLICAS -> {
                     String cache = in.readText(CacheSettings.MAX_NAME_LENGTH);
                     yield new RingChange.SetReplicas(cache.isEmpty() ? null : cache, in.readCount(Ring.MAX_REPLICAS));

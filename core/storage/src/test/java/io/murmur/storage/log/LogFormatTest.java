@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.Base64;
 import org.junit.jupiter.api.Test;
 
-/** Verifies that log segments keep the format of cluster version 1. A new format needs a new version; see CONTRIBUTING.md. */
+/** Verifies that log segments keep the format of their cluster version. See CONTRIBUTING.md. */
 class LogFormatTest {
 
     @Test

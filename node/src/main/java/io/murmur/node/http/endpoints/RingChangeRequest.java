@@ -75,6 +75,7 @@ final class RingChangeRequest {
             case "move" -> move();
             case "replicas" -> replicas();
             case "abort" -> abort();
+            case "test-only" -> new RingChange.TestOnly(member().id());
             default ->
                 throw new InvalidException(
                         (kind.isEmpty() ? "\"change\" is missing" : "'" + kind + "' is not a valid change")

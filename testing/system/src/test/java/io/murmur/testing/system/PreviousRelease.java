@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -19,7 +20,8 @@ record PreviousRelease(String version, String commit) {
     private static final Path CACHE = Path.of(System.getProperty("user.home"), ".cache", "murmur", "releases");
     private static final Pattern RELEASE = Pattern.compile("(?ms)\\A(\\S+).*?^Commit: `([0-9a-f]{40})`");
 
-    static PreviousRelease find() throws IOException {
+    /** Returns the release, or an empty result if none has been published. */
+    static Optional<PreviousRelease> find() throws IOException {
         String current = Main.commandLine()
                 .getCommandSpec()
                 .version()[0]
@@ -30,8 +32,7 @@ record PreviousRelease(String version, String commit) {
                 .flatMap(section -> RELEASE.matcher(section).results())
                 .map(match -> new PreviousRelease(match.group(1), match.group(2)))
                 .filter(release -> !release.version().equals(current))
-                .findFirst()
-                .orElseThrow(() -> new IOException("CHANGELOG.md names no commit of a release before " + current));
+                .findFirst();
     }
 
     /** Returns the class path of this release's node and Java client. Builds them unless they are cached. */
@@ -57,9 +58,9 @@ record PreviousRelease(String version, String commit) {
         String archive = sources.resolve("sources.tar").toString();
         run(ROOT, "git", "archive", "--output", archive, commit);
         run(sources, "tar", "-xf", archive);
-        run(sources, "mvn", "-B", "-q", "-Dmaven.test.skip", "-Denforcer.skip", "-pl", "node", "-am", "package");
-        Path target = sources.resolve("node/target");
-        try (var jars = Files.newDirectoryStream(target, "murmur-node*.jar")) {
+        run(sources, "mvn", "-B", "-q", "-Dmaven.test.skip", "-Denforcer.skip", "-pl", "cli", "-am", "package");
+        Path target = sources.resolve("cli/target");
+        try (var jars = Files.newDirectoryStream(target, "murmur-cli*.jar")) {
             for (Path jar : jars) {
                 Files.copy(jar, target.resolve("lib").resolve(jar.getFileName()));
             }

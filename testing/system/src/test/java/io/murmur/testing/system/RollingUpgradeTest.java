@@ -2,18 +2,16 @@ package io.murmur.testing.system;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
-import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.api.sync.RedisCommands;
 import io.murmur.cli.Main;
 import io.murmur.cli.demo.LocalCluster;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
-import io.murmur.model.TypedValue;
+import io.murmur.client.internal.DefaultMurmurClient;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.testing.system.UpgradeWorker.Command;
 import java.io.File;
@@ -21,6 +19,10 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +33,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -44,8 +47,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Rolls a cluster from the {@link PreviousRelease} to this build, back, and up again, and then finalizes the upgrade.
- * Clients of both releases run throughout: no request may fail, and nothing may be lost. Logs are in {@code target/upgrade}.
+ * Rolls a cluster from the {@link PreviousRelease} to the next build, back, and up again, and then finalizes the
+ * upgrade. The next build is this one with {@link ClusterVersion#TEST_ONLY}. Clients of both builds run throughout: no
+ * request may fail, and nothing may be lost. Logs are in {@code target/upgrade}.
  */
 @Tag("upgrade")
 class RollingUpgradeTest {
@@ -53,7 +57,8 @@ class RollingUpgradeTest {
     private static final int NODES = 3;
     private static final int NEWCOMER = NODES;
     private static final Path FOLDER = Path.of("target", "upgrade");
-    private static final String CURRENT = System.getProperty("java.class.path");
+    private static final String CLASS_PATH = System.getProperty("java.class.path");
+    private static final Build NEXT = new Build(CLASS_PATH, true);
     private static final String MAIN = Main.class.getName();
     private static final List<String> JVM_FLAGS = List.of("-Xmx256m", "-XX:TieredStopAtLevel=1");
 
@@ -63,7 +68,13 @@ class RollingUpgradeTest {
             .map(setting -> "--set=" + setting)
             .toList();
 
-    private final String[] classPaths = new String[NODES + 1];
+    private record Build(String classPath, boolean hasTestVersion) {
+        List<String> javaOptions() {
+            return List.of("-D" + ClusterVersion.TEST_ONLY_PROPERTY + "=" + hasTestVersion, "-cp", classPath);
+        }
+    }
+
+    private final Build[] builds = new Build[NODES + 1];
     private final Map<String, Process> workers = new LinkedHashMap<>();
     private int listedKeys;
     private int collectionSize;
@@ -76,9 +87,11 @@ class RollingUpgradeTest {
 
                 @Override
                 public List<String> run(int node, List<String> command) {
-                    return command.stream()
-                            .map(word -> word.equals(CURRENT) ? classPaths[node] : word)
-                            .toList();
+                    List<String> words = new ArrayList<>(command);
+                    int index = words.indexOf("-cp");
+                    words.subList(index, index + 2).clear();
+                    words.addAll(index, builds[node].javaOptions());
+                    return words;
                 }
             });
 
@@ -91,54 +104,49 @@ class RollingUpgradeTest {
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void rollsUpAndBackAndFinalizesWithoutFailedRequests() throws Exception {
-        PreviousRelease release = PreviousRelease.find();
-        String previous = release.classPath();
-        Arrays.fill(classPaths, previous);
+        Optional<PreviousRelease> release = PreviousRelease.find();
+        Build previous = new Build(release.isPresent() ? release.get().classPath() : CLASS_PATH, false);
+        Arrays.fill(builds, previous);
         cluster.checkPorts();
         cluster.prepareFolder();
         cluster.startFounders();
         awaitHealthy();
-        boolean isVersionRaised = clusterVersion(0) < ClusterVersion.SUPPORTED.newest();
         startWorker("old-client", previous);
-        startWorker("new-client", CURRENT);
+        startWorker("new-client", NEXT);
         awaitProgress();
-        assertCollectionsGrow(0, false);
+        assertCollectionsGrow(0);
 
-        restart(0, CURRENT);
-        if (isVersionRaised) {
-            assertThat(murmur(0, "upgrade", "status")).contains(release.version(), "next: upgrade b, c");
-            assertThat(murmur(1, "upgrade", "finalize")).contains("not supported by 'b', 'c'");
-            assertRejectsNewCommands();
-        }
+        restart(0, NEXT);
+        assertThat(murmur(0, "upgrade", "status")).contains("next: upgrade b, c");
+        assertThat(murmur(1, "upgrade", "finalize")).contains("not supported by 'b', 'c'");
+        assertThat(useNewFeature().body()).contains("needs cluster version " + ClusterVersion.TEST_ONLY);
         // The previous release must read a ring that this build has proposed and stored.
         murmur(0, "cache", "create", "added", "--ttl", "1h");
-        restart(1, CURRENT);
+        restart(1, NEXT);
         assertContendedTransactionsAreExact("mixed");
-        restart(2, CURRENT);
+        restart(2, NEXT);
         roll(previous);
         assertThat(murmur(0, "cache", "list")).contains("added");
-        roll(CURRENT);
+        roll(NEXT);
 
         assertThat(murmur(0, "upgrade", "finalize")).contains("is finalized");
         for (int node : List.of(0, 1, 2)) {
-            Nodes.await("the new version has spread", () -> clusterVersion(node) == ClusterVersion.SUPPORTED.newest());
+            Nodes.await("the new version has spread", () -> clusterVersion(node) == ClusterVersion.TEST_ONLY);
         }
         assertThat(murmur(0, "upgrade", "status")).contains("no upgrade to finalize");
         for (int node = 0; node < NODES; node++) {
             assertCountsAndMatchesKeys(node);
-            assertCollectionsGrow(node, true);
+            assertCollectionsGrow(node);
         }
-        assertAcceptsNewCommands();
+        assertThat(useNewFeature().statusCode()).isEqualTo(202);
         assertContendedTransactionsAreExact("finalized");
         startWorker("late-old-client", previous);
-        if (isVersionRaised) {
-            assertRefusesFinalizedCluster(previous);
-        }
+        assertRefusesFinalizedCluster(previous);
         awaitProgress();
         assertNothingLost();
     }
 
-    /** Increments the same two keys through all nodes, which share transactions only from cluster version 3. */
+    /** Increments the same two keys through all nodes, which share their transactions. */
     private void assertContendedTransactionsAreExact(String name) throws Exception {
         long rounds = 20;
         tellWorkers(Command.SLOW_DOWN);
@@ -173,11 +181,15 @@ class RollingUpgradeTest {
         return commands.exec().get(1);
     }
 
-    private void assertRefusesFinalizedCluster(String previous) throws Exception {
+    private void assertRefusesFinalizedCluster(Build previous) throws Exception {
         String backups = FOLDER.resolve("backups").toString();
         tellWorkers(Command.SLOW_DOWN);
         cluster.start(NEWCOMER);
-        murmur(0, "backup", "create", backups);
+        assertThat(murmur(1, "backup", "create", backups)).contains("which is newer");
+        assertThat(java("backup", NEXT, MAIN, "backup", "create", backups, http(), "--token=" + cluster.httpToken(0))
+                        .waitFor())
+                .as(log("backup"))
+                .isZero();
         assertFailsAsNewer(java("restore", previous, MAIN, "backup", "restore", backups, http()), "restore", ".json");
         assertFailsAsNewer(cluster.process(NEWCOMER), "d", "the cluster");
 
@@ -186,14 +198,14 @@ class RollingUpgradeTest {
         startNode(2, previous);
         assertFailsAsNewer(cluster.process(2), "c", "the data directory");
         assertThat(hashFiles(FOLDER.resolve("c"))).isEqualTo(before);
-        startAndAwaitHealthy(2, CURRENT);
+        startAndAwaitHealthy(2, NEXT);
     }
 
     private static void assertFailsAsNewer(Process process, String name, String subject) throws IOException {
         Nodes.await(name + " exits", () -> !process.isAlive());
         assertThat(process.exitValue()).isNotZero();
         assertThat(log(name))
-                .contains(subject + " has cluster version " + ClusterVersion.SUPPORTED.newest() + ", which is newer");
+                .contains(subject + " has cluster version " + ClusterVersion.TEST_ONLY + ", which is newer");
     }
 
     private void assertNothingLost() throws IOException, InterruptedException {
@@ -210,6 +222,9 @@ class RollingUpgradeTest {
                 .build()) {
             assertThat(client.cache("default", Codec.string(), Codec.decimal()).get("shared"))
                     .contains(increments);
+            assertThat(((DefaultMurmurClient) client).ring().version())
+                    .as("a client receives the ring in the version of its protocol")
+                    .isEqualTo(ClusterVersion.CLIENT_PROTOCOLS.newest());
         }
         for (int node = 0; node < NODES; node++) {
             assertThat(log(LocalCluster.name(node))).doesNotContain("damaged");
@@ -217,21 +232,21 @@ class RollingUpgradeTest {
         }
     }
 
-    private void roll(String classPath) throws Exception {
+    private void roll(Build build) throws Exception {
         for (int node = 0; node < NODES; node++) {
-            restart(node, classPath);
+            restart(node, build);
         }
     }
 
-    private void restart(int node, String classPath) throws Exception {
+    private void restart(int node, Build build) throws Exception {
         stopNode(node);
-        startAndAwaitHealthy(node, classPath);
+        startAndAwaitHealthy(node, build);
         assertCountsAndMatchesKeys(node);
-        assertCollectionsGrow(node, false);
+        assertCollectionsGrow(node);
         awaitProgress();
     }
 
-    /** Replicas count keys and match patterns only since cluster version 3. The workers do not use this database. */
+    /** Uses a database that the workers do not use. */
     private void assertCountsAndMatchesKeys(int node) {
         try (RedisClient client = RedisClient.create("redis://127.0.0.1:" + cluster.respPort(node) + "/7")) {
             RedisCommands<String, String> redis = client.connect().sync();
@@ -242,18 +257,14 @@ class RollingUpgradeTest {
         }
     }
 
-    /** Adds to a large collection of each type, and checks its elements and its stored format. */
-    private void assertCollectionsGrow(int node, boolean isPaged) {
+    /** Adds to a large collection of each type, and checks its elements. */
+    private void assertCollectionsGrow(int node) {
         int previousSize = collectionSize;
         collectionSize += 3;
         List<String> all = IntStream.range(0, collectionSize)
                 .mapToObj("%02000d"::formatted)
                 .toList();
-        try (RedisClient client = RedisClient.create("redis://127.0.0.1:" + cluster.respPort(node) + "/8");
-                MurmurClient java = MurmurClient.builder()
-                        .seed(cluster.address(node))
-                        .requestTimeout(Duration.ofSeconds(10))
-                        .build()) {
+        try (RedisClient client = RedisClient.create("redis://127.0.0.1:" + cluster.respPort(node) + "/8")) {
             RedisCommands<String, String> redis = client.connect().sync();
             for (String element : all.subList(previousSize, collectionSize)) {
                 redis.rpush("list", element);
@@ -265,42 +276,25 @@ class RollingUpgradeTest {
             assertThat(redis.hkeys("hash")).containsExactlyInAnyOrderElementsOf(all);
             assertThat(redis.smembers("set")).containsExactlyInAnyOrderElementsOf(all);
             assertThat(redis.zrange("zset", 0, -1)).isEqualTo(all);
-            for (String key : List.of("list", "hash", "set", "zset")) {
-                TypedValue stored = java.cache("default.db8", Codec.string(), Codec.raw(TypedValue::kindCode, TypedValue::bytes, TypedValue::of))
-                        .get(key)
-                        .orElseThrow();
-                assertThat(stored.isPaged()).as(key).isEqualTo(isPaged);
-            }
         }
     }
 
-    private void assertRejectsNewCommands() {
-        try (RedisClient client = RedisClient.create("redis://127.0.0.1:" + cluster.respPort(0) + "/8")) {
-            RedisCommands<String, String> redis = client.connect().sync();
-            assertThatThrownBy(() -> redis.xadd("stream", "field", "value")).hasMessageContaining("finalize");
-            assertThatThrownBy(() -> setInTwoSlots(redis)).hasMessageContaining("CROSSSLOT");
-            assertThat(redis.exists("stream", "a", "b")).isZero();
+    /** Requests the only feature of the test version through the first node. */
+    private HttpResponse<String> useNewFeature() throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create("http://" + cluster.host(0) + ":" + cluster.httpPort(0) + "/ring/changes"))
+                .header("Authorization", "Bearer " + cluster.httpToken(0))
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString("{\"change\": \"test-only\", \"node\": \"a\"}"))
+                .build();
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            return http.send(request, HttpResponse.BodyHandlers.ofString());
         }
     }
 
-    private static String setInTwoSlots(RedisCommands<String, String> redis) {
-        return redis.eval("return redis.call('MSET', KEYS[1], 1, KEYS[2], 1)", ScriptOutputType.STATUS, "a", "b");
-    }
-
-    private void assertAcceptsNewCommands() {
-        try (RedisClient client = RedisClient.create("redis://127.0.0.1:" + cluster.respPort(0) + "/8")) {
-            RedisCommands<String, String> redis = client.connect().sync();
-            redis.xadd("stream", "field", "value");
-            assertThat(redis.xlen("stream")).isOne();
-            assertThat(setInTwoSlots(redis)).isEqualTo("OK");
-            redis.rename("list", "renamed");
-            assertThat(redis.lrange("renamed", 0, -1)).hasSize(collectionSize);
-        }
-    }
-
-    private void startAndAwaitHealthy(int node, String classPath) throws IOException, InterruptedException {
+    private void startAndAwaitHealthy(int node, Build build) throws IOException, InterruptedException {
         tellWorkers(Command.SLOW_DOWN);
-        startNode(node, classPath);
+        startNode(node, build);
         Nodes.await("the node listens", () -> cluster.getText(node, "/health/live") != null);
         tellWorkers(Command.SPEED_UP);
         awaitHealthy();
@@ -322,8 +316,8 @@ class RollingUpgradeTest {
                 .containsExactly("murmur_malformed_frames_total 0.0");
     }
 
-    private void startNode(int node, String classPath) throws IOException {
-        classPaths[node] = classPath;
+    private void startNode(int node, Build build) throws IOException {
+        builds[node] = build;
         cluster.start(node);
     }
 
@@ -352,7 +346,7 @@ class RollingUpgradeTest {
         return status(node).path("clusterVersion").asInt();
     }
 
-    private void startWorker(String name, String classPath) throws Exception {
+    private void startWorker(String name, Build build) throws Exception {
         Path testClasses = Path.of(UpgradeWorker.class
                 .getProtectionDomain()
                 .getCodeSource()
@@ -362,7 +356,7 @@ class RollingUpgradeTest {
                 name,
                 java(
                         name,
-                        classPath + File.pathSeparator + testClasses,
+                        new Build(build.classPath + File.pathSeparator + testClasses, build.hasTestVersion),
                         UpgradeWorker.class.getName(),
                         cluster.address(0),
                         name));
@@ -386,9 +380,10 @@ class RollingUpgradeTest {
         return line;
     }
 
-    private static Process java(String name, String classPath, String... arguments) throws IOException {
+    private static Process java(String name, Build build, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp", classPath));
+                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
+        command.addAll(build.javaOptions());
         command.addAll(JVM_FLAGS);
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command)

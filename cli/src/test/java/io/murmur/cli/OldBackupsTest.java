@@ -1,0 +1,215 @@
+package io.murmur.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.client.Cache;
+import io.murmur.client.CacheWriter;
+import io.murmur.client.Codec;
+import io.murmur.client.MurmurClient;
+import io.murmur.client.WriteBehind;
+import io.murmur.fixtures.RespClient;
+import io.murmur.node.TestCluster;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Restores backups that unpublished builds made at cluster versions 2 and 3. {@code old-backups/MakeBackup.java}, among
+ * the test resources, wrote their contents.
+ */
+@Timeout(180)
+class OldBackupsTest {
+
+    private static final long YEAR_2100_MILLIS = 4_102_444_800_000L;
+
+    private final Path folder;
+    private final TestCluster cluster;
+    private final MurmurClient client;
+    private final RespClient redis;
+
+    OldBackupsTest(@TempDir Path folder) throws Exception {
+        this.folder = folder;
+        cluster = TestCluster.started(folder.resolve("data"), "a");
+        client = cluster.client();
+        redis = new RespClient(cluster.node("a").respPort());
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        redis.close();
+        client.close();
+        cluster.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.1.0, false", "5568a1d6, true"})
+    void restoresBackup(String build, boolean hasPages) throws Exception {
+        unzip(build);
+        murmur("backup", "verify", backup());
+
+        murmur("backup", "restore", backup(), http());
+
+        assertUnchangedEntries(hasPages);
+        assertLargeCollections(100, hasPages);
+        assertThat(redis("MGET deleted-later later")).isEqualTo("[old, nil]");
+        assertThat(redis("LRANGE list 0 -1")).isEqualTo("[a, b]");
+        assertThat(keys("cleared-later")).containsExactly("before");
+        assertThat(cache("java").get("tagged")).contains("value");
+        cache("java").invalidateTag("valid");
+        assertThat(cache("java").get("tagged")).isEmpty();
+        assertThat(keys("evicting")).hasSize(Integer.parseInt(redis("GET survivors")));
+        // The backup has the locks of these transactions.
+        for (int pair = 0; pair < 4; pair++) {
+            String tag = hasPages ? "" : "{slot}";
+            assertThat(redis("GET " + tag + "left" + pair))
+                    .containsOnlyDigits()
+                    .isEqualTo(redis("GET " + tag + "right" + pair));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.1.0, false", "5568a1d6, true"})
+    void restoresPointInTime(String build, boolean hasPages) throws Exception {
+        unzip(build);
+
+        murmur("backup", "restore", backup(), "--to=" + Files.readString(folder.resolve("moment")), http());
+
+        assertUnchangedEntries(hasPages);
+        assertLargeCollections(150, hasPages);
+        assertThat(redis("MGET deleted-later later too-late")).isEqualTo("[nil, value, nil]");
+        assertExpiresIn2100("PEXPIRETIME later");
+        assertThat(redis("LRANGE list 0 -1")).isEqualTo("[a, b, c]");
+        assertThat(keys("cleared-later")).containsExactly("after");
+        assertThat(keys("java")).as("tagged entries are omitted").doesNotContain("tagged", "later-tagged");
+        assertCachedMiss("later-miss");
+    }
+
+    /** Checks the entries that did not change after the backup. */
+    private void assertUnchangedEntries(boolean hasPages) throws Exception {
+        assertThat(redis("MGET string overwritten deleted counter expiring expired"))
+                .isEqualTo("[value, new, nil, 42, value, nil]");
+        assertThat(redis("TTL string")).isEqualTo("-1");
+        assertExpiresIn2100("PEXPIRETIME expiring");
+        assertThat(redis("BITPOS binary 1")).isEqualTo("0");
+        assertThat(redis("HGETALL hash")).isEqualTo("[a, 1, b, 2]");
+        assertExpiresIn2100("HPEXPIRETIME hash FIELDS 1 b");
+        assertThat(redis("SMEMBERS set")).isEqualTo("[a, b]");
+        assertThat(redis("SMEMBERS expiring-set")).isEqualTo("[a]");
+        assertThat(redis("ZRANGE zset 0 -1 WITHSCORES")).isEqualTo("[a, 1.5, b, 2]");
+        assertThat(redis("EVALSHA fb88974c6eef33706e77fb4669a046bc28979a72 0")).isEqualTo("script");
+        assertThat(redis("FCALL f 0")).isEqualTo("7");
+        if (hasPages) {
+            assertThat(redis("XPENDING stream group")).isEqualTo("[2, 1-0, 2-0, [[alice, 2]]]");
+            assertThat(redis("HGET large-value field")).isEqualTo("v".repeat(5000));
+            assertThat(redis("PFCOUNT hll")).isEqualTo("3");
+        }
+        assertThat(redis("KEYS *")).as("no internal record is visible").matches("[\\[\\], {}a-z0-9-]+");
+        assertThat(cache("default.db3").get("string")).contains("in-database-3");
+        assertThat(keys("cleared")).containsExactly("after");
+        assertThat(cache("java").get("plain")).contains("value");
+        assertThat(keys("java")).doesNotContain("invalidated", "loading").allMatch(key -> key.matches("[a-z-]+"));
+        assertCachedMiss("miss");
+        assertPendingDeletion();
+        assertThat(client.lock("lock").tryLock()).as("locks are not restored").isTrue();
+    }
+
+    private void assertLargeCollections(int size, boolean hasStream) throws IOException {
+        List<String> elements = IntStream.range(0, size).mapToObj("%0100d"::formatted).toList();
+        assertThat(redis("LRANGE large-list 0 -1")).isEqualTo(elements.toString());
+        assertThat(redis("ZRANGE large-zset 0 -1")).isEqualTo(elements.toString());
+        assertThat(redis("SORT large-set ALPHA")).isEqualTo(elements.toString());
+        assertThat(redis("HMGET large-hash " + String.join(" ", elements)))
+                .isEqualTo(IntStream.range(0, size).boxed().toList().toString());
+        if (hasStream) {
+            assertThat(redis("XRANGE stream - +")).containsSubsequence(elements);
+        }
+        assertThat(redis("RPUSH large-list more")).isEqualTo(Integer.toString(size + 1));
+    }
+
+    private void assertExpiresIn2100(String command) throws IOException {
+        // A restore converts the expiry time to a TTL, which starts slightly later.
+        assertThat(Long.parseLong(redis(command).replaceAll("[\\[\\]]", "")))
+                .isBetween(YEAR_2100_MILLIS - 60_000, YEAR_2100_MILLIS + 60_000);
+    }
+
+    private void assertCachedMiss(String key) {
+        assertThat(cache("java").loading(absent -> Optional.of("loaded")).get(key)).isEmpty();
+    }
+
+    private void assertPendingDeletion() throws Exception {
+        CompletableFuture<String> deleted = new CompletableFuture<>();
+        CacheWriter<String, String> database = new CacheWriter<>() {
+            @Override
+            public void write(String key, String value) {
+                deleted.completeExceptionally(new AssertionError("wrote " + key));
+            }
+
+            @Override
+            public void delete(String key) {
+                deleted.complete(key);
+            }
+        };
+        WriteBehind<String, String> writer = cache("written-behind").writeBehind(database, Duration.ofMillis(10), 10);
+        try (writer) {
+            assertThat(deleted.get()).isEqualTo("pending");
+        }
+    }
+
+    /** Runs a command, and returns its reply without the quotes around strings. */
+    private String redis(String command) throws IOException {
+        return redis.run(command).replace("\"", "");
+    }
+
+    private Cache<String, String> cache(String name) {
+        return client.cache(name, Codec.string(), Codec.string());
+    }
+
+    private Iterable<String> keys(String cache) {
+        return cache(cache).keys();
+    }
+
+    private void unzip(String build) throws IOException {
+        try (ZipInputStream zip = new ZipInputStream(
+                Objects.requireNonNull(getClass().getResourceAsStream("/old-backups/" + build + ".zip")))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                Path file = folder.resolve(entry.getName());
+                if (!entry.isDirectory()) {
+                    Files.createDirectories(Objects.requireNonNull(file.getParent()));
+                    Files.copy(zip, file);
+                }
+            }
+        }
+    }
+
+    private String backup() {
+        return folder.resolve("backup").toString();
+    }
+
+    private String http() {
+        return "--http=127.0.0.1:" + cluster.node("a").httpPort();
+    }
+
+    private static void murmur(String... words) {
+        StringWriter output = new StringWriter();
+        int exitCode = Main.commandLine()
+                .setOut(new PrintWriter(output))
+                .setErr(new PrintWriter(output))
+                .execute(words);
+        assertThat(exitCode).as("%s", output).isZero();
+    }
+}

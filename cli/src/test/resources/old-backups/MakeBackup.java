@@ -1,0 +1,210 @@
+import io.murmur.client.*;
+import java.io.*;
+import java.net.Socket;
+import java.nio.file.*;
+import java.time.*;
+import java.util.*;
+import java.util.concurrent.*;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Made the archives in this folder, which OldBackupsTest restores. Never make them with a newer build.
+ *
+ * <p>Build the old commit with {@code mvn -Dmaven.test.skip -pl node -am package}. Then, in an empty directory:
+ *
+ * <pre>
+ * java -cp "$OLD/node/target/murmur-node.jar:$OLD/node/target/lib/*" MakeBackup.java CLUSTER_VERSION
+ * jar --create --no-manifest --file NAME.zip backup moment
+ * </pre>
+ *
+ * <p>0.1.0.zip is from commit 980eae29 with cluster version 2, and 5568a1d6.zip from that commit with version 3.
+ */
+public class MakeBackup {
+
+    static final String YEAR_2100 = "4102444800000";
+    static final Duration DECADES = Duration.ofDays(70 * 365);
+
+    public static void main(String[] args) throws Exception {
+        boolean hasPages = args[0].equals("3");
+        start("node", "--data=data", "--set=partitions=4", "--set=shards=1", "--set=storage.free-disk-floor=0");
+        try {
+            MurmurClient client = connect();
+            for (String cache : List.of("java", "cleared", "cleared-later", "written-behind")) {
+                murmur("cache", "create", cache);
+            }
+            murmur("cache", "create", "evicting", "--max-entries=10", "--eviction=lru", "--ttl=600000h");
+            writeWithRedis(hasPages);
+            writeWithJava(client);
+            start("backup", "follow", "backup");
+            // Flushes the memtables, so that the real backup has these values next to what supersedes them.
+            murmur("backup", "create", "discarded");
+            redis("SET overwritten new", "DEL deleted");
+            cache(client, "cleared").clear();
+            cache(client, "cleared").put("after", "kept");
+            cache(client, "java").invalidateTag("invalidated");
+            Thread.sleep(8_000);
+            long survivors = 0;
+            for (int i = 0; i < 40; i++) {
+                survivors += cache(client, "evicting").get("key" + i).isPresent() ? 1 : 0;
+            }
+            redis("SET survivors " + survivors);
+            backUpDuringTransactions(hasPages ? "" : "{slot}");
+            writeAfterBackup(client, hasPages);
+            Thread.sleep(8_000);
+            Files.writeString(Path.of("moment"), Instant.now().toString());
+            Thread.sleep(1_000);
+            redis("SET too-late value");
+            Thread.sleep(5_000);
+        } catch (Throwable e) {
+            e.printStackTrace();
+        } finally {
+            ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
+            Runtime.getRuntime().halt(0);
+        }
+    }
+
+    static void writeWithRedis(boolean hasPages) throws IOException {
+        redis("SET string value", "SET overwritten old", "SET deleted old", "SET deleted-later old", "INCRBY counter 42",
+                "SET expiring value PXAT " + YEAR_2100, "SET expired value PX 1", "SETBIT binary 0 1",
+                "HSET hash a 1 b 2", "HPEXPIREAT hash " + YEAR_2100 + " FIELDS 1 b", "SADD set a b",
+                "SADDEX expiring-set PXAT " + YEAR_2100 + " MEMBERS 1 a", "ZADD zset 1.5 a 2 b", "RPUSH list a b",
+                "SELECT 3", "SET string in-database-3");
+        redis(new String[] {"SCRIPT", "LOAD", "return 'script'"});
+        redis(new String[] {"FUNCTION", "LOAD", "#!lua name=lib\nredis.register_function('f', function() return 7 end)"});
+        for (int i = 0; i < 100; i++) {
+            addToLargeCollections(i, hasPages);
+        }
+        if (hasPages) {
+            redis("XGROUP CREATE stream group 0", "XREADGROUP GROUP group alice COUNT 2 STREAMS stream >");
+            redis("HSET large-value field " + "v".repeat(5000), "PFADD hll a b c");
+        }
+    }
+
+    static void addToLargeCollections(int i, boolean hasPages) throws IOException {
+        String element = "%0100d".formatted(i);
+        redis("RPUSH large-list " + element, "HSET large-hash " + element + " " + i, "SADD large-set " + element,
+                "ZADD large-zset " + i + " " + element);
+        if (hasPages) {
+            redis("XADD stream " + (i + 1) + "-0 field " + element);
+        }
+    }
+
+    static void writeWithJava(MurmurClient client) throws Exception {
+        Cache<String, String> java = cache(client, "java");
+        java.put("plain", "value");
+        java.put("tagged", "value", RequestOptions.defaults().tags("valid"));
+        java.put("invalidated", "value", RequestOptions.defaults().tags("valid", "invalidated"));
+        cacheMiss(java, "miss");
+        // A load that never ends leaves its lease.
+        Thread.startVirtualThread(() -> java.loading(key -> new CompletableFuture<Optional<String>>().join())
+                .get("loading"));
+        ChangeFeed<String, String> feed = java.changes("group");
+        while (feed.poll(Duration.ofSeconds(1)).isEmpty()) {}
+        feed.commit();
+        cache(client, "written-behind").writeBehind(new CacheWriter<String, String>() {
+            public void write(String key, String value) {}
+
+            public void delete(String key) {
+                throw new IllegalStateException("the deletion must stay pending");
+            }
+        }, Duration.ofSeconds(1), 10).delete("pending");
+        client.lock("lock").lock();
+        client.rateLimiter("limiter", 1, Duration.ofDays(1)).tryAcquire();
+        cache(client, "cleared").put("before", "gone");
+        cache(client, "cleared-later").put("before", "value");
+        for (int i = 0; i < 40; i++) {
+            cache(client, "evicting").put("key" + i, "value");
+        }
+    }
+
+    /** The backup holds back decisions, so it contains the locks of the transactions in flight. */
+    static void backUpDuringTransactions(String tag) throws Exception {
+        AtomicBoolean isDone = new AtomicBoolean();
+        List<Thread> threads = new ArrayList<>();
+        for (int pair = 0; pair < 4; pair++) {
+            String[] lines = {"MULTI", "INCR " + tag + "left" + pair, "INCR " + tag + "right" + pair, "EXEC"};
+            threads.add(Thread.ofPlatform().start(() -> {
+                try {
+                    while (!isDone.get()) {
+                        redis(lines[0], lines[1], lines[2], lines[3]);
+                    }
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }));
+        }
+        murmur("backup", "create", "backup");
+        isDone.set(true);
+        for (Thread thread : threads) {
+            thread.join();
+        }
+    }
+
+    static void writeAfterBackup(MurmurClient client, boolean hasPages) throws IOException {
+        redis("SET later value PXAT " + YEAR_2100, "DEL deleted-later", "RPUSH list c");
+        for (int i = 100; i < 150; i++) {
+            addToLargeCollections(i, hasPages);
+        }
+        cacheMiss(cache(client, "java"), "later-miss");
+        cache(client, "java").put("later-tagged", "value", RequestOptions.defaults().tags("valid"));
+        cache(client, "cleared-later").clear();
+        cache(client, "cleared-later").put("after", "value");
+    }
+
+    static void cacheMiss(Cache<String, String> cache, String key) {
+        cache.loading(absent -> Optional.empty(), LoadingOptions.defaults().cacheMissesFor(DECADES)).get(key);
+    }
+
+    static Cache<String, String> cache(MurmurClient client, String name) {
+        return client.cache(name, Codec.string(), Codec.string());
+    }
+
+    static MurmurClient connect() throws InterruptedException {
+        while (true) {
+            try {
+                redis("GET string");
+                return MurmurClient.builder().seed("127.0.0.1:7101").requestTimeout(Duration.ofSeconds(30)).build();
+            } catch (IOException | RuntimeException notReady) {
+                Thread.sleep(500);
+            }
+        }
+    }
+
+    static void redis(String first, String... more) throws IOException {
+        List<String> lines = new ArrayList<>(List.of(more));
+        lines.addFirst(first);
+        redis(lines.stream().map(line -> line.split(" ")).toArray(String[][]::new));
+    }
+
+    static void redis(String[]... commands) throws IOException {
+        try (Socket socket = new Socket("127.0.0.1", 6379)) {
+            StringBuilder request = new StringBuilder();
+            for (String[] command : commands) {
+                request.append("*" + command.length + "\r\n");
+                for (String word : command) {
+                    request.append("$" + word.length() + "\r\n" + word + "\r\n");
+                }
+            }
+            socket.getOutputStream().write((request + "QUIT\r\n").getBytes());
+            String replies = new String(socket.getInputStream().readAllBytes());
+            if (replies.lines().anyMatch(line -> line.startsWith("-"))) {
+                throw new IOException(request + replies);
+            }
+        }
+    }
+
+    static void murmur(String... words) throws Exception {
+        if (start(words).waitFor() != 0) {
+            throw new IOException(String.join(" ", words) + " failed");
+        }
+    }
+
+    static Process start(String... words) throws IOException {
+        List<String> command = new ArrayList<>(List.of(ProcessHandle.current().info().command().orElseThrow(),
+                "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), "io.murmur.node.cli.Main"));
+        command.addAll(List.of(words));
+        ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
+        builder.environment().put("MURMUR_HTTP_TOKEN", "token-for-the-old-backups");
+        return builder.start();
+    }
+}
