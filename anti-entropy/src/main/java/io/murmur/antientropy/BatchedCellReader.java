@@ -5,6 +5,7 @@ import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Timers;
 import io.murmur.model.Cell;
+import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import java.time.Duration;
 import java.util.List;
@@ -89,7 +90,8 @@ final class BatchedCellReader {
         }
 
         private void countDown() {
-            if (--pending > 0) {
+            Invariants.checkNotNegative(--pending, "unfinished repair reads");
+            if (pending > 0) {
                 return;
             }
             if (refused != null) {

@@ -5,6 +5,7 @@ import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
+import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
 import java.util.ArrayList;
@@ -147,7 +148,7 @@ final class CachedSlotDigests implements SlotDigestProvider, CellObserver {
                         resume(to + 1);
                     }
                     case SteppedScan.Result.Stopped ignored ->
-                        throw new IllegalStateException("the digest scan stopped early");
+                        throw Invariants.fail("the digest scan stopped early");
                     case SteppedScan.Result.Cancelled ignored -> callback.accept(new Result.Cancelled());
                     case SteppedScan.Result.Refused refused ->
                         callback.accept(new Result.Refused(refused.fault(), refused.detail()));

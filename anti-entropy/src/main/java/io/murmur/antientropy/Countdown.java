@@ -1,5 +1,7 @@
 package io.murmur.antientropy;
 
+import io.murmur.model.Invariants;
+
 /**
  * Runs a callback once a number of tasks have completed. The caller must count down one extra time after starting all
  * tasks, so that the callback cannot run before then.
@@ -15,7 +17,8 @@ final class Countdown {
     }
 
     void countDown() {
-        if (--remaining == 0) {
+        Invariants.checkNotNegative(--remaining, "unfinished repair tasks");
+        if (remaining == 0) {
             callback.run();
         }
     }

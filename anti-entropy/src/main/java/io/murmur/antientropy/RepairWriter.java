@@ -5,6 +5,7 @@ import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.cluster.Timers;
 import io.murmur.model.Cell;
+import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,7 +100,8 @@ final class RepairWriter {
         }
 
         private void countDown() {
-            if (--pending > 0 || !isActive.getAsBoolean()) {
+            Invariants.checkNotNegative(--pending, "unfinished repair writes");
+            if (pending > 0 || !isActive.getAsBoolean()) {
                 return;
             }
             if (fault != null) {

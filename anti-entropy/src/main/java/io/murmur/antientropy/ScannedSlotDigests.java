@@ -1,6 +1,7 @@
 package io.murmur.antientropy;
 
 import io.murmur.cluster.message.SyncReply.SlotDigest;
+import io.murmur.model.Invariants;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -37,7 +38,7 @@ final class ScannedSlotDigests implements SlotDigestProvider {
                         switch (end) {
                             case SteppedScan.Result.Completed ignored -> new Result.Computed(List.of(digests));
                             case SteppedScan.Result.Stopped ignored ->
-                                throw new IllegalStateException("scan stopped early");
+                                throw Invariants.fail("the digest scan stopped early");
                             case SteppedScan.Result.Cancelled ignored -> new Result.Cancelled();
                             case SteppedScan.Result.Refused refused ->
                                 new Result.Refused(refused.fault(), refused.detail());

@@ -2,6 +2,7 @@ package io.murmur.cli;
 
 import io.murmur.cli.common.Subcommand;
 import io.murmur.cluster.Fatal;
+import io.murmur.model.Invariants;
 import io.murmur.node.Node;
 import io.murmur.node.config.ConfigurationException;
 import io.murmur.node.config.ConfigurationReader;
@@ -99,7 +100,9 @@ final class NodeCommand extends Subcommand {
             configuration = ConfigurationReader.read(file, System.getenv(), flags());
             System.setProperty("murmur.node", configuration.name());
             HeapSizer.start(configuration.shards());
-            node = Node.start(configuration, fatal());
+            Fatal fatal = fatal();
+            Invariants.setDefaultHandler(fatal::stop);
+            node = Node.start(configuration, fatal);
         } catch (ConfigurationException | IOException e) {
             err().println("murmur node: " + e.getMessage());
             return 2;

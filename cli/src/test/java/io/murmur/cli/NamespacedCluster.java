@@ -97,7 +97,7 @@ final class NamespacedCluster implements AutoCloseable {
     private void start(int node, List<String> nodeFlags) throws IOException {
         List<String> command = new ArrayList<>(List.of("ip", "netns", "exec", namespace(node)));
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-Xmx128m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+        command.addAll(List.of("-ea:io.murmur...", "-Xmx128m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), "io.murmur.cli.Main"));
         command.addAll(List.of("node", "--stop-with-parent", "--name", LocalCluster.name(node)));
         command.addAll(List.of("--port", "" + PORT, "--http-port", "" + HTTP_PORT, "--resp-port", "" + RESP_PORT));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.client.MurmurClient;
 import io.murmur.model.Consistency;
+import io.murmur.model.Invariants;
 import io.murmur.model.NodeId;
 import io.murmur.fixtures.Await;
 import io.murmur.node.RawConnection;
@@ -224,31 +225,7 @@ class StartTest {
     @Tag("slow")
     void sigtermStopsProcessWithExitCode143() throws Exception {
         TestCluster addresses = new TestCluster(folder, List.of("a"), Map.of());
-        Process process = new ProcessBuilder(
-                        ProcessHandle.current().info().command().orElseThrow(),
-                        "--enable-native-access=ALL-UNNAMED",
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-Dmurmur.test.log=INFO",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        "io.murmur.cli.Main",
-                        "node",
-                        "--name",
-                        "a",
-                        "--data",
-                        folder.resolve("a").toString(),
-                        "--port",
-                        Integer.toString(addresses.port("a")),
-                        "--set",
-                        "http.port=0",
-                        "--set",
-                        "resp.port=0",
-                        "--set",
-                        "storage.free-disk-floor=0")
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("output").toFile())
-                .start();
+        Process process = startProcess(Main.class, addresses.port("a"));
         try {
             Await.until("ready", () -> output().contains("ready: 1 members"));
             try (RawConnection client = RawConnection.connectAsClient(addresses.port("a"))) {
@@ -263,6 +240,69 @@ class StartTest {
         } finally {
             process.destroyForcibly();
         }
+    }
+
+    /** Runs a node, and fails a check on a thread of no node when standard input has a byte. */
+    static final class NodeWithFailingCheck {
+        public static void main(String[] arguments) {
+            var unused = CompletableFuture.runAsync(() -> {
+                try {
+                    Invariants.check(System.in.read() < 0, "planted");
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            });
+            Main.main(arguments);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void failedCheckHaltsProcessWithExitCode3() throws Exception {
+        int port = new TestCluster(folder, List.of("a"), Map.of()).port("a");
+        Process process = startProcess(NodeWithFailingCheck.class, port);
+        try {
+            Await.until("ready", () -> output().contains("ready: 1 members"));
+
+            process.getOutputStream().write(1);
+            process.getOutputStream().flush();
+
+            assertThat(process.waitFor()).as(output()).isEqualTo(3);
+            assertThat(output())
+                    .contains("halting the node: invariant violated: planted")
+                    .doesNotContain("stopping");
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    private Process startProcess(Class<?> main, int port) throws IOException {
+        return new ProcessBuilder(
+                        ProcessHandle.current().info().command().orElseThrow(),
+                        "--enable-native-access=ALL-UNNAMED",
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
+                        "-ea:io.murmur...",
+                        "-Dmurmur.test.log=INFO",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        main.getName(),
+                        "node",
+                        "--name",
+                        "a",
+                        "--data",
+                        folder.resolve("a").toString(),
+                        "--port",
+                        Integer.toString(port),
+                        "--set",
+                        "http.port=0",
+                        "--set",
+                        "resp.port=0",
+                        "--set",
+                        "storage.free-disk-floor=0")
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("output").toFile())
+                .start();
     }
 
     private String output() {

@@ -37,6 +37,7 @@ import io.murmur.membership.RingConsensus;
 import io.murmur.membership.RingRecovery;
 import io.murmur.model.Clock;
 import io.murmur.model.Consistency;
+import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.CacheChange;
@@ -453,12 +454,14 @@ public final class Engine implements Receiver {
         return handle;
     }
 
-    private boolean isDown(NodeId node) {
+    /** Returns whether the failure detector has convicted a node. */
+    public boolean isDown(NodeId node) {
         return membership != null && membership.isConvicted(node);
     }
 
     /** Returns the membership state. Use it only on the control thread. */
     public Membership membership() {
+        control.checkCurrent();
         if (membership == null) {
             throw new IllegalStateException("membership is disabled because this engine's ring is supplied externally");
         }
@@ -513,6 +516,7 @@ public final class Engine implements Receiver {
 
     /** Reports that a connection to a node has been opened. Call it on the control thread. */
     public void connected(NodeId node) {
+        control.checkCurrent();
         clocks.connected(node);
         if (membership != null) {
             membership.connected(node);
@@ -614,11 +618,11 @@ public final class Engine implements Receiver {
 
     private Consumer<ClientReply.Result> replyTo(
             ClientRequest request, Executor callerLoop, Consumer<ClientReply> reply) {
-        return result -> {
+        return Invariants.once(result -> {
             Ring now = ring();
             ClientReply response = new ClientReply.One(request.id(), now == null ? 0 : now.epoch(), result);
             callerLoop.execute(() -> reply.accept(response));
-        };
+        });
     }
 
     @Override

@@ -10,8 +10,10 @@ import io.murmur.cluster.ClockStatus;
 import io.murmur.cluster.Hints;
 import io.murmur.cluster.Liveness;
 import io.murmur.cluster.Loop;
+import io.murmur.cluster.Network;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
+import io.murmur.cluster.Timers;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.UpdateFunction;
@@ -25,6 +27,7 @@ import io.murmur.engine.clock.ClockMonitor;
 import io.murmur.handoff.HintEnvironment;
 import io.murmur.model.Clock;
 import io.murmur.model.Consistency;
+import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
@@ -94,6 +97,15 @@ public final class EngineShard {
         NodeId self = settings.self().id();
         this.index = index;
         this.loop = shardEnvironment.loop();
+        // All components of a shard set timers or send messages, so these two checks cover them.
+        Timers timers = (delay, task) -> {
+            loop.checkCurrent();
+            return loop.timers().after(delay, task);
+        };
+        Network network = (to, message) -> {
+            loop.checkCurrent();
+            shardEnvironment.network().send(to, message);
+        };
         this.liveness = shardEnvironment.liveness();
         this.clock = testHooks.clock(clocks.clock());
         Clock retentionClock = testHooks.clock(clocks.retentionClock());
@@ -103,8 +115,8 @@ public final class EngineShard {
                 new HintEnvironment(
                         self,
                         retentionClock,
-                        shardEnvironment.loop().timers(),
-                        shardEnvironment.network(),
+                        timers,
+                        network,
                         calls,
                         shardEnvironment.liveness(),
                         shardEnvironment.random(),
@@ -117,8 +129,8 @@ public final class EngineShard {
         QuorumEnvironment quorumEnvironment = new QuorumEnvironment(
                 self,
                 clock,
-                shardEnvironment.loop().timers(),
-                shardEnvironment.network(),
+                timers,
+                network,
                 calls,
                 storage,
                 shardEnvironment.liveness(),
@@ -140,8 +152,8 @@ public final class EngineShard {
                 new SyncEnvironment(
                         self,
                         retentionClock,
-                        shardEnvironment.loop().timers(),
-                        shardEnvironment.network(),
+                        timers,
+                        network,
                         calls,
                         new RepairStorage(
                                 storage,
@@ -166,8 +178,8 @@ public final class EngineShard {
         this.replicaInspector = new ReplicaInspector(
                 new ReplicaInspector.Environment(
                         environment.clock(),
-                        shardEnvironment.loop().timers(),
-                        shardEnvironment.network(),
+                        timers,
+                        network,
                         calls,
                         shardEnvironment.liveness(),
                         rings),
@@ -258,6 +270,7 @@ public final class EngineShard {
             Consumer<T> callback,
             Consumer<Consumer<T>> request) {
         Executor caller = loop.isCurrent() ? Runnable::run : callerLoop;
+        Consumer<T> once = Invariants.once(callback);
         loop.run(() -> request.accept(outcome -> {
             latencies.record(operation, clock.monotonicNanos() - sinceNanos);
             if (outcome instanceof CasOutcome.Failed<?> failed) {
@@ -267,7 +280,7 @@ public final class EngineShard {
             } else if (outcome instanceof KeysOutcome.Failed failed) {
                 latencies.recordFailure(failed.failure());
             }
-            caller.execute(() -> callback.accept(outcome));
+            caller.execute(() -> once.accept(outcome));
         }));
     }
 
@@ -338,6 +351,7 @@ public final class EngineShard {
 
     /** Handles a reply to one of this shard's requests. */
     void receive(NodeId from, Message.Reply reply) {
+        loop.checkCurrent();
         calls.receive(from, reply);
     }
 
@@ -397,6 +411,7 @@ public final class EngineShard {
      * @param sinceNanos the arrival time of the request, on the monotonic clock
      */
     public void coordinate(ClientRequest request, long sinceNanos, Consumer<ClientReply> reply) {
+        loop.checkCurrent();
         LatencyRecorder timed = new LatencyRecorder(request, sinceNanos, reply);
         quorum.coordinate(request, sinceNanos, timed);
         timed.isSynchronous = false;
@@ -414,6 +429,7 @@ public final class EngineShard {
         private final boolean isSample = ++requestCount % LATENCY_SAMPLE_INTERVAL == 0;
         private final long startNanos = isSample ? clock.monotonicNanos() : 0;
         private boolean isSynchronous = true;
+        private boolean isCompleted;
 
         LatencyRecorder(ClientRequest request, long sinceNanos, Consumer<ClientReply> reply) {
             this.request = request;
@@ -423,6 +439,8 @@ public final class EngineShard {
 
         @Override
         public void accept(ClientReply response) {
+            Invariants.check(!isCompleted, "a client request completed twice");
+            isCompleted = true;
             if (isSynchronous && isSample) {
                 synchronousLatencyNanos = clock.monotonicNanos() - startNanos;
             }

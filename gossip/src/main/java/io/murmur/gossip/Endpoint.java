@@ -3,6 +3,7 @@ package io.murmur.gossip;
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointDigest;
 import io.murmur.cluster.message.EndpointState;
+import io.murmur.model.Invariants;
 import io.murmur.model.NodeId;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +70,7 @@ final class Endpoint {
 
     /** Applies a newer heartbeat of the same generation. The attribute version is unchanged. */
     void updateHeartbeat(EndpointDigest reported) {
+        checkNewer(reported, reported.generation() == digest.generation() && reported.heartbeat() > digest.heartbeat());
         digest = reported.version() == digest.version()
                 ? reported
                 : new EndpointDigest(
@@ -81,6 +83,7 @@ final class Endpoint {
 
     /** Applies newer attributes of the same generation. */
     void updateAttributes(EndpointState reported) {
+        checkNewer(reported.digest(), reported.digest().version() > digest.version());
         attributes = reported.attributes();
         digest = new EndpointDigest(
                 digest.node(),
@@ -92,8 +95,13 @@ final class Endpoint {
 
     /** Replaces the state with that of a newer generation. */
     void restart(EndpointState reported) {
+        checkNewer(reported.digest(), reported.digest().generation() > digest.generation());
         attributes = reported.attributes();
         digest = reported.digest();
+    }
+
+    private void checkNewer(EndpointDigest reported, boolean isNewer) {
+        Invariants.check(isNewer, "the gossip state %s would be replaced by the older %s", digest, reported);
     }
 
     /** Marks this entry as removed from the table. */

@@ -1,5 +1,7 @@
 package io.murmur.handoff;
 
+import io.murmur.model.Invariants;
+
 /** Tracks the size and reference count of one hint file. */
 final class HintSegment {
 
@@ -32,12 +34,13 @@ final class HintSegment {
 
     /** Counts a hint in this file that is still to be delivered. */
     void retain() {
+        Invariants.check(!isRetired, "a hint refers to a deleted file");
         referenceCount++;
     }
 
     /** Undoes one call of {@link #retain}. */
     void release() {
-        referenceCount--;
+        Invariants.checkNotNegative(--referenceCount, "hints in a file");
     }
 
     /** Records that more hints may be appended to this file. */

@@ -3,6 +3,7 @@ package io.murmur.handoff;
 import io.murmur.cluster.Hints;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.Cell;
+import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
@@ -140,7 +141,7 @@ public final class HintShard implements Hints {
 
     @Override
     public void store(NodeId target, Key key, Cell cell, Consumer<Boolean> callback) {
-        storeHint(target, key, cell, false, callback);
+        storeHint(target, key, cell, false, Invariants.once(callback));
     }
 
     private void redirect(NodeId owner, Key key, Cell cell, Consumer<Boolean> callback) {

@@ -1,5 +1,6 @@
 package io.murmur.handoff;
 
+import io.murmur.model.Invariants;
 import org.jspecify.annotations.Nullable;
 
 /** Tracks the disk space and memory that a shard's hints use. */
@@ -36,8 +37,9 @@ final class HintUsage {
 
     /** Accounts for a hint that waits to be written. */
     void reserve(long bytes) {
-        diskBytes += bytes;
+        addFileBytes(bytes);
         pendingBytes += bytes;
+        Invariants.checkNotNegative(pendingBytes, "pending hint bytes");
     }
 
     /** Undoes {@link #reserve} once the write has succeeded or failed. */
@@ -48,11 +50,13 @@ final class HintUsage {
     /** Accounts for a change in the size of the files; negative for a deletion. */
     void addFileBytes(long bytes) {
         diskBytes += bytes;
+        Invariants.checkNotNegative(diskBytes, "bytes in hint files");
     }
 
     /** Accounts for a change in the size of the in-memory index; negative for a removal. */
     void addIndexBytes(long bytes) {
         indexBytes += bytes;
+        Invariants.checkNotNegative(indexBytes, "bytes in the hint index");
     }
 
     long diskBytes() {

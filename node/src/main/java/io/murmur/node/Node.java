@@ -8,6 +8,7 @@ import io.murmur.engine.EngineShard;
 import io.murmur.engine.EngineTestHooks;
 import io.murmur.engine.Receiver;
 import io.murmur.model.Clock;
+import io.murmur.model.InvariantError;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.ClusterVersion;
@@ -59,7 +60,6 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -107,6 +107,7 @@ public final class Node implements NodeView, AutoCloseable {
     private final NodeConfiguration configuration;
     private final Clock clock;
     private final FileDisk disk;
+    private final FailStop failStop;
     private final @Nullable Security security;
     private final NodeId self;
     private final GenerationHistory generations;
@@ -147,6 +148,7 @@ public final class Node implements NodeView, AutoCloseable {
         try {
             this.disk = FileDisk.open(configuration.data());
             teardown.add(disk::close);
+            this.failStop = new FailStop(configuration.name(), disk, fatal);
             Engine.checkVersion(disk, fatal);
             this.security = configuration.security() == null
                     ? null
@@ -159,13 +161,13 @@ public final class Node implements NodeView, AutoCloseable {
             this.self = NodeIdFile.loadOrCreate(disk);
             this.generations = GenerationHistory.start(disk, clock.wallMillis());
             teardown.add(() -> {
-                if (isCleanShutdown) {
+                if (isCleanShutdown && failStop.failure() == null) {
                     generations.close();
                 }
             });
-            this.acceptor = Transport.loops(1, configuration.name() + "-acceptor");
-            this.loops = Transport.loops(configuration.shards(), configuration.name() + "-shard");
-            this.controlLoop = Transport.loops(1, configuration.name() + "-control");
+            this.acceptor = failStop.loops(1, "acceptor");
+            this.loops = failStop.loops(configuration.shards(), "shard");
+            this.controlLoop = failStop.loops(1, "control");
             teardown.add(this::shutDownLoops);
             this.logThread = threads(1, "log");
             this.reads = threads(READING_THREADS, "reads");
@@ -262,7 +264,7 @@ public final class Node implements NodeView, AutoCloseable {
                 });
             }
             control.start(connectionSettings(), droppedMessages, server, http.port(), respPort(), loadMeter());
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | InvariantError e) {
             teardown.run(e);
             throw e;
         }
@@ -339,8 +341,7 @@ public final class Node implements NodeView, AutoCloseable {
     }
 
     private ExecutorService threads(int count, String role) {
-        ExecutorService threads =
-                Executors.newFixedThreadPool(count, new DefaultThreadFactory(configuration.name() + "-" + role, true));
+        ExecutorService threads = Executors.newFixedThreadPool(count, failStop.threads(role));
         teardown.add(() -> {
             threads.shutdown();
             if (!threads.awaitTermination(THREAD_SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
@@ -399,7 +400,7 @@ public final class Node implements NodeView, AutoCloseable {
                 loop,
                 connectionSettings(),
                 droppedMessages,
-                node -> engine().membership().isConvicted(node),
+                node -> engine().isDown(node),
                 new PeerLinks.Listener() {
                     @Override
                     public void received(NodeId from, Message message) {
@@ -577,12 +578,31 @@ public final class Node implements NodeView, AutoCloseable {
         return droppedMessages.sum();
     }
 
-    /** Shuts down gracefully: stops accepting connections, finishes requests in flight and syncs all data. Blocks. */
+    /**
+     * Shuts down gracefully: stops accepting connections, finishes requests in flight and syncs all data. Blocks.
+     *
+     * @throws IOException if a step failed, or a failed check had already stopped the node
+     */
     @Override
     public void close() throws IOException {
         if (!stopping.compareAndSet(false, true)) {
             return;
         }
+        if (failStop.failure() == null) {
+            teardown.add(this::finishRequests);
+        } else if (resp != null) {
+            teardown.add(resp::closeConnections);
+        }
+        IOException failure = new IOException("the node did not stop cleanly");
+        teardown.run(failure);
+        if (failure.getSuppressed().length > 0 || failStop.failure() != null) {
+            failure.initCause(failStop.failure());
+            throw failure;
+        }
+        LOG.info("stopped");
+    }
+
+    private void finishRequests() {
         LOG.info("stopping: waiting for requests in flight");
         isCleanShutdown = control.isIdentityConfirmed();
         control.announceShutdown();
@@ -599,12 +619,6 @@ public final class Node implements NodeView, AutoCloseable {
         stopHints();
         shardLinks.close();
         control.close();
-        IOException failure = new IOException("the node did not stop cleanly");
-        teardown.run(failure);
-        if (failure.getSuppressed().length > 0) {
-            throw failure;
-        }
-        LOG.info("stopped");
     }
 
     private void shutDownLoops() {

@@ -19,7 +19,7 @@ final class Teardown {
     }
 
     /** Runs all steps, even if some fail. Adds their exceptions to {@code failure} as suppressed exceptions. */
-    void run(Exception failure) {
+    void run(Throwable failure) {
         while (!steps.isEmpty()) {
             try {
                 steps.pop().run();

@@ -178,7 +178,7 @@ class RejoinTest {
             Node a = cluster.node("a");
             NodeId oldId = cluster.node("c").self();
             cluster.stop("c");
-            Await.until("c is down", () -> a.engine().membership().isConvicted(oldId));
+            Await.until("c is down", () -> a.engine().isDown(oldId));
             change(a, "remove", "c");
             awaitMembers(a, 2);
             awaitMembers(cluster.node("b"), 2);

@@ -1,5 +1,6 @@
 package io.murmur.quorum;
 
+import io.murmur.model.Invariants;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientReply.Result;
@@ -42,6 +43,7 @@ final class MultiKeyReply {
             if (trace != null && (slowest == null || trace.elapsedNanos() > slowest.elapsedNanos())) {
                 slowest = trace;
             }
+            Invariants.check(results[index] == null, "a key of a request completed twice");
             results[index] = enforceSizeLimit(result);
             if (--pendingResults == 0) {
                 complete();

@@ -3,6 +3,7 @@ package io.murmur.cli.demo;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.Streams;
+import io.murmur.model.Invariants;
 import io.murmur.node.memory.MappedFileReleaser;
 import java.io.File;
 import java.io.IOException;
@@ -184,6 +185,9 @@ public final class LocalCluster implements AutoCloseable {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(inheritedJvmFlags());
         command.add(MappedFileReleaser.JVM_OPTION);
+        if (Invariants.EXPENSIVE) {
+            command.add("-ea:io.murmur...");
+        }
         command.addAll(
                 jvmFlags.stream().map(flag -> flag.replace("%n", name(node))).toList());
         command.add("-cp");

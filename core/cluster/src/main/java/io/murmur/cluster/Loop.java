@@ -1,5 +1,6 @@
 package io.murmur.cluster;
 
+import io.murmur.model.Invariants;
 import java.util.concurrent.Executor;
 
 /** An event loop: a single thread that runs tasks in submission order, as well as {@link Timers}. Thread-safe. */
@@ -7,6 +8,11 @@ public interface Loop extends Executor {
 
     /** Returns whether the caller is running on this event loop. */
     boolean isCurrent();
+
+    /** Stops the node unless the caller is running on this event loop. */
+    default void checkCurrent() {
+        Invariants.check(isCurrent(), "the state of an event loop is used on another thread");
+    }
 
     /** Returns this event loop's timers, which may only be used on its thread. */
     Timers timers();

@@ -3,6 +3,7 @@ package io.murmur.membership;
 import io.murmur.cluster.Network;
 import io.murmur.cluster.Timers;
 import io.murmur.cluster.message.RingMessage;
+import io.murmur.model.Invariants;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.CacheChange;
 import io.murmur.model.ring.ClusterVersion;
@@ -304,7 +305,7 @@ public final class RingConsensus {
             switch (message) {
                 case RingMessage.Prepare prepare -> voter.prepare(from, prepare);
                 case RingMessage.Accept accept -> voter.accept(from, accept);
-                default -> throw new IllegalStateException("not a Prepare or Accept: " + message);
+                default -> throw Invariants.fail("not a Prepare or Accept: " + message);
             }
         }
     }
@@ -371,6 +372,7 @@ public final class RingConsensus {
     }
 
     private void adopt(Ring adopted) {
+        Invariants.check(adopted.epoch() > epoch(), "the ring went from epoch %s to %s", epoch(), adopted.epoch());
         Ring previous = ring;
         ring = adopted;
         persisting = null;

@@ -1,6 +1,7 @@
 package io.murmur.membership;
 
 import io.murmur.cluster.message.Ballot;
+import io.murmur.model.Invariants;
 import io.murmur.model.ring.Ring;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,7 @@ record Vote(
     }
 
     Vote promise(Ballot ballot) {
+        Invariants.check(canPromise(ballot), "the promise for a ring went back from %s to %s", promised, ballot);
         return new Vote(epoch, ballot, acceptedIn, accepted);
     }
 
@@ -40,6 +42,7 @@ record Vote(
     }
 
     Vote accept(Ballot ballot, Ring ring) {
+        Invariants.check(canAccept(ballot), "a ring was accepted in ballot %s despite promise %s", ballot, promised);
         return new Vote(epoch, ballot, ballot, ring);
     }
 }

@@ -13,6 +13,9 @@ import java.time.Duration;
  */
 public final class HybridClock {
 
+    /** Keeps {@link #stamp} from overflowing, and thus going backwards, after an absurd stored version. */
+    private static final long MAX_OBSERVED_TIMESTAMP = Long.MAX_VALUE / 2;
+
     private final NodeId self;
     private final Clock clock;
     private final long maxDriftMillis;
@@ -35,7 +38,7 @@ public final class HybridClock {
      * {@linkplain #millisTooFarAhead too far ahead}.
      */
     public void observe(Version version) {
-        last = Math.max(last, version.timestamp());
+        last = Math.max(last, Math.min(version.timestamp(), MAX_OBSERVED_TIMESTAMP));
     }
 
     /** Returns the time of the greatest version issued or observed, in milliseconds since the Unix epoch. */

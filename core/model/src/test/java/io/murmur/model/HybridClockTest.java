@@ -112,4 +112,13 @@ class HybridClockTest {
     void maximumTimestampIsTooFarAhead() {
         assertThat(clock.millisTooFarAhead(new Version(-1, OTHER))).isPositive();
     }
+
+    @Test
+    void versionsIncreaseAfterObservingTheHighestTimestamp() {
+        Version ahead = clock.stamp().later(100);
+        clock.observe(ahead);
+        clock.observe(new Version(Long.MAX_VALUE, OTHER));
+
+        assertThat(clock.stamp()).isGreaterThan(ahead);
+    }
 }

@@ -2,6 +2,7 @@ package io.murmur.storage;
 
 import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.model.Cell;
+import io.murmur.model.Invariants;
 import io.murmur.model.Slots;
 import io.murmur.storage.compaction.TombstonePurge;
 import io.murmur.storage.runtime.StoreThreads;
@@ -105,6 +106,11 @@ final class ShardPurgeBoundaries implements PurgeBoundaries {
         long highest = NONE;
         for (int slot = firstSlot; slot <= lastSlot; slot++) {
             long durable = owns.test(slot) ? slotMetadata.purgeBoundary(slot) : NONE;
+            Invariants.check(
+                    durable >= effective[slot] || slotMetadata.isDamaged(slot),
+                    "the purge boundary of an intact slot went back from %s to %s",
+                    effective[slot],
+                    durable);
             if (durable > effective[slot]) {
                 effective[slot] = durable;
                 highest = Math.max(highest, durable);
@@ -127,6 +133,11 @@ final class ShardPurgeBoundaries implements PurgeBoundaries {
     void allowPurge() {
         for (int slot = 0; slot < Slots.COUNT; slot++) {
             if (owns.test(slot)) {
+                Invariants.check(
+                        snapshot[slot] <= effective[slot],
+                        "compaction would purge up to %s, but writes are checked only up to %s",
+                        snapshot[slot],
+                        effective[slot]);
                 purge.allow(slot, snapshot[slot]);
             }
         }

@@ -7,6 +7,7 @@ import io.murmur.cluster.Rebuild;
 import io.murmur.cluster.Storage;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
+import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
@@ -175,7 +176,9 @@ final class ShardStore implements Storage {
     // ---- reads
 
     @Override
-    public void read(Key key, Consumer<ReadOutcome> callback) {
+    public void read(Key key, Consumer<ReadOutcome> onDone) {
+        threads.checkOnShard(index);
+        Consumer<ReadOutcome> callback = Invariants.once(onDone);
         if (log.isInFlight(key) || lateWrites.isInFlight(key)) {
             lateWrites.whenFinished(key, () -> log.whenApplied(key, () -> readApplied(key, callback)));
         } else {
@@ -199,6 +202,7 @@ final class ShardStore implements Storage {
 
     @Override
     public ReadOutcome.@Nullable Found readFromMemory(Key key) {
+        threads.checkOnShard(index);
         if (log.isInFlight(key) || lateWrites.isInFlight(key)) {
             return null;
         }
@@ -240,7 +244,9 @@ final class ShardStore implements Storage {
     // ---- writes
 
     @Override
-    public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
+    public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> onDone) {
+        threads.checkOnShard(index);
+        Consumer<WriteOutcome> callback = Invariants.once(onDone);
         if (slotMetadata.isDamaged(key.slot())) {
             reject(callback, StorageFault.DAMAGED, slotMetadata.damageMessage(key.slot()));
         } else if (admit(key, cell, callback)) {
@@ -327,6 +333,7 @@ final class ShardStore implements Storage {
 
     @Override
     public void promise(long timestamp, Consumer<PromiseOutcome> callback) {
+        threads.checkOnShard(index);
         // Undecided late writes may still be logged, and must precede the promise.
         lateWrites.whenDecided(() -> {
             if (log.isFull(false)) {
@@ -366,6 +373,14 @@ final class ShardStore implements Storage {
     private void apply(LogBatch.QueuedWrite write, long segment) {
         Key key = write.key();
         Cell cached = cells.cached(key);
+        if (Invariants.EXPENSIVE && cached != null) {
+            Cell unflushed = memtables.get(key);
+            Invariants.check(
+                    unflushed == null || !unflushed.version().isAfter(cached.version()),
+                    "the row cache has a stale cell of %s, with version %s",
+                    key,
+                    cached.version());
+        }
         if (cached != null && Cell.compare(cached, write.cell()) >= 0) {
             write.callback().accept(storedOutcome(key, cached));
             return;

@@ -1,5 +1,6 @@
 package io.murmur.transport;
 
+import io.murmur.model.Invariants;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -142,6 +143,7 @@ public final class ByteBudget {
         List<Waiter> served = new ArrayList<>(0);
         synchronized (this) {
             reservedBytes -= bytes;
+            Invariants.checkNotNegative(reservedBytes, "reserved request bytes");
             if (waiter != null) {
                 waiter.callerBytes -= bytes;
             }

@@ -1,5 +1,6 @@
 package io.murmur.transport;
 
+import io.murmur.model.Invariants;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -121,6 +122,7 @@ public final class ClientBuffers {
         account.isRemoved = true;
         Backlog backlog = backlogs.remove(account);
         backlogBytes -= backlog == null ? 0 : backlog.bytes();
+        Invariants.checkNotNegative(backlogBytes, "bytes in client buffers");
         List.copyOf(account.arrays).forEach(array -> release(account, array));
     }
 
@@ -135,6 +137,7 @@ public final class ClientBuffers {
         if (account.arrays.remove(array)
                 && writesByArray.computeIfPresent(array, (same, writes) -> writes > 1 ? writes - 1 : null) != null) {
             duplicateBytes -= array.length;
+            Invariants.checkNotNegative(duplicateBytes, "shared bytes in client buffers");
         }
     }
 

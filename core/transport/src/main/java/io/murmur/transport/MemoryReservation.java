@@ -1,5 +1,6 @@
 package io.murmur.transport;
 
+import io.murmur.model.Invariants;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -144,6 +145,7 @@ public final class MemoryReservation {
     public void release(long bytes) {
         if (bytes > 0) {
             reservedBytes -= bytes;
+            Invariants.checkNotNegative(reservedBytes, "request bytes that a connection has reserved");
             budget.release(bytes, waiter);
         }
     }

@@ -16,6 +16,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.net.SocketTimeoutException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /** Selects Netty's transport (epoll if available, otherwise NIO), and detects dead peers at the TCP level. */
@@ -45,13 +46,17 @@ public final class Transport {
 
     private Transport() {}
 
+    /** Creates an event loop group of daemon threads with the given name. */
+    public static EventLoopGroup loops(int threads, String name) {
+        return loops(threads, new DefaultThreadFactory(name, true));
+    }
+
     /**
-     * Creates an event loop group of daemon threads with the given name. Applications may use Netty 4.1, which lacks
-     * {@code MultiThreadIoEventLoopGroup}. In Netty 4.2, the deprecated groups are subclasses of it.
+     * Creates an event loop group. Applications may use Netty 4.1, which lacks {@code MultiThreadIoEventLoopGroup}. In
+     * Netty 4.2, the deprecated groups are subclasses of it.
      */
     @SuppressWarnings("deprecation")
-    public static EventLoopGroup loops(int threads, String name) {
-        DefaultThreadFactory factory = new DefaultThreadFactory(name, true);
+    public static EventLoopGroup loops(int threads, ThreadFactory factory) {
         // A conditional expression would make the bytecode verifier load the common superclass.
         if (EPOLL) {
             return new EpollEventLoopGroup(threads, factory);

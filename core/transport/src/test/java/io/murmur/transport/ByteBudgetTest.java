@@ -1,7 +1,9 @@
 package io.murmur.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.model.InvariantError;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,5 +80,13 @@ class ByteBudgetTest {
 
         assertThat(served).containsExactly("the second value");
         assertThat(budget.cancel(waiter)).isFalse();
+    }
+
+    @Test
+    void secondReleaseFailsCheck() {
+        assertThat(budget.tryReserve(100, 0)).isTrue();
+        budget.release(100, null);
+
+        assertThatThrownBy(() -> budget.release(100, null)).isInstanceOf(InvariantError.class);
     }
 }

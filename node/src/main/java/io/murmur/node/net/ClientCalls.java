@@ -1,6 +1,7 @@
 package io.murmur.node.net;
 
 import io.murmur.engine.Receiver;
+import io.murmur.model.Invariants;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -74,7 +75,7 @@ final class ClientCalls {
 
         @Override
         public void onWaitTimeout() {
-            throw new IllegalStateException("a memory reservation without a timeout was rejected");
+            throw Invariants.fail("a memory reservation without a timeout has timed out");
         }
 
         @Override

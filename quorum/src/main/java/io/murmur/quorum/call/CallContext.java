@@ -5,6 +5,7 @@ import io.murmur.cluster.message.PeerCalls;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
 import io.murmur.model.HybridClock;
+import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -205,7 +206,7 @@ public final class CallContext {
      * counts the request separately.
      */
     public void requestEnded() {
-        pendingCalls--;
+        Invariants.checkNotNegative(--pendingCalls, "requests in flight");
     }
 
     /** Decrements the count of requests in flight for a traced request, and updates the slow request counter. */

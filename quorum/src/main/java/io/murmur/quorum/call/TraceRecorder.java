@@ -3,6 +3,7 @@ package io.murmur.quorum.call;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Consistency;
+import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.ClientReply;
@@ -410,7 +411,7 @@ public final class TraceRecorder {
     public void end(Result result) {
         Caller callback = caller;
         if (callback == null) {
-            throw new IllegalStateException("the request has already completed");
+            throw Invariants.fail("a request completed twice");
         }
         caller = null;
         elapsedNanos = Math.max(0, context.now() - startedNanos);

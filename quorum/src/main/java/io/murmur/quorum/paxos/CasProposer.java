@@ -8,6 +8,7 @@ import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
+import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
@@ -600,6 +601,10 @@ final class CasProposer implements PendingOperation {
         Version next = (isFollowUp || batch.expectsFollowUp()) && cell.weightBytes() <= PreparedBallot.MAX_BYTES
                 ? context.hybridClock().stamp()
                 : null;
+        Cell current = batch.current();
+        Version replaced = current == null ? Version.ZERO : current.version();
+        Invariants.check(ballot.isAfter(replaced), "ballot %s would replace the newer cell %s", ballot, replaced);
+        Invariants.check(next == null || next.isAfter(ballot), "ballot %s is followed by ballot %s", ballot, next);
         proposal = new Proposal(cell, batch.operations(), isInOneTrip, next);
         if (nextRound(Phase.ACCEPTING, plan)) {
             PeerRequest request =

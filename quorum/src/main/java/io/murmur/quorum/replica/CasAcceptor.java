@@ -8,6 +8,7 @@ import io.murmur.cluster.message.PeerReply.ProposalRecord;
 import io.murmur.cluster.message.PeerReply.SettledState;
 import io.murmur.model.Cell;
 import io.murmur.model.HybridClock;
+import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
 import io.murmur.model.NodeId;
@@ -238,6 +239,8 @@ public final class CasAcceptor implements PaxosPromises {
 
     private void promise(Key key, Version ballot, long requestId, boolean isPromisedAhead) {
         Promise previous = promises.get(key);
+        Version before = previous == null ? null : previous.ballot;
+        Invariants.check(before == null || ballot.isAfter(before), "a promise went back from %s to %s", before, ballot);
         Promise promise = previous == null
                 ? new Promise(ballot, requestId, null, isPromisedAhead, evictions[key.slot()])
                 : new Promise(ballot, requestId, previous.unsettled, isPromisedAhead, previous.evictionsBefore);
@@ -255,6 +258,7 @@ public final class CasAcceptor implements PaxosPromises {
     private void remove(Key key) {
         if (promises.remove(key) != null) {
             bytes -= key.bytes().length;
+            Invariants.checkNotNegative(bytes, "bytes of promised keys");
         }
     }
 

@@ -2,6 +2,7 @@ package io.murmur.quorum.replica;
 
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Storage.PromiseOutcome;
+import io.murmur.model.Invariants;
 import io.murmur.model.Version;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -33,6 +34,15 @@ final class PromiseBound {
             raise(ballot, outcome -> {});
         }
         return true;
+    }
+
+    /** Checks that a promise of this ballot would survive a restart. */
+    void checkCovers(Version ballot) {
+        Invariants.check(
+                ballot.timestamp() <= durableTimestamp,
+                "ballot %s would be promised above the durable bound %s",
+                ballot.timestamp(),
+                durableTimestamp);
     }
 
     /** Calls back once the durable bound covers a ballot, possibly before returning, or if the storage fails. */

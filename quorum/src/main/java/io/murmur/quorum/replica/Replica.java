@@ -295,6 +295,7 @@ public final class Replica {
     }
 
     private PeerReply promised(PeerRequest.Prepare prepare, long epoch, ReadOutcome outcome) {
+        promiseBound.checkCovers(prepare.ballot());
         return switch (outcome) {
             case ReadOutcome.Found found -> {
                 List<PeerReply.AppliedOperation> done = new ArrayList<>();
@@ -421,7 +422,7 @@ public final class Replica {
     private void accept(PeerRequest.Accept accept, long epoch, long arrivedNanos, Consumer<PeerReply> reply) {
         Key key = accept.key();
         Version version = accept.cell().version();
-        Version highest = accept.next() == null ? version : accept.next();
+        Version highest = highestBallot(accept);
         hybridClock.observe(highest);
         acceptor.recordArrival(key, highest);
         Version conflicting =
@@ -469,7 +470,14 @@ public final class Replica {
         if (accept.links().isEmpty() || !accept.links().getFirst().version().equals(ballot)) {
             return new Failure.BadRequest("the ancestry of a proposal must start with its cell");
         }
-        return checkClockDrift(accept.next() != null && accept.next().isAfter(ballot) ? accept.next() : ballot);
+        if (accept.next() != null && !accept.next().isAfter(ballot)) {
+            return new Failure.BadRequest("the next ballot of a proposal must be higher than its cell's version");
+        }
+        return checkClockDrift(highestBallot(accept));
+    }
+
+    private static Version highestBallot(PeerRequest.Accept accept) {
+        return accept.next() == null ? accept.cell().version() : accept.next();
     }
 
     /**
@@ -727,7 +735,10 @@ public final class Replica {
                     new PeerReply.BallotRejected(id, epoch, held.cell().version());
                 case WriteOutcome.Stored ignored ->
                     switch (promise) {
-                        case PromiseOutcome.Recorded stored -> new PeerReply.Accepted(id, epoch);
+                        case PromiseOutcome.Recorded stored -> {
+                            promiseBound.checkCovers(highestBallot(accept));
+                            yield new PeerReply.Accepted(id, epoch);
+                        }
                         case PromiseOutcome.Refused refused ->
                             new PeerReply.Refused(
                                     id, epoch, failure(refused.fault(), refused.detail(), Failure.Effect.UNKNOWN));

@@ -6,6 +6,7 @@ import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.WritesStored;
+import io.murmur.model.Invariants;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.Message;
 import io.murmur.quorum.common.QuorumEnvironment;
@@ -53,7 +54,7 @@ public final class WriteAcknowledgements implements Consumer<PeerReply> {
 
     @Override
     public void accept(PeerReply reply) {
-        outstanding--;
+        Invariants.checkNotNegative(--outstanding, "unanswered writes in a batch");
         if (reply instanceof PeerReply.WriteReply written && written.superseding() == null) {
             stored |= 1L << PeerCalls.partOf(reply.id());
         } else {

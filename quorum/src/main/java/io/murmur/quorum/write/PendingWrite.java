@@ -5,6 +5,7 @@ import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
+import io.murmur.model.Invariants;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
@@ -266,9 +267,12 @@ final class PendingWrite implements PendingOperation {
     }
 
     private void succeed(int acknowledged, int hintedAcks) {
+        int required = round.responses.required();
+        Invariants.check(
+                acknowledged >= required, "a write succeeded with %s of %s acknowledgements", acknowledged, required);
         context.counters().countWrite();
         context.counters().countHintedAcks(hintedAcks);
-        end(new Written(round.cell.version(), acknowledged, round.responses.required(), hintedAcks));
+        end(new Written(round.cell.version(), acknowledged, required, hintedAcks));
     }
 
     /** Restamps a superseded write whose remaining replies take too long. */
@@ -314,7 +318,9 @@ final class PendingWrite implements PendingOperation {
         }
         context.counters().countRestamp();
         context.hybridClock().observe(higher);
-        nextRound(Reason.RESTAMP, plan, call.content().of(context.hybridClock().stamp()));
+        Version version = context.hybridClock().stamp();
+        Invariants.check(version.isAfter(higher), "the clock issued %s after it had observed %s", version, higher);
+        nextRound(Reason.RESTAMP, plan, call.content().of(version));
     }
 
     /** Resends the write with the newer version that another coordinator assigned to an earlier attempt of it. */

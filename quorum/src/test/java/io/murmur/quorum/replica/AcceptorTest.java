@@ -440,4 +440,15 @@ class AcceptorTest {
 
         assertThat(((Promised) reply()).settled()).isTrue();
     }
+
+    @Test
+    void rejectsNextBallotThatWouldLowerThePromise() {
+        prepare(BALLOT);
+
+        accept(BALLOT, EARLIER);
+
+        assertThat(reply())
+                .isInstanceOfSatisfying(
+                        PeerReply.Refused.class, it -> assertThat(it.failure()).isInstanceOf(Failure.BadRequest.class));
+    }
 }

@@ -4,9 +4,11 @@ import static io.murmur.quorum.ShardTestBench.KEY;
 import static io.murmur.quorum.ShardTestBench.SECOND;
 import static io.murmur.quorum.ShardTestBench.version;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.model.Clock;
 import io.murmur.model.HybridClock;
+import io.murmur.model.InvariantError;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.quorum.ShardTestBench;
@@ -91,5 +93,24 @@ class CasAcceptorTest {
         assertThat(acceptor.mayHaveRetiredPromise(KEY, version(1_001, SECOND))).isFalse();
         assertThat(acceptor.mayHaveRetiredPromise(Key.of("cache", "other"), version(1, SECOND)))
                 .isFalse();
+    }
+
+    @Test
+    void lowerPromiseFailsCheck() {
+        CasAcceptor acceptor = acceptor(0);
+        Version ballot = version(1_000, SECOND);
+        acceptor.prepare(KEY, ballot, 1);
+
+        assertThatThrownBy(() -> acceptor.accept(KEY, ballot, version(999, SECOND), 2))
+                .isInstanceOf(InvariantError.class);
+    }
+
+    @Test
+    void promiseAboveDurableBoundFailsCheck() {
+        PromiseBound bound = new PromiseBound(new ShardTestBench.ManualStorage(), Duration.ofMillis(500));
+        bound.whenCovered(version(1_000, SECOND), outcome -> {});
+        bound.checkCovers(version(1_000, SECOND));
+
+        assertThatThrownBy(() -> bound.checkCovers(version(2_000, SECOND))).isInstanceOf(InvariantError.class);
     }
 }

@@ -281,7 +281,7 @@ final class MurmurProcess implements SimulatedProcess {
     }
 
     private boolean isConvicted(NodeId node) {
-        return plan != null && engine.membership().isConvicted(node);
+        return plan != null && engine.isDown(node);
     }
 
     @Override

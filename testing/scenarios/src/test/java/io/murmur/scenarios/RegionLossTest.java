@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cluster.message.RingMessage;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.Engine;
-import io.murmur.engine.Membership;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -420,9 +419,9 @@ class RegionLossTest {
 
         void awaitDead(List<NodeId> observers, List<NodeId> nodes) {
             for (NodeId observer : observers) {
-                Membership membership =
-                        Objects.requireNonNull(engines.get(observer)).membership();
-                await(() -> nodes.stream().allMatch(membership.view()::isDead));
+                Engine engine = Objects.requireNonNull(engines.get(observer));
+                var membership = engine.queryCluster(view -> engine.membership());
+                await(() -> membership.isDone() && nodes.stream().allMatch(membership.join().view()::isDead));
             }
         }
 

@@ -1,6 +1,8 @@
 package io.murmur.simulation;
 
 import io.murmur.model.Clock;
+import io.murmur.model.InvariantError;
+import io.murmur.model.Invariants;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.Message;
@@ -110,7 +112,10 @@ final class Incarnation {
             return;
         }
         try {
-            task.run();
+            Invariants.runWithHandler(error -> world.onFailedCheck(machine, error), task);
+        } catch (InvariantError e) {
+            // The handler has reported it.
+            world.kill(machine.port().id());
         } catch (SimulatedCrash e) {
             world.onDiskCrash(machine);
         } catch (NodeStopped e) {

@@ -1,6 +1,7 @@
 package io.murmur.simulation;
 
 import io.murmur.cluster.Timers;
+import io.murmur.model.InvariantError;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.Message;
@@ -265,11 +266,20 @@ public final class World {
 
     /** Records an unexpected exception as a violation, and kills the process because its state is undefined. */
     void onUncaughtException(Machine machine, Throwable thrown) {
-        StringWriter trace = new StringWriter();
-        thrown.printStackTrace(new PrintWriter(trace));
-        violation(new Violation("no uncaught exceptions", machine.port().name() + " threw " + trace));
+        violation("no uncaught exceptions", machine, thrown);
         machine.end(eventQueue.nowNanos());
         machine.disk().kill();
+    }
+
+    /** Records a failed check as a violation, even if the process catches the error. */
+    void onFailedCheck(Machine machine, InvariantError error) {
+        violation("the checks in production code pass", machine, error);
+    }
+
+    private void violation(String invariant, Machine machine, Throwable thrown) {
+        StringWriter trace = new StringWriter();
+        thrown.printStackTrace(new PrintWriter(trace));
+        violation(new Violation(invariant, machine.port().name() + " threw " + trace));
     }
 
     /** Returns whether {@code observer} considers a node alive. Crashes and network cuts are detected after a delay. */

@@ -6,6 +6,7 @@ import static io.murmur.simulation.NodeHarness.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.message.PeerReply;
+import io.murmur.model.Invariants;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.Message;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class WorldTest {
@@ -252,5 +254,26 @@ class WorldTest {
                 .anySatisfy(line -> assertThat(line).contains("a -> c", "ReadReply nothing  (cut off)"));
         assertThat(harness.lines).anySatisfy(line -> assertThat(line).endsWith("is killed"));
         assertThat(harness.lines).anySatisfy(line -> assertThat(line).endsWith("is down: dropped a message from a"));
+    }
+
+    @Test
+    void failedCheckIsViolationEvenIfFutureCatchesIt() {
+        NodeEnvironment environment = harness.environment(A);
+        var onOwnLoop = CompletableFuture.runAsync(environment.shard()::checkCurrent, environment.shard());
+        var onOtherLoop = CompletableFuture.runAsync(environment.shard()::checkCurrent, environment.control());
+        world.run(RUN_TIME);
+
+        assertThat(onOwnLoop).isCompleted();
+        assertThat(onOtherLoop).isCompletedExceptionally();
+        assertThat(world.violations()).singleElement().asString().contains("on another thread");
+    }
+
+    @Test
+    void failedCheckKillsProcess() {
+        harness.environment(A).background().execute(() -> Invariants.check(false, "planted"));
+        world.run(RUN_TIME);
+
+        assertThat(world.isUp(A)).isFalse();
+        assertThat(world.violations()).singleElement().asString().contains("planted");
     }
 }

@@ -5,7 +5,6 @@ import io.murmur.model.KeyHash;
 import io.murmur.storage.runtime.StoreCounters;
 import io.murmur.storage.sstable.MergingIterator;
 import io.murmur.storage.sstable.SsTable;
-import io.murmur.storage.sstable.SsTableKey;
 import io.murmur.storage.sstable.SsTableSet;
 import io.murmur.storage.sstable.SsTableWriter;
 import java.io.IOException;
@@ -66,7 +65,7 @@ final class Compaction {
                 tables.disk(), tables.nextNumber(), new SsTableWriter.SizeEstimate(expectedEntries, largestCellBytes));
         boolean isOpen = false;
         try {
-            this.entries = new MergingIterator(inputs, SsTableKey.startOf(0), true);
+            this.entries = new MergingIterator(inputs.stream().map(SsTable::iterateAll).toList());
             isOpen = true;
         } finally {
             if (!isOpen) {

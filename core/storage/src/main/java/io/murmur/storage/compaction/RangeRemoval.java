@@ -6,7 +6,6 @@ import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.storage.sstable.CellSample;
 import io.murmur.storage.sstable.SsTable;
-import io.murmur.storage.sstable.SsTableKey;
 import io.murmur.storage.sstable.SsTableSet;
 import io.murmur.storage.sstable.SsTableWriter;
 import java.io.IOException;
@@ -117,7 +116,7 @@ public final class RangeRemoval {
                         input.stats().entries(), input.stats().largestCellBytes());
                 rewrite = new Rewrite(
                         input,
-                        input.iterateFrom(SsTableKey.startOf(0), true),
+                        input.iterateAll(),
                         new SsTableWriter(tables.disk(), tables.nextNumber(), size));
             }
         } finally {

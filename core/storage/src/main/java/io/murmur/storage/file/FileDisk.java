@@ -25,6 +25,7 @@ public final class FileDisk implements Disk, AutoCloseable {
     private final FileStore store;
     private final FileChannel lockFile;
     private final FileLock lock;
+    private volatile boolean isReadOnly;
 
     private FileDisk(Path root, FileChannel lockFile, FileLock lock) throws IOException {
         this.root = root;
@@ -67,8 +68,20 @@ public final class FileDisk implements Disk, AutoCloseable {
         }
     }
 
+    /** Makes every later attempt to create, append to, rename or delete a file fail. Thread-safe. */
+    public void rejectWrites() {
+        isReadOnly = true;
+    }
+
+    private void requireWritable() throws IOException {
+        if (isReadOnly) {
+            throw new IOException("the node has stopped");
+        }
+    }
+
     @Override
     public Appender create(String name) throws IOException {
+        requireWritable();
         Path path = root.resolve(name);
         Path folder = path.getParent();
         if (folder != null) {
@@ -96,6 +109,7 @@ public final class FileDisk implements Disk, AutoCloseable {
 
     @Override
     public void rename(String from, String to) throws IOException {
+        requireWritable();
         Path folder = root.resolve(to).getParent();
         if (folder != null) {
             createDirectory(folder);
@@ -109,6 +123,7 @@ public final class FileDisk implements Disk, AutoCloseable {
 
     @Override
     public void delete(String name) throws IOException {
+        requireWritable();
         Files.deleteIfExists(root.resolve(name));
     }
 
@@ -169,7 +184,7 @@ public final class FileDisk implements Disk, AutoCloseable {
         lockFile.close();
     }
 
-    private static final class FileAppender implements Appender {
+    private final class FileAppender implements Appender {
         private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(256 << 10);
 
         private final FileChannel channel;
@@ -184,6 +199,7 @@ public final class FileDisk implements Disk, AutoCloseable {
 
         @Override
         public void append(ByteBuffer bytes) throws IOException {
+            requireWritable();
             while (bytes.hasRemaining()) {
                 size += channel.write(bytes);
             }

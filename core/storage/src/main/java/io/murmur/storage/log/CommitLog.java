@@ -4,6 +4,7 @@ import io.murmur.cluster.Disk;
 import io.murmur.cluster.Fatal;
 import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.model.Clock;
+import io.murmur.model.Invariants;
 import io.murmur.storage.cell.Timestamps;
 import io.murmur.storage.runtime.StoreCounters;
 import java.io.IOException;
@@ -147,7 +148,7 @@ public final class CommitLog {
         }
         if (commit(group)) {
             for (LogBatch batch : group) {
-                batch.storedIn(segment);
+                batch.storedIn(segment, syncedLength == validLength);
             }
         }
         group.forEach(onBatchDone);
@@ -207,6 +208,12 @@ public final class CommitLog {
         if (totalBytes < SMALL_GROUP_BYTES && anyNeedsSync(group)) {
             current.expectSmallSyncs();
         }
+        // Replay stops at a partial record, so no record may follow one.
+        Invariants.check(
+                current.size() == validLength,
+                "the log segment has %s bytes, but its records end at %s",
+                current.size(),
+                validLength);
         current.append(buffer);
         validLength = current.size();
         if (buffer.capacity() > MAX_RETAINED_BUFFER_BYTES) {
@@ -226,7 +233,7 @@ public final class CommitLog {
     private boolean sync(List<LogBatch> group) {
         Disk.Appender current = appender;
         if (current == null) {
-            throw new IllegalStateException("nothing to sync");
+            throw Invariants.fail("the commit log has no segment to sync");
         }
         long start = clock.monotonicNanos();
         try {

@@ -5,6 +5,7 @@ import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
+import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.protocol.wire.WireWriter;
 import io.murmur.storage.cell.Timestamps;
@@ -44,6 +45,9 @@ public final class LogBatch {
 
     /** Set by the log: the segment that holds this batch. */
     private long segment;
+
+    /** Set by the log: whether an fsync has covered this batch. */
+    private boolean isSynced;
 
     /** Set by the log if it could not store the batch. */
     private @Nullable StorageFault fault;
@@ -143,8 +147,17 @@ public final class LogBatch {
     }
 
     /** Records that the log has stored this batch in the given segment. */
-    void storedIn(long logSegment) {
+    void storedIn(long logSegment, boolean isLogSynced) {
         segment = logSegment;
+        isSynced = isLogSynced;
+    }
+
+    /** Checks that the writes and promises may be acknowledged, unless the log has rejected them (invariant 1). */
+    void checkStored(long minSegment) {
+        if (fault == null) {
+            Invariants.check(isSynced || !needsSync, "a write or promise would be acknowledged before its fsync");
+            Invariants.check(segment >= minSegment, "the commit log went back from segment %s to %s", minSegment, segment);
+        }
     }
 
     public long segment() {
@@ -188,6 +201,7 @@ public final class LogBatch {
         promised = 0;
         appliedCallbacks.clear();
         needsSync = false;
+        isSynced = false;
         fault = null;
         faultDetail = "";
     }

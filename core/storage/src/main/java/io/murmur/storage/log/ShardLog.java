@@ -4,6 +4,7 @@ import io.murmur.cluster.Storage.PromiseOutcome;
 import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
+import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
 import io.murmur.storage.runtime.StoreThreads;
@@ -159,6 +160,8 @@ public final class ShardLog {
      * @param apply applies the batch's writes
      */
     public void onBatchDone(LogBatch batch, Runnable apply) {
+        Invariants.check(batch.equals(inFlight), "the commit log returned a batch that was not in flight");
+        batch.checkStored(inFlightSegment);
         inFlight = null;
         applying = batch;
         appliedSegment = batch.segment();

@@ -2,6 +2,7 @@ package io.murmur.storage.memtable;
 
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
+import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.storage.cell.PackedCells;
 import java.util.ArrayDeque;
@@ -84,9 +85,9 @@ public final class Memtables {
         return frozen.peekFirst();
     }
 
-    /** Removes a frozen memtable that has been flushed. */
+    /** Removes the oldest frozen memtable, which has been flushed. */
     public void drop(Memtable memtable) {
-        frozen.remove(memtable);
+        Invariants.check(memtable.equals(frozen.pollFirst()), "a memtable was flushed twice or out of order");
         flushCount++;
     }
 

@@ -1,5 +1,6 @@
 package io.murmur.storage.memtable;
 
+import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.storage.cell.PackedCells;
 import java.util.Arrays;
@@ -79,7 +80,7 @@ final class SortedRecords {
     private Object at(int chunkIndex, int position) {
         Object record = chunks[chunkIndex][position];
         if (record == null) {
-            throw new IllegalStateException("memtable chunk is missing a record");
+            throw Invariants.fail("a memtable chunk is missing a record");
         }
         return record;
     }

@@ -1,5 +1,6 @@
 package io.murmur.storage.runtime;
 
+import io.murmur.cluster.Loop;
 import io.murmur.cluster.Timers;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -20,6 +21,13 @@ public record StoreThreads(Executor log, Executor reads, Executor background, Li
     /** Uses the background executor for SSTable reads as well. */
     public StoreThreads(Executor log, Executor background, List<Executor> shards, Timers timers) {
         this(log, background, background, shards, timers);
+    }
+
+    /** Checks that the caller runs on a shard's thread, if that shard's executor is a {@link Loop}. */
+    public void checkOnShard(int shard) {
+        if (shards.get(shard) instanceof Loop loop) {
+            loop.checkCurrent();
+        }
     }
 
     /** Runs a task on a shard's thread, or drops it if that thread has shut down. */

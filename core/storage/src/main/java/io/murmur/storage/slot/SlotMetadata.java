@@ -3,6 +3,7 @@ package io.murmur.storage.slot;
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.Fatal;
 import io.murmur.cluster.PurgeBoundaries;
+import io.murmur.model.Invariants;
 import io.murmur.model.Slots;
 import io.murmur.storage.file.ChecksummedFile;
 import io.murmur.storage.file.DiskFiles;
@@ -237,7 +238,7 @@ public final class SlotMetadata {
     public synchronized void onQuarantined(int firstSlot, int lastSlot, IntPredicate slotFilter) {
         for (int slot = firstSlot; slot <= lastSlot; slot++) {
             if (slotFilter.test(slot)) {
-                pendingQuarantines[slot]--;
+                Invariants.checkNotNegative(--pendingQuarantines[slot], "damaged SSTables of a slot");
             }
         }
     }

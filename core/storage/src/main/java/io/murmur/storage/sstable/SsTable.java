@@ -1,8 +1,10 @@
 package io.murmur.storage.sstable;
 
+import com.google.common.collect.Iterators;
 import io.murmur.cluster.Disk;
 import io.murmur.model.CacheRange;
 import io.murmur.model.Cell;
+import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
 import io.murmur.model.Version;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
@@ -253,6 +256,21 @@ public final class SsTable {
         return false;
     }
 
+    /**
+     * Iterates all entries, to copy them into another SSTable. Reports keys that are out of order as damage, so that a
+     * corrupt file is quarantined and does not fail the writer's check.
+     */
+    public Iterator<LazyEntry> iterateAll() {
+        AtomicReference<@Nullable Key> last = new AtomicReference<>();
+        return Iterators.transform(iterateFrom(SsTableKey.startOf(0), true), entry -> {
+            Key previous = last.getAndSet(entry.key());
+            if (previous != null && previous.compareTo(entry.key()) >= 0) {
+                throw new UncheckedIOException(toIoException(number, new IllegalStateException("keys out of order")));
+            }
+            return entry;
+        });
+    }
+
     private LazyEntry toEntry(Map.Entry<byte[], byte[]> entry) {
         Cell cell = cell(entry.getValue());
         return new LazyEntry(SsTableKey.keyOf(entry.getKey()), () -> cell);
@@ -308,7 +326,9 @@ public final class SsTable {
 
     /** Releases a reference. Call it once per {@link #acquire}, and once for opening the SSTable. */
     public void release() {
-        if (references.decrementAndGet() == 0) {
+        int remaining = references.decrementAndGet();
+        Invariants.checkNotNegative(remaining, "references to an SSTable");
+        if (remaining == 0) {
             db.close();
             DB opened = mapped;
             if (opened != null) {

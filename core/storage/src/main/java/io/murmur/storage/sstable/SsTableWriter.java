@@ -2,10 +2,12 @@ package io.murmur.storage.sstable;
 
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.Storage.KeyedCell;
+import io.murmur.model.Invariants;
 import io.murmur.protocol.wire.WireWriter;
 import io.murmur.storage.cell.Timestamps;
 import io.murmur.storage.cell.TombstoneTimes;
 import java.io.IOException;
+import java.util.Arrays;
 import org.mapdb.DB;
 import org.mapdb.DBException;
 import org.mapdb.Serializer;
@@ -39,6 +41,7 @@ public final class SsTableWriter {
     private final TombstoneTimes.Builder tombstoneTimes = new TombstoneTimes.Builder();
     private final SsTableCaches.Builder caches = new SsTableCaches.Builder();
     private final CellSample.Builder sample = new CellSample.Builder();
+    private byte[] lastKey = {};
     private long entries;
     private int firstSlot = -1;
     private int lastSlot = -1;
@@ -64,10 +67,13 @@ public final class SsTableWriter {
 
     /** Appends an entry. Keys must be strictly increasing. */
     public void add(KeyedCell entry) throws IOException {
+        byte[] key = SsTableKey.of(entry.key());
+        Invariants.check(Arrays.compareUnsigned(lastKey, key) < 0, "the keys of a new SSTable are out of order");
+        lastKey = key;
         row.clear();
         try {
             LargeCells.write(row, entry.cell(), image.db().getStore());
-            sink.put(SsTableKey.of(entry.key()), row.toByteArray());
+            sink.put(key, row.toByteArray());
             image.onWritten(entry.cell().weightBytes());
         } catch (DBException e) {
             throw new IOException("could not write SSTable " + number + ": " + e.getMessage(), e);

@@ -6,13 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.model.Cell;
+import io.murmur.model.InvariantError;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.storage.file.FileDisk;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -86,5 +89,39 @@ class SsTableTest {
         assertThat(DamagedTableException.faultOf(SsTable.toIoException(
                         7, new DBException.VolumeIOError(new FileSystemException("7", null, "Too many open files")))))
                 .isEqualTo(StorageFault.OVERLOADED);
+    }
+
+    @Test
+    void keyOutOfOrderAndSecondReleaseFailChecks(@TempDir Path folder) throws IOException {
+        KeyedCell entry = new KeyedCell(Key.of("default", "key"), new Cell.Tombstone(new Version(7, new NodeId(1, 2))));
+        try (FileDisk disk = FileDisk.open(folder)) {
+            SsTableWriter writer = new SsTableWriter(disk, 1, new SsTableWriter.SizeEstimate(1, 100));
+            writer.add(entry);
+            assertThatThrownBy(() -> writer.add(entry)).isInstanceOf(InvariantError.class);
+
+            SsTable table = writer.finish();
+            table.release();
+            assertThatThrownBy(table::release).isInstanceOf(InvariantError.class);
+        }
+    }
+
+    /** A corrupt file is input, so it must not reach the check of the writer that copies it. */
+    @Test
+    void keysOutOfOrderInFileAreDamage(@TempDir Path folder) throws IOException {
+        Cell cell = new Cell.Tombstone(new Version(7, new NodeId(1, 2)));
+        try (FileDisk disk = FileDisk.open(folder)) {
+            SsTableWriter writer = new SsTableWriter(disk, 1, new SsTableWriter.SizeEstimate(2, 100));
+            writer.add(new KeyedCell(Key.of("default", "{slot}1"), cell));
+            writer.add(new KeyedCell(Key.of("default", "{slot}2"), cell));
+            writer.finish().release();
+            Path file = folder.resolve(SsTable.fileOf(1));
+            Files.writeString(file, Files.readString(file, StandardCharsets.ISO_8859_1).replace("{slot}1", "{slot}3"), StandardCharsets.ISO_8859_1);
+
+            SsTable table = SsTable.open(disk, 1, 0);
+            assertThatThrownBy(() -> table.iterateAll().forEachRemaining(entry -> {}))
+                    .hasCauseInstanceOf(DamagedTableException.class)
+                    .hasMessageContaining("out of order");
+            table.release();
+        }
     }
 }

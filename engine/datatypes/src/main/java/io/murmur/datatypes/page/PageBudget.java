@@ -1,5 +1,6 @@
 package io.murmur.datatypes.page;
 
+import io.murmur.model.Invariants;
 import io.murmur.protocol.Failure;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -56,7 +57,7 @@ final class PageBudget {
         void close() {
             long bytes = reserved.getAndSet(CLOSED);
             if (bytes > 0) {
-                total.addAndGet(-bytes);
+                Invariants.checkNotNegative(total.addAndGet(-bytes), "reserved page bytes");
             }
         }
     }

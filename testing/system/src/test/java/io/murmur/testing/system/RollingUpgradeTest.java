@@ -60,7 +60,7 @@ class RollingUpgradeTest {
     private static final String CLASS_PATH = System.getProperty("java.class.path");
     private static final Build NEXT = new Build(CLASS_PATH, true);
     private static final String MAIN = Main.class.getName();
-    private static final List<String> JVM_FLAGS = List.of("-Xmx256m", "-XX:TieredStopAtLevel=1");
+    private static final List<String> JVM_FLAGS = List.of("-ea:io.murmur...", "-Xmx256m", "-XX:TieredStopAtLevel=1");
 
     /** Small memtables make each release read the other's SSTables as well as its commit log. */
     private static final List<String> FLAGS = Stream.of(
