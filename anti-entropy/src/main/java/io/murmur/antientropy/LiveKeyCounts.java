@@ -8,7 +8,6 @@ import io.murmur.model.Cell;
 import io.murmur.model.ExpiredStub;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
-import io.murmur.model.ReservedKey;
 import io.murmur.model.Slots;
 import io.murmur.model.TypedValue;
 import java.util.ArrayList;
@@ -45,7 +44,7 @@ final class LiveKeyCounts implements CellObserver {
     public void changed(Key key, @Nullable Cell previous, Cell current) {
         @Nullable SlotCount[] slots = byCache.get(key.cache());
         SlotCount count = slots == null ? null : slots[key.slot()];
-        if (count == null || ReservedKey.isReserved(key)) {
+        if (count == null || !key.isEntry()) {
             return;
         }
         if (count.isComplete) {
@@ -172,7 +171,7 @@ final class LiveKeyCounts implements CellObserver {
 
         private boolean visit(KeyedCell entry, SlotCount count) {
             Key key = entry.key();
-            if (key.cache().equals(request.cache()) && !ReservedKey.isReserved(key)) {
+            if (key.isEntryOf(request.cache())) {
                 count.addScanned(entry, request.wallMillis());
             }
             lastScannedSlot = key.slot();

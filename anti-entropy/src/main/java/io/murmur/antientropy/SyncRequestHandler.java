@@ -457,7 +457,7 @@ final class SyncRequestHandler {
                     m.after(),
                     this::isActive,
                     entry -> {
-                        if (!entry.key().cache().equals(m.cache())) {
+                        if (!entry.key().isEntryOf(m.cache())) {
                             return true;
                         }
                         if (glob != null && !glob.matches(entry.key().bytes())) {

@@ -9,7 +9,7 @@ import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
-import io.murmur.model.ReservedKey;
+import io.murmur.model.KeyKind;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import java.util.ArrayList;
@@ -79,10 +79,10 @@ class LiveKeyCountsTest {
     }
 
     @Test
-    void omitsEvictionTombstonesReservedKeysAndOtherCaches() {
+    void omitsEvictionTombstonesInternalRecordsAndOtherCaches() {
         count("cache", 1);
         write(KEYS.getFirst(), value(-5));
-        write(ReservedKey.of("cache", 0, "internal"), value(Cell.NEVER));
+        write(Key.inSlot("cache", KeyKind.TAG, 0, "internal"), value(Cell.NEVER));
         write(new Key("other", KEYS.getFirst().bytes()), value(Cell.NEVER));
         assertThat(count("cache", 1)).isEqualTo(new KeySetDigest(0, 0));
         counts.changed(0, LAST_SLOT);

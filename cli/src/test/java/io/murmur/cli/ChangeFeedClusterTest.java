@@ -17,7 +17,6 @@ import io.murmur.cluster.AccessCounters;
 import io.murmur.cluster.Storage;
 import io.murmur.fixtures.RespClient;
 import io.murmur.model.Key;
-import io.murmur.model.ReservedKey;
 import io.murmur.fixtures.Await;
 import io.murmur.node.Http;
 import io.murmur.node.Node;
@@ -494,7 +493,7 @@ class ChangeFeedClusterTest {
                     .get(shard)
                     .loop()
                     .run(() -> storage.uses().find(cacheName, Long.MAX_VALUE, 1000, used::complete));
-            assertThat(used.join()).allMatch(access -> ReservedKey.isReserved(access.key()));
+            assertThat(used.join()).allMatch(access -> !access.key().isEntry());
         }
     }
 }

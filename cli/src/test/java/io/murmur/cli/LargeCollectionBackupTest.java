@@ -10,26 +10,39 @@ import io.murmur.cli.backup.BulkEntryWriter;
 import io.murmur.cli.backup.ChangeArchive;
 import io.murmur.cli.backup.ChangeArchiver;
 import io.murmur.cli.backup.TestBucket;
+import io.murmur.cli.backup.TransferClient;
 import io.murmur.client.Cache;
 import io.murmur.client.ChangeEvent;
 import io.murmur.client.ChangeFeed;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
+import io.murmur.client.RequestOptions;
+import io.murmur.client.internal.cache.CacheRequests;
+import io.murmur.client.internal.cache.InternalCache;
+import io.murmur.datatypes.tree.CollectionId;
+import io.murmur.datatypes.tree.Page;
+import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.fixtures.OriginalRedis;
 import io.murmur.fixtures.RespClient;
 import io.murmur.model.Cell;
-import io.murmur.model.ReservedKey;
 import io.murmur.model.TypedValue;
+import io.murmur.model.Key;
+import io.murmur.model.Limits;
 import io.murmur.node.Node;
 import io.murmur.node.TestCluster;
+import io.murmur.node.transfer.PageLists;
+import io.murmur.protocol.ClientRequest.TransferStep;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +50,7 @@ import java.util.Objects;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -272,12 +286,31 @@ class LargeCollectionBackupTest {
 
     @Test
     void rejectsMalformedTransfer() {
-        byte[] key = ReservedKey.of("default", 0, "transfer ").bytes();
-        for (String request : List.of("", "\1X\0\0", "\5WRITE\0\0", "\6COMMIT\0\1x", "\4READ\0\1x")) {
-            assertThatThrownBy(() -> client.cache("default", Codec.bytes(), Codec.string())
-                            .getAndPut(key, request))
+        CacheRequests requests = ((InternalCache<String, String>)
+                        client.cache("default", Codec.string(), Codec.string()).async())
+                .requests();
+        for (TransferStep step : EnumSet.complementOf(EnumSet.of(TransferStep.BEGIN))) {
+            assertThatThrownBy(
+                            requests.transfer(Key.of("default", "key"), step, new byte[] {1}, RequestOptions.defaults())
+                                    ::join)
                     .hasMessageContaining("malformed page transfer");
         }
+    }
+
+    @Test
+    void transfersPageOfMaximumSize() throws Exception {
+        TransferClient transfers = new TransferClient(client, Key.of("default", "largest"));
+        CollectionId id = CollectionId.read(
+                ByteBuffer.wrap(transfers.send(TransferStep.BEGIN, new byte[0]).join()));
+        byte[] content = new byte[Limits.VALUE_CEILING_BYTES];
+        CRC32C checksum = new CRC32C();
+        checksum.update(content);
+        Page page = new Page(new PageName(id, 2, (int) checksum.getValue()), content);
+
+        transfers.send(TransferStep.WRITE, PageLists.encode(List.of(page))).join();
+
+        assertThat(Arrays.mismatch(transfers.read(List.of(page.name())).getFirst().content(), content))
+                .isEqualTo(-1);
     }
 
     private void addToAllTypes(int first) throws IOException {

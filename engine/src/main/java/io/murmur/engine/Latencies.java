@@ -153,6 +153,8 @@ public final class Latencies {
             case ClientRequest.Clear ignored -> Operation.CLEAR;
             case ClientRequest.ManageCache ignored ->
                 throw new IllegalStateException("request type has no latency histogram");
+            case ClientRequest.Transfer ignored ->
+                throw new IllegalStateException("request type has no latency histogram");
             case ClientRequest.GetKeys ignored ->
                 throw new IllegalStateException("request type has no latency histogram");
             case ClientRequest.GetChanges ignored ->

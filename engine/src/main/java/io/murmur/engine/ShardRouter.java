@@ -72,6 +72,8 @@ final class ShardRouter {
             case ClientRequest.Clear clear -> clear(clear, sinceNanos, callerLoop, reply);
             case ClientRequest.ManageCache manage ->
                 throw new IllegalStateException("request cannot be routed to a shard: " + manage);
+            case ClientRequest.Transfer transfer ->
+                throw new IllegalStateException("request cannot be routed to a shard: " + transfer);
             case ClientRequest.GetKeys keys -> keys(keys, callerLoop, reply);
             case ClientRequest.GetChanges changes ->
                 throw new IllegalStateException("request cannot be routed to a shard: " + changes);

@@ -6,7 +6,6 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.node.control.CacheAdmin;
 import io.murmur.node.transfer.TransferHandler;
-import io.murmur.node.transfer.TransferRequest;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -52,8 +51,8 @@ final class RequestDispatcher implements Receiver {
 
     @Override
     public void call(ClientRequest request, long sinceNanos, Executor callerLoop, Consumer<ClientReply> reply) {
-        if (request instanceof ClientRequest.AtomicUpdate change && TransferRequest.isKey(change.key())) {
-            new TransferHandler(engine, change, callerLoop, reply).start(sinceNanos);
+        if (request instanceof ClientRequest.Transfer transfer) {
+            new TransferHandler(engine, transfer, callerLoop, reply).start(sinceNanos);
             return;
         }
         if (!(request instanceof ClientRequest.ManageCache manage)) {

@@ -60,10 +60,7 @@ class RespFunctionsTest {
     void librariesSurviveFlushAndNodeChanges() throws Exception {
         load("a", 7);
         execute("b", "FLUSHALL");
-        try (RespClient client = new RespClient(cluster.node("b").respPort())) {
-            client.run("SELECT murmur.functions");
-            assertThat(client.run("FLUSHALL")).startsWith("(error) ERR ");
-        }
+        assertThat(execute("b", "SELECT", "murmur.functions")).startsWith("(error) ERR ");
         cluster.add("d");
         assertThat(cluster.start("d").awaitReady(30, TimeUnit.SECONDS)).isTrue();
         assertThat(execute("d", "FCALL", "number", "0")).isEqualTo("7");

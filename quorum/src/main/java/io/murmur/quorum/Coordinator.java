@@ -73,6 +73,8 @@ final class Coordinator {
                                 id, context.environment().ring().current().epoch(), result)));
             case ClientRequest.ManageCache manage ->
                 throw new IllegalStateException("not a shard-level request: " + manage);
+            case ClientRequest.Transfer transfer ->
+                throw new IllegalStateException("not a shard-level request: " + transfer);
             case ClientRequest.GetKeys keys -> throw new IllegalStateException("not a shard-level request: " + keys);
             case ClientRequest.GetChanges changes ->
                 throw new IllegalStateException("not a shard-level request: " + changes);

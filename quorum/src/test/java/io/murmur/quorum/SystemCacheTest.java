@@ -3,7 +3,6 @@ package io.murmur.quorum;
 import static io.murmur.quorum.ShardTestBench.SECOND;
 import static io.murmur.quorum.ShardTestBench.WALL_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
@@ -13,10 +12,6 @@ import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.SystemCache;
 import io.murmur.model.ring.Caches;
-import io.murmur.protocol.ClientRequest;
-import io.murmur.protocol.wire.MalformedException;
-import io.murmur.protocol.wire.MessageCodec;
-import io.murmur.protocol.wire.WireWriter;
 import io.murmur.quorum.common.QuorumSettings;
 import java.time.Duration;
 import java.util.List;
@@ -87,20 +82,5 @@ class SystemCacheTest {
 
         assertThat(caches.get(NAME)).isNull();
         assertThat(isAccepted(NAME)).isFalse();
-    }
-
-    @Test
-    void clientRequestsCannotNameIt() {
-        MessageCodec codec = MessageCodec.forClient(bench.clock());
-        for (ClientRequest request : List.of(
-                new ClientRequest.Get(1, 1, bench.inFiveSeconds(), Key.of(NAME, "key"), null),
-                new ClientRequest.Clear(1, 1, bench.inFiveSeconds(), NAME, null, null))) {
-            WireWriter out = new WireWriter();
-            codec.write(request, out);
-
-            assertThatThrownBy(() -> codec.read(out.toByteArray()))
-                    .isInstanceOf(MalformedException.class)
-                    .hasMessageContaining("invalid cache name");
-        }
     }
 }

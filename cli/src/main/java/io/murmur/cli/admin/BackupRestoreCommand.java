@@ -12,12 +12,10 @@ import io.murmur.cli.backup.ChangeArchive;
 import io.murmur.client.MurmurClient;
 import io.murmur.model.Database;
 import io.murmur.model.Key;
-import io.murmur.model.ReservedKey;
-import io.murmur.model.SystemCache;
+import io.murmur.model.KeyKind;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
 import io.murmur.model.ring.Caches;
-import io.murmur.protocol.feed.ConsumerStateEntry;
 import io.murmur.quorum.call.TagEnvelope;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -107,8 +105,13 @@ final class BackupRestoreCommand extends Subcommand {
                 BulkEntryWriter writer = new BulkEntryWriter(client);
                 BackupCells cells = new BackupCells(backup, tables);
                 cells.forEach((key, value) -> {
+                    if (!isRestored(key, startedOver)) {
+                        return;
+                    }
                     List<TagGeneration> tags = TagEnvelope.tags(value);
-                    if (isRestored(key, startedOver) && areValid(tags, key.cache(), cells)) {
+                    if (key.kind() == KeyKind.SCRIPT) {
+                        writer.writeScript(key, value.bytes());
+                    } else if (areValid(tags, key.cache(), cells)) {
                         writer.write(
                                 key.cache(),
                                 key.bytes(),
@@ -137,19 +140,16 @@ final class BackupRestoreCommand extends Subcommand {
     }
 
     /**
-     * Returns whether to restore a key. Change-feed positions are skipped, because restoring them would rewind
-     * consumers to the time of the backup. So are locks, whose holders and tokens are outdated, and tag records, which
-     * would revive invalidated entries.
+     * Returns whether to restore a key, which must be an entry or a script. Change-feed positions would rewind
+     * consumers to the time of the backup, the holders and tokens of locks are outdated, and tag records would revive
+     * invalidated entries.
      *
      * @param startedOver caches whose entries all come from the change archive, which contains no scripts
      */
     private boolean isRestored(Key key, Set<String> startedOver) {
         return isWanted(key.cache())
-                && !key.cache().equals(Caches.LOCKS)
-                && !SystemCache.is(key.cache())
-                && (ReservedKey.isReserved(key)
-                        ? !ConsumerStateEntry.isKey(key) && !TagRecord.isKey(key)
-                        : !startedOver.contains(key.cache()));
+                && (key.kind() == KeyKind.SCRIPT
+                        || (key.isEntry() && !Caches.isInternal(key.cache()) && !startedOver.contains(key.cache())));
     }
 
     /** Returns whether all tags are known to be valid. The change archive does not record invalidations. */

@@ -25,7 +25,7 @@ public final class BackupCells implements BackupValueResolver.Cells {
 
     @Override
     public @Nullable Cell get(Key key) throws IOException {
-        Cell cell = tables.get(key);
+        Cell cell = tables.get(isLegacy ? LegacyFormat.storedKey(key) : key);
         return cell == null ? null : translate(cell);
     }
 
@@ -34,7 +34,7 @@ public final class BackupCells implements BackupValueResolver.Cells {
         tables.forEach(entry -> {
             Cell.Live value = BackupValueResolver.of(entry.key(), translate(entry.cell()), this);
             if (value != null) {
-                visitor.visit(entry.key(), (Cell.Live) translate(value));
+                visitor.visit(isLegacy ? LegacyFormat.key(entry.key()) : entry.key(), (Cell.Live) translate(value));
             }
         });
     }

@@ -88,6 +88,13 @@ public final class BulkEntryWriter {
         return true;
     }
 
+    /** Writes the value of a key of {@link io.murmur.model.KeyKind#SCRIPT}, which needs the admin permission. */
+    public void writeScript(Key key, byte[] value) throws IOException, InterruptedException {
+        Codec<Key> keys = Codec.of(Key::bytes, bytes -> key);
+        AsyncCache<Key, byte[]> scripts = client.cache(key.cache(), keys, Codec.bytes()).async();
+        send(key.cache(), key.bytes(), value.length, entries -> scripts.put(key, value, LONG_TIMEOUT.noExpiry()));
+    }
+
     /** Like {@link #write}, but deletes the key if the value is null or has expired. */
     void replace(String cache, ChangeSegment.State state, BackupPageSource pages)
             throws IOException, InterruptedException {

@@ -7,8 +7,9 @@ import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Limits;
-import io.murmur.node.transfer.TransferRequest;
-import io.murmur.node.transfer.TransferRequest.TransferStep;
+import io.murmur.node.transfer.PageLists;
+
+import io.murmur.protocol.ClientRequest.TransferStep;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,7 +83,7 @@ public final class CollectionUpload {
             List<Page> copies = pages.stream()
                     .map(page -> new Page(page.name().withCollection(id), page.content()))
                     .toList();
-            return client.send(TransferStep.WRITE, TransferRequest.encodePages(copies))
+            return client.send(TransferStep.WRITE, PageLists.encode(copies))
                     .thenApply(reply -> id);
         });
     }

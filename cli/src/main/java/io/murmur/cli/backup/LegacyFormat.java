@@ -1,9 +1,14 @@
 package io.murmur.cli.backup;
 
-import io.murmur.model.TagGeneration;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
+import io.murmur.model.TagGeneration;
 import io.murmur.model.TypedValue;
 import io.murmur.model.TypedValue.Kind;
+import io.murmur.model.ring.Caches;
 import io.murmur.protocol.wire.TagCodec;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.quorum.call.TagEnvelope;
@@ -12,7 +17,7 @@ import java.util.List;
 
 /**
  * Translates the backups and change archives of cluster versions 1 to 3. Their files can be read as they are, but all
- * their values appear to be strings, because a prefix of the bytes marked the other kinds.
+ * their keys appear to be entries and all their values strings, because a prefix of the bytes marked the other kinds.
  */
 final class LegacyFormat {
 
@@ -42,7 +47,46 @@ final class LegacyFormat {
 
     private static final List<Kind> PLACEHOLDERS = List.of(Kind.CACHED_MISS, Kind.LOAD_LEASE, Kind.PENDING_DELETION);
 
+    /** The offset of the name in the key of an internal record, after a hash tag of four bytes and a zero byte. */
+    private static final int NAME_AT = 5;
+
+    private static final String SCRIPT = "script ";
+    private static final String TAG = "tag ";
+
     private LegacyFormat() {}
+
+    /** Returns the current form of a key that is stored in a legacy backup. */
+    static Key key(Key stored) {
+        byte[] bytes = stored.bytes();
+        if (bytes.length <= NAME_AT || bytes[0] != '{' || bytes[3] != '}' || bytes[4] != 0) {
+            return stored;
+        }
+        String cache = stored.cache();
+        String name = new String(bytes, NAME_AT, bytes.length - NAME_AT, UTF_8);
+        if (cache.equals(Caches.FUNCTIONS)) {
+            return Key.of(cache, KeyKind.SCRIPT, name);
+        } else if (name.startsWith(SCRIPT)) {
+            return Key.of(cache, KeyKind.SCRIPT, name.substring(SCRIPT.length()));
+        } else if (name.startsWith(TAG)) {
+            return Key.of(cache, KeyKind.TAG, name.substring(TAG.length()));
+        } else if (name.startsWith("follower group") || name.equals("set aside")) {
+            return Key.of(cache, KeyKind.CONSUMER_STATE, name);
+        } else if (name.startsWith("group of ") || name.startsWith("local group of ")) {
+            return Key.inSlot(cache, KeyKind.DECISION, stored.slot(), name);
+        }
+        return stored;
+    }
+
+    /** Returns the key under which a legacy backup stores a tag record or a decision. Returns other keys unchanged. */
+    static Key storedKey(Key key) {
+        byte[] bytes = key.bytes();
+        String name = switch (key.kind()) {
+            case TAG -> TAG + new String(bytes, UTF_8);
+            case DECISION -> new String(bytes, NAME_AT - 1, bytes.length - NAME_AT + 1, UTF_8);
+            default -> null;
+        };
+        return name == null ? key : Key.inSlot(key.cache(), KeyKind.ENTRY, key.slot(), "\0" + name);
+    }
 
     /** Translates a cell. The cells within a lock or a decision need another call, once they are decoded. */
     static Cell cell(Cell cell) {

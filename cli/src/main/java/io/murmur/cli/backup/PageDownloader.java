@@ -5,7 +5,7 @@ import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Key;
-import io.murmur.node.transfer.TransferRequest;
+import io.murmur.node.transfer.PageLists;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -62,7 +62,7 @@ final class PageDownloader {
     private boolean download(TransferClient source, List<PageName> subtrees) throws IOException {
         LinkedHashSet<PageName> remaining = new LinkedHashSet<>(subtrees);
         remaining.removeIf(history::contains);
-        int batchSize = TransferRequest.MAX_READ_PAGES;
+        int batchSize = PageLists.MAX_READ_PAGES;
         while (!remaining.isEmpty()) {
             if (System.nanoTime() - retainedNanos > RETAIN_INTERVAL.toNanos()) {
                 source.retain(remaining.getFirst().collection());
@@ -79,7 +79,7 @@ final class PageDownloader {
                 history.add(page.name());
                 remaining.remove(page.name());
             }
-            batchSize = Math.min(TransferRequest.MAX_READ_PAGES, 2 * pages.size());
+            batchSize = Math.min(PageLists.MAX_READ_PAGES, 2 * pages.size());
         }
         return true;
     }

@@ -5,37 +5,43 @@ import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.RequestOptions;
+import io.murmur.client.internal.cache.CacheRequests;
+import io.murmur.client.internal.cache.InternalCache;
+import io.murmur.client.internal.connection.Futures;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.model.Key;
-import io.murmur.node.transfer.TransferRequest;
-import io.murmur.node.transfer.TransferRequest.TransferStep;
+import io.murmur.node.transfer.PageLists;
+
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.ClientRequest.TransferStep;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Sends the {@link TransferRequest}s for the collection at one key. Public methods block, and throw
- * {@link io.murmur.client.MurmurException} if a request fails. Thread-safe.
+ * Sends the {@link ClientRequest.Transfer}s for the collection at one key. Methods fail with
+ * {@link io.murmur.client.MurmurException} if a request does. Thread-safe.
  */
 public final class TransferClient {
 
     private static final RequestOptions LONG_TIMEOUT = RequestOptions.defaults().timeout(Duration.ofSeconds(30));
 
-    private final Cache<Key, byte[]> cache;
+    private final CacheRequests requests;
     private final Key key;
 
     public TransferClient(MurmurClient client, Key key) {
-        this.cache = client.cache(key.cache(), Codec.of(Key::bytes, bytes -> new Key(key.cache(), bytes)), Codec.bytes());
+        // Transfers need the client's routing, retries and security, but are not part of its API.
+        Cache<byte[], byte[]> cache = client.cache(key.cache(), Codec.bytes(), Codec.bytes());
+        this.requests = ((InternalCache<byte[], byte[]>) cache.async()).requests();
         this.key = key;
     }
 
     /** Reads up to 8 MiB of the given pages, in any order. Returns none only if the first page is missing. */
     public List<Page> read(List<PageName> names) {
         byte[] encoded = Bytes.concat(names.stream().map(PageName::bytes).toArray(byte[][]::new));
-        List<Page> pages = TransferRequest.decodePages(call(TransferStep.READ, encoded));
+        List<Page> pages = PageLists.decode(call(TransferStep.READ, encoded));
         if (!pages.isEmpty()) {
             return pages;
         }
@@ -49,14 +55,11 @@ public final class TransferClient {
     }
 
     private byte[] call(TransferStep step, byte[] body) {
-        TransferRequest.Encoded request = new TransferRequest(step, key, body).encode();
-        return cache.getAndPut(request.key(), request.value(), LONG_TIMEOUT).orElseThrow();
+        return Futures.await(send(step, body));
     }
 
-    CompletableFuture<byte[]> send(TransferStep step, byte[] body) {
-        TransferRequest.Encoded request = new TransferRequest(step, key, body).encode();
-        return cache.async()
-                .getAndPut(request.key(), request.value(), LONG_TIMEOUT)
-                .thenApply(Optional::orElseThrow);
+    /** Sends a step without blocking, and returns its reply. */
+    public CompletableFuture<byte[]> send(TransferStep step, byte[] body) {
+        return requests.transfer(key, step, body, LONG_TIMEOUT);
     }
 }

@@ -1,20 +1,28 @@
 package io.murmur.model;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Identifies a cell by a cache name and up to 64 KiB of bytes. Keys are ordered by slot, cache and unsigned bytes, so
- * each partition is a contiguous range. Immutable, but the array is not copied and must not be modified.
+ * Identifies a cell by a cache name, a {@link KeyKind} and up to 64 KiB of arbitrary bytes. Keys are ordered by slot,
+ * cache, kind and unsigned bytes, so each partition is a contiguous range. Immutable, but the array is not copied and
+ * must not be modified.
  */
 public final class Key implements Comparable<Key> {
 
     private final String cache;
+    private final KeyKind kind;
     private final byte[] bytes;
     private final int slot;
     private final int hash;
 
+    /** Creates the key of an entry. */
     public Key(String cache, byte[] bytes) {
+        this(cache, KeyKind.ENTRY, bytes);
+    }
+
+    public Key(String cache, KeyKind kind, byte[] bytes) {
         if (!isValidCache(cache)) {
             throw new IllegalArgumentException("invalid cache name: '" + cache + "'");
         }
@@ -23,9 +31,10 @@ public final class Key implements Comparable<Key> {
                     "a key has at most " + Limits.KEY_CEILING_BYTES + " bytes, this one has " + bytes.length);
         }
         this.cache = cache;
+        this.kind = kind;
         this.bytes = bytes;
         this.slot = Slots.of(bytes);
-        this.hash = hash(cache, Arrays.hashCode(bytes));
+        this.hash = hash(cache, kind.ordinal(), Arrays.hashCode(bytes));
     }
 
     /** Returns whether the name is that of a cache, of its {@link SystemCache}, or of their {@link RangeTombstone}s. */
@@ -42,24 +51,50 @@ public final class Key implements Comparable<Key> {
     }
 
     public static Key of(String cache, String text) {
-        return new Key(cache, text.getBytes(StandardCharsets.UTF_8));
+        return of(cache, KeyKind.ENTRY, text);
+    }
+
+    public static Key of(String cache, KeyKind kind, String text) {
+        return new Key(cache, kind, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns a key that hashes to {@code slot}. Its bytes are a hash tag of four bytes, followed by the text. */
+    public static Key inSlot(String cache, KeyKind kind, int slot, String text) {
+        byte[] name = text.getBytes(StandardCharsets.UTF_8);
+        ByteBuffer bytes = ByteBuffer.allocate(4 + name.length);
+        bytes.put((byte) '{').putChar(Slots.tag(slot)).put((byte) '}').put(name);
+        return new Key(cache, kind, bytes.array());
     }
 
     public String cache() {
         return cache;
     }
 
-    /** Computes the {@link #hashCode} of a key from a range of an array. */
-    public static int hash(String cache, byte[] in, int from, int to) {
+    public KeyKind kind() {
+        return kind;
+    }
+
+    /** Returns whether the key's kind is {@link KeyKind#ENTRY}. */
+    public boolean isEntry() {
+        return kind == KeyKind.ENTRY;
+    }
+
+    /** Returns whether this is the key of an entry in the named cache. */
+    public boolean isEntryOf(String cacheName) {
+        return isEntry() && cache.equals(cacheName);
+    }
+
+    /** Computes the {@link #hashCode} of a key from the ordinal of its kind and a range of an array. */
+    public static int hash(String cache, int kind, byte[] in, int from, int to) {
         int hash = 1;
         for (int i = from; i < to; i++) {
             hash = 31 * hash + in[i];
         }
-        return hash(cache, hash);
+        return hash(cache, kind, hash);
     }
 
-    private static int hash(String cache, int hashOfBytes) {
-        return 31 * cache.hashCode() + hashOfBytes;
+    private static int hash(String cache, int kind, int hashOfBytes) {
+        return 31 * (cache.hashCode() + (kind << 16)) + hashOfBytes;
     }
 
     /** Returns the key's bytes, which must not be modified. */
@@ -78,13 +113,17 @@ public final class Key implements Comparable<Key> {
             return Integer.compare(slot, other.slot);
         }
         // Equal cache names are usually the same instance, for which equals has a fast path and compareTo does not.
-        return cache.equals(other.cache) ? Arrays.compareUnsigned(bytes, other.bytes) : cache.compareTo(other.cache);
+        if (!cache.equals(other.cache)) {
+            return cache.compareTo(other.cache);
+        }
+        return kind == other.kind ? Arrays.compareUnsigned(bytes, other.bytes) : kind.compareTo(other.kind);
     }
 
     @Override
     public boolean equals(Object other) {
         return other instanceof Key that
                 && hash == that.hash
+                && kind == that.kind
                 && cache.equals(that.cache)
                 && Arrays.equals(bytes, that.bytes);
     }
@@ -96,6 +135,6 @@ public final class Key implements Comparable<Key> {
 
     @Override
     public String toString() {
-        return cache + "/" + new String(bytes, StandardCharsets.UTF_8);
+        return cache + (isEntry() ? "/" : " " + kind + "/") + new String(bytes, StandardCharsets.UTF_8);
     }
 }

@@ -6,15 +6,13 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates and recognizes tag records. Each tag in use has one record under a {@link ReservedKey} of its cache. The
+ * Creates and recognizes tag records. Each tag in use has one record in its cache, of {@link KeyKind#TAG}. The
  * value is a random 64-bit generation. Deleting the record invalidates all entries that carry this generation.
  */
 public final class TagRecord {
 
     /** Maximum size of a tag in UTF-8. */
     public static final int MAX_TAG_BYTES = 255;
-
-    private static final String PREFIX = "tag ";
 
     private TagRecord() {}
 
@@ -28,12 +26,12 @@ public final class TagRecord {
 
     /** Returns the key of a tag's record. */
     public static Key key(String cache, String tag) {
-        return ReservedKey.of(cache, Key.of(cache, tag).slot(), PREFIX + tag);
+        return Key.of(cache, KeyKind.TAG, tag);
     }
 
     /** Returns whether a key belongs to a tag record. */
     public static boolean isKey(Key key) {
-        return ReservedKey.isReserved(key) && ReservedKey.name(key).startsWith(PREFIX);
+        return key.kind() == KeyKind.TAG;
     }
 
     /** Returns the value of a record with the given generation. */

@@ -2,7 +2,6 @@ package io.murmur.protocol;
 
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Placeholder;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
 import io.murmur.protocol.ClientReply.ChangedKeys;
@@ -95,12 +94,9 @@ public record ChangePosition(
             return restart != null;
         }
 
-        /** Returns the distinct changed keys, excluding internal refresh lease keys. */
+        /** Returns the distinct changed keys. */
         public List<Key> entryKeys() {
-            return keys.stream()
-                    .filter(key -> !Placeholder.isRefreshLeaseKey(key.bytes()))
-                    .distinct()
-                    .toList();
+            return keys.stream().distinct().toList();
         }
     }
 

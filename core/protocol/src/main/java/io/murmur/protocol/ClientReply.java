@@ -184,7 +184,7 @@ public sealed interface ClientReply extends Message.Reply {
      * @param confirmedPoll all changes stored before the node sent this poll have now been delivered; 0 if unknown
      * @param wallMillis the cluster time in milliseconds since the Unix epoch
      * @param versions at most {@link ClientRequest#MAX_BATCH} keys, each with a version that some replica has stored;
-     *     includes reserved keys and {@link io.murmur.model.RangeTombstone} keys
+     *     includes the keys of tag records and {@link io.murmur.model.RangeTombstone} keys
      */
     record Invalidations(
             long log,

@@ -2,6 +2,7 @@ package io.murmur.protocol;
 
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.model.Limits;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
 import io.murmur.model.TypedValue;
@@ -502,6 +503,41 @@ public sealed interface ClientRequest extends Message.Request {
         public Key key() {
             return TagRecord.key(cache, tag);
         }
+    }
+
+    /**
+     * Performs one step of copying a paged collection, for a backup, a restore or an import. Any node serves any step,
+     * and each may be retried. The result is a {@link ClientReply.Changed} with the step's reply, or a failure.
+     *
+     * @param key the key of the collection
+     * @param isLocal whether the level is LOCAL_SERIAL instead of SERIAL
+     */
+    record Transfer(long id, long epoch, long deadlineNanos, Key key, TransferStep step, byte[] body, boolean isLocal)
+            implements ClientRequest {
+
+        /** Maximum size of a body: a page as large as a value, and its name. */
+        public static final int MAX_BODY_BYTES = Limits.VALUE_CEILING_BYTES + 1024;
+
+        @Override
+        public Consistency level() {
+            return isLocal ? Consistency.LOCAL_SERIAL : Consistency.SERIAL;
+        }
+    }
+
+    /** The steps of a {@link Transfer}. The ordinal is the wire code, so only append constants. */
+    enum TransferStep {
+        /** Starts an upload. Replies with a new collection id. */
+        BEGIN,
+        /** Stores a list of pages of an upload. */
+        WRITE,
+        /** Ends an upload. The body has the expiry time in epoch milliseconds, and the root. */
+        COMMIT,
+        /** Delays the deletion of pages. The body is the collection id. */
+        RETAIN,
+        /** Replies to page names with a list of those pages that exist and fit into the reply. */
+        READ,
+        /** Replies to one page name with its content, whatever the size, or with no bytes if it is missing. */
+        READ_ONE
     }
 
     /** Asks for the coordinator's current ring. */

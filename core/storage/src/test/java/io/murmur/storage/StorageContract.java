@@ -10,12 +10,14 @@ import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -101,6 +103,20 @@ public abstract class StorageContract {
             all.addAll(page.entries());
         }
         return all;
+    }
+
+    @Test
+    void keepsKeysOfDifferentKindsApartAndInOrder() {
+        NavigableMap<Key, Cell> written = new TreeMap<>();
+        for (int number = 0; number < 60; number++) {
+            for (KeyKind kind : KeyKind.values()) {
+                Key key = Key.of("default", kind, "{" + number % 3 + "}" + number);
+                written.put(key, write(key, live(written.size() + 1, 100)));
+            }
+        }
+
+        written.forEach((key, cell) -> assertThat(read(key)).isEqualTo(cell));
+        assertThat(scanAll(0, Slots.COUNT - 1, 7)).map(KeyedCell::key).containsExactlyElementsOf(written.keySet());
     }
 
     @Test

@@ -1,13 +1,17 @@
 package io.murmur.node.net;
 
 import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
+import io.murmur.model.SystemCache;
+import io.murmur.model.TagRecord;
 import io.murmur.model.TypedValue;
-import io.murmur.node.transfer.TransferRequest;
+import io.murmur.model.ring.Caches;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.ViewOperation;
+import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.security.Permission;
 import io.murmur.security.User;
 import java.util.ArrayList;
@@ -20,6 +24,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of checking a client request against its user's permissions. Each key of a batch is allowed or denied
  * individually.
+ *
+ * <p>This check also keeps clients away from the nodes' own data, with or without security. Reads and writes reach only
+ * {@linkplain KeyKind#isClientData client data} outside the internal caches. There are three exceptions: a permit
+ * operation uses the cache of locks, a deletion invalidates a tag, and an administrator's put restores a script.
  */
 sealed interface Authorization {
 
@@ -53,37 +61,52 @@ sealed interface Authorization {
 
     Allowed ALLOWED = new Allowed();
 
+    List<Permission> READ = List.of(Permission.READ);
+    List<Permission> WRITE = List.of(Permission.WRITE);
+    List<Permission> ADMIN = List.of(Permission.ADMIN);
     List<Permission> READ_AND_WRITE = List.of(Permission.READ, Permission.WRITE);
 
-    static Authorization of(ClientRequest request, User user) {
+    /**
+     * Checks a request.
+     *
+     * @param user null if security is disabled, which grants all permissions
+     */
+    static Authorization of(ClientRequest request, @Nullable User user) {
         return switch (request) {
-            case ClientRequest.GetRing ignored -> ALLOWED;
-            case ClientRequest.Get get -> single(get, get.key(), List.of(Permission.READ), user);
-            case ClientRequest.Put put -> single(put, put.key(), List.of(writePermission(put.value())), user);
-            case ClientRequest.Delete delete -> single(delete, delete.key(), List.of(Permission.WRITE), user);
-            case ClientRequest.Clear clear -> single(clear, Key.of(clear.cache(), ""), List.of(Permission.WRITE), user);
-            case ClientRequest.AcquireTag tag -> single(tag, tag.key(), List.of(Permission.WRITE), user);
-            case ClientRequest.GetKeys keys -> single(keys, Key.of(keys.cache(), ""), List.of(Permission.READ), user);
-            case ClientRequest.GetChanges changes ->
-                single(changes, Key.of(changes.cache(), ""), List.of(Permission.READ), user);
-            case ClientRequest.GetInvalidations poll ->
-                single(poll, Key.of(poll.cache(), ""), List.of(Permission.READ), user);
-            // Cache settings are not secret: every user receives the ring, which contains them.
-            case ClientRequest.ManageCache list when list.action() == ClientRequest.ManageCache.Action.LIST -> ALLOWED;
-            case ClientRequest.ManageCache manage ->
-                single(manage, Key.of(manage.cache(), ""), List.of(Permission.ADMIN), user);
-            case ClientRequest.AtomicUpdate change
-            when TransferRequest.isKey(change.key()) -> single(change, change.key(), List.of(Permission.ADMIN), user);
-            case ClientRequest.AtomicUpdate change ->
-                single(change, change.key(), requiredPermissions(change.operation()), user);
-            case ClientRequest.View view -> single(view, view.key(), requiredPermissions(view.operation()), user);
-            case ClientRequest.GetAll all -> batch(all, all.keys(), Permission.READ, user, all::subset);
-            case ClientRequest.DeleteAll all -> batch(all, all.keys(), Permission.WRITE, user, all::subset);
+            case ClientRequest.Get get -> single(get, denial(get.key(), READ, user));
+            case ClientRequest.Put put when put.key().kind() == KeyKind.SCRIPT && !SystemCache.is(put.key().cache()) ->
+                single(put, permissionDenial(put.key().cache(), ADMIN, user));
+            case ClientRequest.Put put -> single(put, denial(put.key(), List.of(writePermission(put.value())), user));
+            case ClientRequest.Delete delete when TagRecord.isKey(delete.key()) ->
+                single(delete, denial(delete.key().cache(), WRITE, user));
+            case ClientRequest.Delete delete -> single(delete, denial(delete.key(), WRITE, user));
+            case ClientRequest.AtomicUpdate update when isOnPermits(update) ->
+                single(update, permissionDenial(Caches.LOCKS, WRITE, user));
+            case ClientRequest.AtomicUpdate update ->
+                single(update, denial(update.key(), requiredPermissions(update.operation()), user));
+            case ClientRequest.View view ->
+                single(view, collectionDenial(view.key(), requiredPermissions(view.operation()), user));
+            case ClientRequest.Transfer transfer -> single(transfer, collectionDenial(transfer.key(), ADMIN, user));
+            case ClientRequest.GetAll all -> batch(all, all.keys(), READ, user, all::subset);
+            case ClientRequest.DeleteAll all -> batch(all, all.keys(), WRITE, user, all::subset);
             case ClientRequest.PutAll all
             when all.entries().stream().anyMatch(entry -> entry.value().isCollection()) ->
-                batch(all, all.keys(), Permission.ADMIN, user, all::subset);
-            case ClientRequest.PutAll all -> batch(all, all.keys(), Permission.WRITE, user, all::subset);
+                batch(all, all.keys(), ADMIN, user, all::subset);
+            case ClientRequest.PutAll all -> batch(all, all.keys(), WRITE, user, all::subset);
+            case ClientRequest.Clear clear -> single(clear, denial(clear.cache(), WRITE, user));
+            case ClientRequest.AcquireTag tag -> single(tag, denial(tag.cache(), WRITE, user));
+            case ClientRequest.GetKeys keys -> single(keys, denial(keys.cache(), READ, user));
+            case ClientRequest.GetChanges changes -> single(changes, denial(changes.cache(), READ, user));
+            case ClientRequest.GetInvalidations poll -> single(poll, denial(poll.cache(), READ, user));
+            case ClientRequest.GetRing ignored -> ALLOWED;
+            // Cache settings are not secret: every user receives the ring, which contains them.
+            case ClientRequest.ManageCache list when list.action() == ClientRequest.ManageCache.Action.LIST -> ALLOWED;
+            case ClientRequest.ManageCache manage -> single(manage, permissionDenial(manage.cache(), ADMIN, user));
         };
+    }
+
+    private static boolean isOnPermits(ClientRequest.AtomicUpdate update) {
+        return update.operation() instanceof AtomicOperation.PermitOperation && update.key().isEntryOf(Caches.LOCKS);
     }
 
     /**
@@ -91,9 +114,9 @@ sealed interface Authorization {
      */
     private static List<Permission> requiredPermissions(AtomicOperation operation) {
         return switch (operation) {
-            case AtomicOperation.PermitOperation ignored -> List.of(Permission.WRITE);
+            case AtomicOperation.PermitOperation ignored -> WRITE;
             case AtomicOperation.Replace it -> List.of(writePermission(it.value()));
-            case AtomicOperation.Expire ignored -> List.of(Permission.WRITE);
+            case AtomicOperation.Expire ignored -> WRITE;
             case AtomicOperation.GetAndTouch ignored -> READ_AND_WRITE;
             case AtomicOperation.PutIfAbsent it -> List.of(Permission.READ, writePermission(it.value()));
             case AtomicOperation.CompareAndSet it -> List.of(Permission.READ, writePermission(it.value()));
@@ -111,46 +134,63 @@ sealed interface Authorization {
 
     private static List<Permission> requiredPermissions(ViewOperation operation) {
         return switch (operation.type().access()) {
-            case READ -> List.of(Permission.READ);
-            case WRITE -> List.of(Permission.WRITE);
+            case READ -> READ;
+            case WRITE -> WRITE;
             case READ_WRITE -> READ_AND_WRITE;
         };
     }
 
-    private static @Nullable Failure denial(Key key, Permission permission, User user) {
-        return user.hasPermission(permission, key.cache())
-                ? null
-                : new Failure.Forbidden("user '" + user.name() + "' may not "
-                        + permission.name().toLowerCase(Locale.ROOT) + " cache '" + key.cache() + "'");
+    private static @Nullable Failure collectionDenial(Key key, List<Permission> required, @Nullable User user) {
+        return key.isEntry() ? denial(key.cache(), required, user) : internal(key);
     }
 
-    private static Authorization single(
-            ClientRequest request, Key key, List<Permission> requiredPermissions, User user) {
-        for (Permission permission : requiredPermissions) {
-            Failure denial = denial(key, permission, user);
-            if (denial != null) {
-                return new Denied(new ClientReply.One(request.id(), 0, new ClientReply.Failed(denial)));
+    private static @Nullable Failure denial(Key key, List<Permission> required, @Nullable User user) {
+        return key.kind().isClientData() ? denial(key.cache(), required, user) : internal(key);
+    }
+
+    private static Failure internal(Key key) {
+        return new Failure.BadRequest("this request cannot access internal records of kind " + key.kind());
+    }
+
+    private static @Nullable Failure denial(String cache, List<Permission> required, @Nullable User user) {
+        return Caches.isInternal(cache) ? QuorumFailures.unknownCache(cache) : permissionDenial(cache, required, user);
+    }
+
+    private static @Nullable Failure permissionDenial(String cache, List<Permission> required, @Nullable User user) {
+        if (user == null) {
+            return null;
+        }
+        for (Permission permission : required) {
+            if (!user.hasPermission(permission, cache)) {
+                return new Failure.Forbidden("user '" + user.name() + "' may not "
+                        + permission.name().toLowerCase(Locale.ROOT) + " cache '" + cache + "'");
             }
         }
-        return ALLOWED;
+        return null;
+    }
+
+    private static Authorization single(ClientRequest request, @Nullable Failure denial) {
+        return denial == null
+                ? ALLOWED
+                : new Denied(new ClientReply.One(request.id(), 0, new ClientReply.Failed(denial)));
     }
 
     private static Authorization batch(
             ClientRequest request,
             List<Key> keys,
-            Permission permission,
-            User user,
+            List<Permission> required,
+            @Nullable User user,
             Function<List<Integer>, ClientRequest> part) {
+        if (keys.stream().allMatch(key -> denial(key, required, user) == null)) {
+            return ALLOWED;
+        }
         @Nullable Failure[] denials = new @Nullable Failure[keys.size()];
         List<Integer> permitted = new ArrayList<>();
         for (int index = 0; index < denials.length; index++) {
-            denials[index] = denial(keys.get(index), permission, user);
+            denials[index] = denial(keys.get(index), required, user);
             if (denials[index] == null) {
                 permitted.add(index);
             }
-        }
-        if (permitted.size() == keys.size()) {
-            return ALLOWED;
         }
         PartlyAllowed partial = new PartlyAllowed(part.apply(permitted), Arrays.asList(denials));
         return permitted.isEmpty()

@@ -147,7 +147,7 @@ final class ClientCalls {
             reply(new ClientReply.One(request.id(), 0, new ClientReply.Failed(overloaded)));
             return;
         }
-        switch (user == null ? Authorization.ALLOWED : Authorization.of(request, user)) {
+        switch (Authorization.of(request, user)) {
             case Authorization.Allowed ignored -> dispatch(request, arrivalNanos, bytes, UnaryOperator.identity());
             case Authorization.PartlyAllowed partial ->
                 dispatch(partial.request(), arrivalNanos, bytes, partial::mergeReply);

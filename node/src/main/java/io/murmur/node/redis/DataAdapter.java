@@ -10,7 +10,6 @@ import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
-import io.murmur.model.ReservedKey;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
@@ -163,8 +162,7 @@ public final class DataAdapter implements DataBackend {
             long now = clock.wallMillis();
             for (Storage.KeyedCell entry : page.entries()) {
                 TransactionLock lock = TransactionLock.of(entry.cell());
-                if (entry.key().cache().equals(cache)
-                        && !ReservedKey.isReserved(entry.key())
+                if (entry.key().isEntryOf(cache)
                         && Cell.visible(lock == null ? entry.cell() : lock.previous(), now) != null
                         && !visitor.test(entry.key().bytes())) {
                     done.complete(false);

@@ -15,7 +15,6 @@ import io.murmur.model.Key;
 import io.murmur.model.Limits;
 import io.murmur.model.Slots;
 import io.murmur.model.TypedValue;
-import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -30,28 +29,23 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Serves one {@link TransferRequest} on a node. Use it only on the event loop of the client's connection. */
+/** Serves one {@link ClientRequest.Transfer}. Use it only on the event loop of the client's connection. */
 public final class TransferHandler {
 
-    /** How long {@link TransferRequest.TransferStep#RETAIN} keeps pages. */
+    /** How long {@link ClientRequest.TransferStep#RETAIN} keeps pages. */
     private static final Duration RETENTION = Duration.ofMinutes(1);
 
     private static final int MAX_READ_BYTES = 4 << 20;
     private static final byte[] EMPTY = {};
 
     private final AtomicExecutor operation;
-    private final ClientRequest.AtomicUpdate carrier;
+    private final ClientRequest.Transfer request;
     private final Consumer<ClientReply> callback;
 
-    /**
-     * Creates a handler.
-     *
-     * @param carrier an operation on a key for which {@link TransferRequest#isKey} is true
-     */
     public TransferHandler(
-            Engine engine, ClientRequest.AtomicUpdate carrier, Executor loop, Consumer<ClientReply> callback) {
+            Engine engine, ClientRequest.Transfer request, Executor loop, Consumer<ClientReply> callback) {
         this.operation = engine.pages().newOperation(loop);
-        this.carrier = carrier;
+        this.request = request;
         this.callback = callback;
     }
 
@@ -61,29 +55,25 @@ public final class TransferHandler {
      * @param sinceNanos its arrival time, on the monotonic clock
      */
     public void start(long sinceNanos) {
-        if (carrier.operation() instanceof AtomicOperation.GetAndPut put) {
-            try {
-                serve(TransferRequest.decode(new TransferRequest.Encoded(carrier.key(), put.value().bytes())), sinceNanos);
-            } catch (MalformedException
-                    | IllegalArgumentException
-                    | BufferUnderflowException
-                    | DamagedCollectionException e) {
-                complete(new Failure.BadRequest("malformed page transfer: " + e));
-            }
-        } else {
-            complete(new Failure.BadRequest("this key is reserved for page transfers; use another"));
+        try {
+            serve(sinceNanos);
+        } catch (MalformedException
+                | IllegalArgumentException
+                | BufferUnderflowException
+                | DamagedCollectionException e) {
+            complete(new Failure.BadRequest("malformed page transfer: " + e));
         }
     }
 
-    private void serve(TransferRequest request, long sinceNanos) {
+    private void serve(long sinceNanos) {
         Key key = request.key();
-        Consistency level = carrier.level();
-        long deadline = carrier.deadlineNanos();
+        Consistency level = request.level();
+        long deadline = request.deadlineNanos();
         ByteBuffer body = ByteBuffer.wrap(request.body());
         switch (request.step()) {
             case BEGIN -> operation.beginUpload(key, level, deadline, replyWith(CollectionId::bytes));
             case WRITE -> {
-                List<Page> pages = TransferRequest.decodePages(request.body());
+                List<Page> pages = PageLists.decode(request.body());
                 checkOneCollection(pages.stream().map(Page::name).toList());
                 Preconditions.checkArgument(
                         pages.stream().allMatch(page -> page.name().matches(page.content())), "wrong checksum");
@@ -95,7 +85,7 @@ public final class TransferHandler {
                 operation.retain(key, level, checked(CollectionId.read(body)), RETENTION, deadline, this::complete);
             case READ ->
                 operation.readSomePages(
-                        key, names(body), MAX_READ_BYTES, deadline, replyWith(TransferRequest::encodePages));
+                        key, names(body), MAX_READ_BYTES, deadline, replyWith(PageLists::encode));
             case READ_ONE ->
                 operation.readSomePages(
                         key,
@@ -127,7 +117,7 @@ public final class TransferHandler {
         while (body.hasRemaining()) {
             names.add(PageName.read(body));
         }
-        Preconditions.checkArgument(names.size() <= TransferRequest.MAX_READ_PAGES, "too many pages");
+        Preconditions.checkArgument(names.size() <= PageLists.MAX_READ_PAGES, "too many pages");
         checkOneCollection(names);
         return names;
     }
@@ -160,6 +150,6 @@ public final class TransferHandler {
     }
 
     private void reply(ClientReply.Result result) {
-        callback.accept(new ClientReply.One(carrier.id(), 0, result));
+        callback.accept(new ClientReply.One(request.id(), 0, result));
     }
 }

@@ -1,6 +1,6 @@
 /**
  * Moves the pages of large collections between a cluster and the {@code backup} and {@code import} commands.
- * {@link io.murmur.node.transfer.TransferRequest} defines the protocol.
+ * {@link io.murmur.protocol.ClientRequest.Transfer} defines the protocol.
  */
 @NullMarked
 package io.murmur.node.transfer;

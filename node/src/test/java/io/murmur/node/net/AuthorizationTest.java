@@ -3,10 +3,12 @@ package io.murmur.node.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
-import io.murmur.model.ReservedKey;
 import io.murmur.model.TypedValue;
+import io.murmur.model.SystemCache;
 import io.murmur.model.Version;
+import io.murmur.model.ring.Caches;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -67,9 +70,52 @@ class AuthorizationTest {
     }
 
     private static Authorization transfer(String cache) {
-        Key key = ReservedKey.of(cache, 0, "transfer ");
-        return Authorization.of(
-                new ClientRequest.AtomicUpdate(1, 1, 0, key, new AtomicOperation.GetAndPut(TypedValue.string(new byte[0]), 0)), USER);
+        return Authorization.of(transfer(Key.of(cache, "key")), USER);
+    }
+
+    private static ClientRequest transfer(Key key) {
+        return new ClientRequest.Transfer(1, 1, 0, key, ClientRequest.TransferStep.BEGIN, new byte[0], false);
+    }
+
+    /** Returns the types of requests that may use a key. */
+    private static Stream<String> allowedRequests(Key key, @Nullable User user) {
+        TypedValue value = TypedValue.string(new byte[] {1});
+        ViewOperation.Opcode type = ViewOperation.Opcode.MAP_GET;
+        ViewOperation view = ViewOperation.of(type, List.of(), new long[type.parameterCount()]);
+        return Stream.of(
+                        new ClientRequest.Get(1, 1, 0, key, null),
+                        new ClientRequest.Put(1, 1, 0, key, value, 0, null),
+                        new ClientRequest.Delete(1, 1, 0, key, null),
+                        new ClientRequest.GetAll(1, 1, 0, List.of(key), null),
+                        new ClientRequest.PutAll(1, 1, 0, List.of(new ClientRequest.PutEntry(key, value)), 0, null),
+                        new ClientRequest.DeleteAll(1, 1, 0, List.of(key), null, false, null),
+                        new ClientRequest.AtomicUpdate(1, 1, 0, key, new AtomicOperation.GetAndRemove()),
+                        new ClientRequest.View(1, 1, 0, key, view, 0, null, null),
+                        transfer(key))
+                .filter(request -> Authorization.ALLOWED.equals(Authorization.of(request, user)))
+                .map(request -> request.getClass().getSimpleName());
+    }
+
+    @Test
+    void limitsRequestsByKindOfKeyEvenWithoutSecurity() {
+        assertThat(allowedRequests(Key.of("own", KeyKind.ENTRY, "key"), null)).hasSize(9);
+        assertThat(allowedRequests(Key.of("own", KeyKind.DECISION, "key"), null)).isEmpty();
+        assertThat(allowedRequests(Key.of("own", KeyKind.TAG, "key"), null)).containsExactly("Delete");
+        assertThat(allowedRequests(Key.of("own", KeyKind.SCRIPT, "key"), null)).containsExactly("Put");
+        for (KeyKind kind : List.of(KeyKind.REFRESH_LEASE, KeyKind.CONSUMER_STATE)) {
+            assertThat(allowedRequests(Key.of("own", kind, "key"), null))
+                    .hasSize(7)
+                    .doesNotContain("View", "Transfer");
+        }
+    }
+
+    @Test
+    void internalRecordsNeedPermissionsOnTheirCache() {
+        assertThat(allowedRequests(Key.of("own", KeyKind.SCRIPT, "key"), USER)).containsExactly("Put");
+        assertThat(allowedRequests(Key.of("writable", KeyKind.SCRIPT, "key"), USER)).isEmpty();
+        assertThat(allowedRequests(Key.of("readable", KeyKind.TAG, "key"), USER)).isEmpty();
+        assertThat(allowedRequests(Key.of("readable", KeyKind.CONSUMER_STATE, "key"), USER))
+                .containsExactly("Get", "GetAll");
     }
 
     @Test
@@ -90,6 +136,20 @@ class AuthorizationTest {
         for (ClientRequest write : writes) {
             assertThat(Authorization.of(write, writer)).as("%s", write).isInstanceOf(Authorization.Denied.class);
             assertThat(Authorization.of(write, admin)).as("%s", write).isEqualTo(Authorization.ALLOWED);
+        }
+    }
+
+    @Test
+    void deniesInternalCachesEvenWithoutSecurity() {
+        for (String cache : List.of(Caches.FUNCTIONS, Caches.LOCKS, SystemCache.of("own"))) {
+            assertThat(allowedRequests(Key.of(cache, "key"), null)).isEmpty();
+            assertThat(List.of(
+                            new ClientRequest.Clear(1, 1, 0, cache, null),
+                            new ClientRequest.AcquireTag(1, 1, 0, cache, "tag", 0),
+                            new ClientRequest.GetKeys(1, 1, 0, cache, 0, null, 1, null),
+                            new ClientRequest.GetChanges(1, 1, 0, cache, 0, 0, 1, -1, false),
+                            new ClientRequest.GetInvalidations(1, 1, 0, cache, 0, 0, 0)))
+                    .allMatch(request -> Authorization.of(request, null) instanceof Authorization.Denied);
         }
     }
 

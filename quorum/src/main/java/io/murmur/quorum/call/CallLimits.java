@@ -5,9 +5,7 @@ import io.murmur.model.CacheSizeLimit.Eviction;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
-import io.murmur.model.ReservedKey;
 import io.murmur.model.SystemCache;
-import io.murmur.model.TagRecord;
 import io.murmur.model.TypedValue;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientRequest;
@@ -82,7 +80,7 @@ public final class CallLimits {
             return null;
         }
         // Change-feed consumers must be able to commit their position, or they could not free capacity.
-        return fullCaches.contains(key.cache()) && (!ReservedKey.isReserved(key) || TagRecord.isKey(key))
+        return fullCaches.contains(key.cache()) && key.kind().isEvictable()
                 ? new Failure.CacheFull(key.cache())
                 : rejection(value);
     }

@@ -4,7 +4,6 @@ import io.murmur.cluster.message.SyncReply.Head;
 import io.murmur.cluster.message.SyncReply.HeadsReply;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
-import io.murmur.model.ReservedKey;
 import io.murmur.model.Version;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -45,7 +44,7 @@ record MergedKeyListing(
         TreeMap<Key, Head> newest = new TreeMap<>();
         for (HeadsReply page : pages) {
             for (Head head : page.heads()) {
-                if ((end == null || head.key().compareTo(end) <= 0) && !ReservedKey.isReserved(head.key())) {
+                if (end == null || head.key().compareTo(end) <= 0) {
                     newest.merge(head.key(), head, MergedKeyListing::newer);
                 }
             }

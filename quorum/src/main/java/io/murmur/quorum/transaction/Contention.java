@@ -2,8 +2,8 @@ package io.murmur.quorum.transaction;
 
 import io.murmur.cluster.message.TransactionMessage.Verdict;
 import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
-import io.murmur.model.ReservedKey;
 import io.murmur.quorum.call.CallContext;
 import java.util.Collection;
 import java.util.List;
@@ -72,7 +72,7 @@ final class Contention {
         }
         // Cross-slot requests have no slot in common, so all nodes use the host of slot 0.
         NodeId host = hosts.select(
-                record.isCrossSlot() ? List.of(ReservedKey.of(record.key().cache(), 0, "host")) : keys, record.level());
+                record.isCrossSlot() ? List.of(Key.inSlot(record.key().cache(), KeyKind.ENTRY, 0, "host")) : keys, record.level());
         if (host == null) {
             return false;
         }

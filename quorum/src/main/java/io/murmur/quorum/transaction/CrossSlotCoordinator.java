@@ -6,8 +6,8 @@ import io.murmur.cluster.message.TransactionMessage.Join;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
-import io.murmur.model.ReservedKey;
 import io.murmur.model.Slots;
 import io.murmur.model.SystemCache;
 import io.murmur.model.ring.Caches;
@@ -178,7 +178,7 @@ final class CrossSlotCoordinator {
     private Lane newLane(Consistency level, int index) {
         String name = (level.equals(Consistency.LOCAL_SERIAL) ? "local lane of " : "lane of ")
                 + context.environment().self();
-        Key key = ReservedKey.of(DECISION_CACHE, index * (Slots.COUNT / LANES), name);
+        Key key = Key.inSlot(DECISION_CACHE, KeyKind.DECISION, index * (Slots.COUNT / LANES), name);
         DecisionRecord record = new DecisionRecord(context, locks, key, level, true);
         return new Lane(context, this, locks, record, new Contention(context, hosts, locks, record));
     }

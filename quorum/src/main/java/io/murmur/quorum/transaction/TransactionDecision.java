@@ -2,9 +2,9 @@ package io.murmur.quorum.transaction;
 
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import io.murmur.model.Limits;
 import io.murmur.model.NodeId;
-import io.murmur.model.ReservedKey;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Caches;
@@ -17,7 +17,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commit or abort record of a coordinator's last transaction in a slot or lane, stored under a reserved key. The whole
+ * The commit or abort record of a coordinator's last transaction in a slot or lane, stored under its own key. The whole
  * transaction takes effect when this record is accepted, although its keys still hold {@link TransactionLock}s.
  *
  * @param newValues the new value of each key, with null for a deletion; empty if the transaction was aborted
@@ -39,7 +39,7 @@ record TransactionDecision(
      * @param isLocal whether they are made at LOCAL_SERIAL, whose majorities need not intersect those of SERIAL
      */
     static Key key(String cache, int slot, NodeId coordinator, boolean isLocal) {
-        return ReservedKey.of(cache, slot, (isLocal ? "local group of " : "group of ") + coordinator);
+        return Key.inSlot(cache, KeyKind.DECISION, slot, (isLocal ? "local group of " : "group of ") + coordinator);
     }
 
     /** Returns the key of the decision that determines the outcome of a lock on {@code locked}. */

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
-import io.murmur.model.ReservedKey;
 import io.murmur.model.TypedValue;
+import io.murmur.model.KeyKind;
 import io.murmur.model.Version;
 import io.murmur.quorum.ShardTestBench;
 import io.murmur.quorum.paxos.TransactionLock;
@@ -68,13 +68,12 @@ class TransactionStepsTest {
     }
 
     @Test
-    void decisionKeyIsReservedAndInSameSlot() {
+    void decisionKeyIsInternalAndInSameSlot() {
         for (int slot = 0; slot < 16384; slot += 7) {
             Key key = TransactionDecision.key("cache", slot, ShardTestBench.SELF, false);
             assertThat(key.slot()).isEqualTo(slot);
-            assertThat(ReservedKey.isReserved(key)).isTrue();
+            assertThat(key.kind()).isEqualTo(KeyKind.DECISION);
         }
-        assertThat(ReservedKey.isReserved(ShardTestBench.KEY)).isFalse();
     }
 
     @Test

@@ -7,7 +7,6 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Database;
 import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
-import io.murmur.model.ReservedKey;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -204,10 +203,10 @@ public final class RespPort implements RespServer.Host {
                 : key.cache();
     }
 
-    /** Returns the keyspace events that are enabled for a key. Reserved internal keys have none. */
+    /** Returns the keyspace events that are enabled for a key. Internal records have none. */
     private Set<KeyEvent> events(Key key) {
         CacheSettings cache = node.caches().get(key.cache());
-        return cache == null || ReservedKey.isReserved(key) ? Set.of() : cache.events();
+        return cache == null || !key.isEntry() ? Set.of() : cache.events();
     }
 
     /** Wakes blocked commands and publishes keyspace notifications for a non-Redis client's request. Thread-safe. */

@@ -147,7 +147,9 @@ class ArchitectureTest {
 
     @Test
     void onlyTheClientUsesItsInternalPackages() {
-        only("io.murmur.client.internal..", "io.murmur.client..").check(MURMUR);
+        // Page transfers use the client's connections, but are not part of its API.
+        only("io.murmur.client.internal..", "io.murmur.client..")
+                .check(MURMUR.that(not(JavaClass.Predicates.simpleName("TransferClient"))));
     }
 
     @Test

@@ -39,9 +39,9 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Durability;
 import io.murmur.model.ExpiredStub;
 import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
-import io.murmur.model.ReservedKey;
 import io.murmur.model.Slots;
 import io.murmur.model.SystemCache;
 import io.murmur.model.TagRecord;
@@ -943,7 +943,7 @@ enum Mutant {
                     ? withFields(
                             lock,
                             it -> new TransactionLock.CrossSlot(
-                                    ReservedKey.of(it.decisionKey().cache(), 0, "other"),
+                                    Key.inSlot(it.decisionKey().cache(), KeyKind.DECISION, 0, "other"),
                                     it.finished(),
                                     it.priority(),
                                     it.keyCount()))
@@ -971,7 +971,7 @@ enum Mutant {
     DECIDE_IN_CLEARED_CACHE("CrossSlotTransactionTest#commitSurvivesCrashAndClearOfAnotherCache") {
         @Override
         Key mutateStepKey(Key key) {
-            return SystemCache.is(key.cache()) ? new Key(ClusterScenario.SMALL.name(), key.bytes()) : key;
+            return SystemCache.is(key.cache()) ? new Key(ClusterScenario.SMALL.name(), key.kind(), key.bytes()) : key;
         }
     },
 

@@ -15,8 +15,8 @@ import io.murmur.engine.EngineShard;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
-import io.murmur.model.ReservedKey;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
@@ -156,7 +156,7 @@ class SharedTransactionTest {
         cluster.inject(Fault.LOST_OUTCOME);
         cluster.loaded.clear();
         cluster.world.run(Duration.ofMillis(100));
-        cluster.overwrite(ReservedKey.of(CACHE, KEYS.getFirst().slot(), "group of " + HOST), 0);
+        cluster.overwrite(Key.inSlot(CACHE, KeyKind.DECISION, KEYS.getFirst().slot(), "group of " + HOST), 0);
         cluster.finish();
         if (mutant == Mutant.NONE) {
             assertThat(cluster.failures).isNotEmpty().allMatch(failure -> failure.effect() == Failure.Effect.UNKNOWN);

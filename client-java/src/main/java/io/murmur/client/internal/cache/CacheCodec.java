@@ -63,9 +63,10 @@ public final class CacheCodec<K, V> {
         this.values = values;
     }
 
+    /** Encodes the key of an entry. A {@link Key} is returned as it is, which is how internal records are addressed. */
     public Key key(K key) {
         try {
-            return new Key(name, keys.encode(key));
+            return key instanceof Key wireKey ? wireKey : new Key(name, keys.encode(key));
         } catch (RuntimeException e) {
             throw badRequest("invalid key: " + e.getMessage(), e);
         }

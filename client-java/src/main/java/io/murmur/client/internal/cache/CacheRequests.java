@@ -131,6 +131,19 @@ public final class CacheRequests {
                         record -> new TagGeneration(tag, TagRecord.generation(Objects.requireNonNull(record.value()))));
     }
 
+    /** Sends one step of a page transfer, and returns its reply. Only the command line uses it. */
+    public CompletableFuture<byte[]> transfer(
+            Key key, ClientRequest.TransferStep step, byte[] body, RequestOptions given) {
+        DefaultRequestOptions options = withSerialLevel(given);
+        boolean isLocal = Consistency.LOCAL_SERIAL.equals(options.wireLevel());
+        PendingCall.RequestFactory request = (id, epoch, deadline, origin) ->
+                new ClientRequest.Transfer(id, epoch, deadline, key, step, body, isLocal);
+        return submit(
+                "transfer",
+                () -> call(key, request, true, false, options),
+                (result, trace) -> Objects.requireNonNull(CacheCodec.changed(result).value()).bytes());
+    }
+
     /** Converts a wire result to the caller's result, or throws a {@link MurmurException}. */
     public interface ResultMapper<T> {
         T of(Result result, @Nullable RequestTrace trace);

@@ -1,7 +1,6 @@
 package io.murmur.client.internal.cache;
 
 import io.murmur.model.Key;
-import io.murmur.model.Placeholder;
 import io.murmur.protocol.ClientReply;
 import java.util.Collections;
 import java.util.Iterator;
@@ -33,9 +32,7 @@ public final class KeyIterator<K> implements Iterator<K> {
     public boolean hasNext() {
         while (!page.hasNext() && slot != ClientReply.Keys.NO_SLOT) {
             ClientReply.Keys next = pages.page(slot, after);
-            page = next.live().stream()
-                    .filter(key -> !Placeholder.isRefreshLeaseKey(key.bytes()))
-                    .iterator();
+            page = next.live().iterator();
             slot = next.nextSlot();
             after = next.after();
         }

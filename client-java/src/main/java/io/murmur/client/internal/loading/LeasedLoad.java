@@ -192,14 +192,14 @@ final class LeasedLoad<K, V> {
     private final class OwnedKey {
         private final EncodedKey<K> key;
         private final Load<V> load;
-        private final LoadLease lease;
+        private final LoadLease<byte[]> lease;
         private @Nullable TypedValue undecodable;
         private State state;
 
         OwnedKey(Miss<K> miss, Load<V> load) {
             this.key = miss.key();
             this.load = load;
-            this.lease = new LoadLease(store.entries(), key.bytes(), store.options());
+            this.lease = new LoadLease<>(store.entries(), key.bytes(), store.options());
             this.undecodable = miss.undecodable();
             this.state = miss.isReachable() ? State.FREE : State.UNREACHABLE;
         }

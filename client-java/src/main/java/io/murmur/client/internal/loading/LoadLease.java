@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * An exclusive lease on loading one key. It is stored as a cache entry, and expires unless it is renewed. Thread-safe.
  */
-final class LoadLease {
+final class LoadLease<K> {
 
     /** Number of renewals per lease duration. */
     private static final int RENEWALS = 3;
 
-    private final InternalCache<byte[], TypedValue> entries;
-    private final byte[] name;
+    private final InternalCache<K, TypedValue> entries;
+    private final K name;
     private final TypedValue token = TypedValue.placeholder(TypedValue.Kind.LOAD_LEASE, UUID.randomUUID());
     private final DefaultLoadingOptions options;
     private final RequestOptions ttl;
@@ -32,7 +32,7 @@ final class LoadLease {
      *
      * @param name the key under which the lease is stored
      */
-    LoadLease(InternalCache<byte[], TypedValue> entries, byte[] name, DefaultLoadingOptions options) {
+    LoadLease(InternalCache<K, TypedValue> entries, K name, DefaultLoadingOptions options) {
         this.entries = entries;
         this.name = name;
         this.options = options;

@@ -3,10 +3,12 @@ package io.murmur.client.internal.loading;
 import io.murmur.client.LoadingCache;
 import io.murmur.client.ReadResult;
 import io.murmur.client.RequestOptions;
+import io.murmur.client.internal.codec.RawCodec;
 import io.murmur.client.internal.connection.CallerExecutor;
 import io.murmur.client.internal.near.NearCacheSource.Found;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
-import io.murmur.model.Placeholder;
+import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import io.murmur.model.TypedValue;
 import java.time.Duration;
 import java.util.List;
@@ -99,7 +101,8 @@ final class Refresher<K, V> {
 
     private CompletableFuture<Void> refresh(
             EncodedKey<K> key, TypedValue previous, Loader<K, V> loader, Executor executor) {
-        LoadLease lease = new LoadLease(store.entries(), Placeholder.refreshLeaseKey(key.bytes()), options);
+        Key leaseKey = new Key(store.entries().name(), KeyKind.REFRESH_LEASE, key.bytes());
+        LoadLease<Key> lease = new LoadLease<>(store.entries().stored(RawCodec.ALL), leaseKey, options);
         return lease.acquire(null, List.of()).thenCompose(result -> {
             if (!result.applied()) {
                 return Steps.done();

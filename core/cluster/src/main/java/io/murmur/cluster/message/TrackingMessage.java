@@ -30,7 +30,7 @@ public sealed interface TrackingMessage extends PeerMessage {
         CLIENT_TRACKING,
         /** Stored cells and expired keys. */
         CHANGE_FEED,
-        /** Reserved keys and evictions. Deleting an evicted key may write nothing, so no copy may outlive it. */
+        /** Tag records and evictions. Deleting an evicted key may write nothing, so no copy may outlive it. */
         NEAR_CACHE
     }
 

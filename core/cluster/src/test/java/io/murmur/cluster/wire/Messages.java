@@ -34,6 +34,7 @@ import io.murmur.model.ExpiredStub;
 import io.murmur.model.Glob;
 import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
+import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.TagGeneration;
@@ -331,6 +332,17 @@ final class Messages {
                         .as((id, deadline, key, operation, traced, origin, tags, level) ->
                                 new ClientRequest.AtomicUpdate(
                                         id, ~id, deadline, key, operation, traced, origin, tags, level)));
+        kinds.put(
+                ClientRequest.Transfer.class,
+                Combinators.combine(
+                                longs(),
+                                longs(),
+                                deadlines(),
+                                keys(),
+                                Arbitraries.of(ClientRequest.TransferStep.class),
+                                bytes(100),
+                                booleans())
+                        .as(ClientRequest.Transfer::new));
         kinds.put(
                 ClientRequest.View.class,
                 Combinators.combine(
@@ -1158,7 +1170,8 @@ final class Messages {
                 .withChars("AZ09._-")
                 .ofMinLength(1)
                 .ofMaxLength(64);
-        return Combinators.combine(caches, bytes(40)).as(Key::new);
+        return Combinators.combine(caches, Arbitraries.of(KeyKind.class), bytes(40))
+                .as(Key::new);
     }
 
     /** Favours QUORUM, for which some requests have a type code of their own. */

@@ -154,9 +154,9 @@ public final class Caches {
         return current.closed.containsKey(SystemCache.parentOf(name)) ? null : current.systemCaches.get(name);
     }
 
-    /** Like {@link #get}, but returns null for a {@link SystemCache}. Use it for a name that a client has sent. */
+    /** Like {@link #get}, but returns null for an internal cache. Use it for a name that a client has sent. */
     public @Nullable CacheSettings getForClient(String name) {
-        return SystemCache.is(name) ? null : get(name);
+        return isInternal(name) ? null : get(name);
     }
 
     /**

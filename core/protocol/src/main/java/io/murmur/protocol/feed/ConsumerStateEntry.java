@@ -2,15 +2,15 @@ package io.murmur.protocol.feed;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
-import io.murmur.model.ReservedKey;
+import io.murmur.model.KeyKind;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes a cache entry in which change-feed consumers store their state, as lines of text under a
- * {@link ReservedKey}. An absent entry has no lines.
+ * Describes a cache entry in which change-feed consumers store their state, as lines of text under a key of
+ * {@link KeyKind#CONSUMER_STATE}. An absent entry has no lines.
  *
  * @param <T> the type of the decoded state
  */
@@ -18,13 +18,6 @@ public record ConsumerStateEntry<T>(Key key, Function<List<String>, T> fromLines
 
     private static final String GROUP = "follower group";
     private static final String SET_ASIDE = "set aside";
-
-    /** Returns whether a key stores consumer state. */
-    public static boolean isKey(Key key) {
-        return ReservedKey.isReserved(key)
-                && (ReservedKey.name(key).startsWith(GROUP)
-                        || ReservedKey.name(key).equals(SET_ASIDE));
-    }
 
     /** Returns the entry that lists a cache's consumer groups. */
     public static ConsumerStateEntry<List<String>> groups(String cache) {
@@ -56,7 +49,7 @@ public record ConsumerStateEntry<T>(Key key, Function<List<String>, T> fromLines
     }
 
     private static Key key(String cache, String name) {
-        return ReservedKey.of(cache, Key.of(cache, name).slot(), name);
+        return Key.of(cache, KeyKind.CONSUMER_STATE, name);
     }
 
     /** Decodes the entry's value, which is null if the entry is absent. */

@@ -4,6 +4,7 @@ import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import io.murmur.model.Limits;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
@@ -26,6 +27,11 @@ public final class CellCodec {
 
     /** Includes the suffixes of a system cache and a range tombstone. */
     private static final int MAX_CACHE_BYTES = CacheSettings.MAX_NAME_LENGTH + 2;
+
+    /** The position of a key's kind in the varint that holds its length. An entry's kind thus takes no space. */
+    private static final int KEY_KIND_SHIFT = 17;
+
+    private static final int MAX_KEY_HEADER = (KeyKind.values().length << KEY_KIND_SHIFT) - 1;
 
     private static final @Nullable String[] RECENT_NAMES = new String[256];
     private static final @Nullable NodeId[] RECENT_NODES = new NodeId[256];
@@ -79,11 +85,18 @@ public final class CellCodec {
 
     public static void writeKey(WireWriter out, Key key) {
         writeCache(out, key.cache());
-        out.writeBytes(key.bytes(), Limits.KEY_CEILING_BYTES);
+        out.writeVarint(key.kind().ordinal() << KEY_KIND_SHIFT | key.bytes().length);
+        out.writeRaw(key.bytes());
     }
 
     public static Key readKey(WireReader in) {
-        return new Key(readCache(in), in.readBytes(Limits.KEY_CEILING_BYTES));
+        String cache = readCache(in);
+        int header = in.readCount(MAX_KEY_HEADER);
+        int length = header & ((1 << KEY_KIND_SHIFT) - 1);
+        if (length > Limits.KEY_CEILING_BYTES) {
+            throw new MalformedException("key is too long: " + length + " bytes");
+        }
+        return new Key(cache, KeyKind.of(header >>> KEY_KIND_SHIFT), in.readRaw(length));
     }
 
     /**

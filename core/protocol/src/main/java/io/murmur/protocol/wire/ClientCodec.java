@@ -5,11 +5,11 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
 import io.murmur.model.Slots;
-import io.murmur.model.SystemCache;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.ClientRequest.ManageCache.Action;
+import io.murmur.protocol.ClientRequest.TransferStep;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,12 +41,15 @@ final class ClientCodec {
     private static final int CLEAR_AT_LEVEL = 29;
     private static final int ACQUIRE_TAG_AT_LEVEL = 9;
     private static final int VIEW = 8;
+    private static final int TRANSFER = 7;
 
     /** Maximum number of caches in one reply, well above the number that a cluster can have. */
     private static final int MAX_LISTED = 1 << 16;
 
     /** The list index is the wire code, so only append entries. */
     private static final List<Action> ACTIONS = List.of(Action.CREATE, Action.SET, Action.DROP, Action.LIST);
+
+    private static final List<TransferStep> STEPS = List.of(TransferStep.values());
 
     private ClientCodec() {}
 
@@ -66,6 +69,7 @@ final class ClientCodec {
                 || type == ACQUIRE_TAG
                 || type == LOCAL_CHANGE
                 || type == VIEW
+                || type == TRANSFER
                 || type == CLEAR_AT_LEVEL
                 || type == ACQUIRE_TAG_AT_LEVEL;
     }
@@ -182,6 +186,12 @@ final class ClientCodec {
             out.writeVarint(m.timeToLiveMillis());
             FieldCodec.writeLevel(out, m.level());
             header.writeOrigin(out, m.origin(), null);
+        } else if (request instanceof ClientRequest.Transfer m) {
+            header.writeRequest(out, TRANSFER, m);
+            CellCodec.writeKey(out, m.key());
+            out.writeCount(m.step().ordinal(), STEPS.size() - 1);
+            out.writeBytes(m.body(), ClientRequest.Transfer.MAX_BODY_BYTES);
+            FieldCodec.writeBoolean(out, m.isLocal());
         } else if (request instanceof ClientRequest.AtomicUpdate m) {
             header.writeRequest(out, m.level().equals(Consistency.SERIAL) ? CHANGE : LOCAL_CHANGE, m);
             CellCodec.writeKey(out, m.key());
@@ -223,13 +233,13 @@ final class ClientCodec {
         return switch (type) {
             case GET ->
                 new ClientRequest.Get(
-                        id, epoch, deadline, readRequestKey(in), FieldCodec.readLevel(in), in.readBoolean());
+                        id, epoch, deadline, CellCodec.readKey(in), FieldCodec.readLevel(in), in.readBoolean());
             case PUT ->
                 new ClientRequest.Put(
                         id,
                         epoch,
                         deadline,
-                        readRequestKey(in),
+                        CellCodec.readKey(in),
                         CellCodec.readValue(in),
                         in.readVarint(),
                         FieldCodec.readLevel(in),
@@ -242,7 +252,7 @@ final class ClientCodec {
                         id,
                         epoch,
                         deadline,
-                        readRequestKey(in),
+                        CellCodec.readKey(in),
                         FieldCodec.readLevel(in),
                         in.readBoolean(),
                         in.readBoolean(),
@@ -251,7 +261,7 @@ final class ClientCodec {
                 int count = in.readCount(ClientRequest.MAX_BATCH);
                 List<Key> keys = new ArrayList<>();
                 for (int i = 0; i < count; i++) {
-                    keys.add(readRequestKey(in));
+                    keys.add(CellCodec.readKey(in));
                 }
                 yield new ClientRequest.GetAll(
                         id, epoch, deadline, List.copyOf(keys), FieldCodec.readLevel(in), in.readBoolean());
@@ -260,7 +270,7 @@ final class ClientCodec {
                 int count = in.readCount(ClientRequest.MAX_BATCH);
                 List<ClientRequest.PutEntry> entries = new ArrayList<>();
                 for (int i = 0; i < count; i++) {
-                    entries.add(new ClientRequest.PutEntry(readRequestKey(in), CellCodec.readValue(in)));
+                    entries.add(new ClientRequest.PutEntry(CellCodec.readKey(in), CellCodec.readValue(in)));
                 }
                 yield new ClientRequest.PutAll(
                         id,
@@ -278,7 +288,7 @@ final class ClientCodec {
                         id,
                         epoch,
                         deadline,
-                        FieldCodec.readList(in, ClientRequest.MAX_BATCH, ClientCodec::readRequestKey),
+                        FieldCodec.readList(in, ClientRequest.MAX_BATCH, CellCodec::readKey),
                         FieldCodec.readLevel(in),
                         in.readBoolean(),
                         header.readOrigin(in, null));
@@ -288,7 +298,7 @@ final class ClientCodec {
                         id,
                         epoch,
                         deadline,
-                        readRequestCache(in),
+                        CellCodec.readCache(in),
                         TagCodec.readTag(in),
                         in.readVarint(),
                         type == ACQUIRE_TAG ? Consistency.QUORUM : FieldCodec.readLevel(in));
@@ -297,7 +307,7 @@ final class ClientCodec {
                         id,
                         epoch,
                         deadline,
-                        readRequestCache(in),
+                        CellCodec.readCache(in),
                         header.readOrigin(in, null),
                         type == CLEAR ? Consistency.QUORUM : FieldCodec.readLevel(in));
             case MANAGE_CACHE ->
@@ -306,7 +316,7 @@ final class ClientCodec {
                         epoch,
                         deadline,
                         readAction(in),
-                        readRequestCache(in),
+                        CellCodec.readCache(in),
                         FieldCodec.readList(
                                 in, ClientRequest.MAX_SETTINGS, reader -> reader.readText(FieldCodec.MAX_NAME_BYTES)));
             case GET_KEYS ->
@@ -314,7 +324,7 @@ final class ClientCodec {
                         id,
                         epoch,
                         deadline,
-                        readRequestCache(in),
+                        CellCodec.readCache(in),
                         in.readCount(Slots.COUNT),
                         CellCodec.readOptionalKey(in),
                         in.readCount(ClientRequest.MAX_LISTED_KEYS),
@@ -326,7 +336,7 @@ final class ClientCodec {
                         id,
                         epoch,
                         deadline,
-                        readRequestCache(in),
+                        CellCodec.readCache(in),
                         in.readLong(),
                         in.readVarint(),
                         in.readCount(ClientRequest.GetInvalidations.MAX_WAIT_MILLIS));
@@ -335,7 +345,7 @@ final class ClientCodec {
                         id,
                         epoch,
                         deadline,
-                        readRequestCache(in),
+                        CellCodec.readCache(in),
                         in.readLong(),
                         in.readVarint(),
                         in.readCount(ClientRequest.MAX_BATCH),
@@ -346,17 +356,26 @@ final class ClientCodec {
                         id,
                         epoch,
                         deadline,
-                        readRequestKey(in),
+                        CellCodec.readKey(in),
                         ViewCodec.readOperation(in),
                         in.readVarint(),
                         FieldCodec.readLevel(in),
                         header.readOrigin(in, null));
+            case TRANSFER ->
+                new ClientRequest.Transfer(
+                        id,
+                        epoch,
+                        deadline,
+                        CellCodec.readKey(in),
+                        STEPS.get(in.readCount(STEPS.size() - 1)),
+                        in.readBytes(ClientRequest.Transfer.MAX_BODY_BYTES),
+                        in.readBoolean());
             case CHANGE, LOCAL_CHANGE ->
                 new ClientRequest.AtomicUpdate(
                         id,
                         epoch,
                         deadline,
-                        readRequestKey(in),
+                        CellCodec.readKey(in),
                         OperationCodec.read(in),
                         in.readBoolean(),
                         header.readOrigin(in, null),
@@ -364,19 +383,6 @@ final class ClientCodec {
                         type == CHANGE ? Consistency.SERIAL : Consistency.LOCAL_SERIAL);
             default -> throw new MalformedException("unknown request type: " + type);
         };
-    }
-
-    private static Key readRequestKey(WireReader in) {
-        return new Key(readRequestCache(in), in.readBytes(Limits.KEY_CEILING_BYTES));
-    }
-
-    /** Reads a cache name, and rejects that of a {@link SystemCache}, which only nodes may use. */
-    private static String readRequestCache(WireReader in) {
-        String cache = CellCodec.readCache(in);
-        if (SystemCache.is(cache)) {
-            throw new MalformedException("invalid cache name");
-        }
-        return cache;
     }
 
     static ClientReply readReply(int type, long id, long epoch, WireReader in) {

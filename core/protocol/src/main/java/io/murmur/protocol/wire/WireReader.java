@@ -103,7 +103,11 @@ public final class WireReader {
     }
 
     public byte[] readBytes(int max) {
-        int length = readCount(max);
+        return readRaw(readCount(max));
+    }
+
+    /** Reads bytes whose length is already known. */
+    byte[] readRaw(int length) {
         require(length);
         byte[] value = Arrays.copyOfRange(bytes, position, position + length);
         position += length;

@@ -163,6 +163,11 @@ public final class WireWriter {
     /** Writes a byte array, prefixed with its length as a varint. */
     public void writeBytes(byte[] value, int max) {
         writeCount(value.length, max);
+        writeRaw(value);
+    }
+
+    /** Writes a byte array without its length. */
+    void writeRaw(byte[] value) {
         if (isZeroCopy && value.length >= LARGE_VALUE_BYTES) {
             shared.add(new Shared(size, value));
             sharedBytes = Math.addExact(sharedBytes, value.length);

@@ -2,6 +2,7 @@ package io.murmur.storage.cell;
 
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *   0  version timestamp
  *   8  version node, as a dictionary index
  *  10  cache name, as a dictionary index
- *  12  key length, layout, value length, whether the value has a kind byte
+ *  12  key length and kind, layout, value length, whether the value has a kind byte
  *  16  expiry (optional), timestamp and node of the last change (rewrites only), key, value,
  *      kind (except for strings), padding
  * </pre>
@@ -44,12 +45,14 @@ public final class PackedCells {
     private static final int CACHE_AT = 10;
     private static final int STATE_AT = 12;
 
-    private static final int KEY_MASK = (1 << 17) - 1;
+    private static final int KEY_KIND_SHIFT = 14;
+    private static final int KEY_KIND_MASK = 7;
+    private static final int KEY_MASK = (1 << KEY_KIND_SHIFT) - 1;
     private static final int LAYOUT_SHIFT = 17;
     private static final int LAYOUT_MASK = 3;
     private static final int VALUE_SHIFT = 19;
     private static final int VALUE_MASK = (1 << 12) - 1;
-    
+
     /** Set if the value is not a string. The code of its kind then follows it. */
     private static final int TYPED = 1 << 31;
 
@@ -168,6 +171,9 @@ public final class PackedCells {
 
     /** Returns the packed length in bytes, or -1 if the cell cannot be packed. */
     public static int packedLength(Key key, Cell cell) {
+        if (key.bytes().length > KEY_MASK) {
+            return -1;
+        }
         return switch (cell) {
             case Cell.Tombstone tombstone -> tombstone.isRewrite() ? -1 : BODY_AT + key.bytes().length;
             case Cell.Live live ->
@@ -212,7 +218,8 @@ public final class PackedCells {
         LONG.set(packed, 0, cell.version().timestamp());
         SHORT.set(packed, NODE_AT, (short) node);
         SHORT.set(packed, CACHE_AT, (short) cache);
-        INT.set(packed, STATE_AT, name.length | (layout << LAYOUT_SHIFT) | (valueBytes << VALUE_SHIFT) | typed);
+        int keyState = name.length | (key.kind().ordinal() << KEY_KIND_SHIFT);
+        INT.set(packed, STATE_AT, keyState | (layout << LAYOUT_SHIFT) | (valueBytes << VALUE_SHIFT) | typed);
         System.arraycopy(name, 0, packed, at, name.length);
         if (cell instanceof Cell.Live live) {
             if (layout != LIVE) {
@@ -236,6 +243,7 @@ public final class PackedCells {
             byte[] name = key.bytes();
             int at = bodyAt(layout(state));
             return (state & KEY_MASK) == name.length
+                    && keyKind(state) == key.kind().ordinal()
                     && Arrays.equals(packed, at, at + name.length, name, 0, name.length)
                     && cache(packed).equals(key.cache());
         }
@@ -270,7 +278,8 @@ public final class PackedCells {
             return ((Unpacked) record).key;
         }
         int at = bodyAt(layout(state(packed)));
-        return new Key(cache(packed), Arrays.copyOfRange(packed, at, at + (state(packed) & KEY_MASK)));
+        KeyKind kind = KeyKind.of(keyKind(state(packed)));
+        return new Key(cache(packed), kind, Arrays.copyOfRange(packed, at, keyEnd(packed)));
     }
 
     /** Prefetches a small record into the CPU cache. The result has no meaning. */
@@ -289,6 +298,10 @@ public final class PackedCells {
         if (byCache != 0) {
             return byCache;
         }
+        int byKind = keyKind(state(packed)) - key.kind().ordinal();
+        if (byKind != 0) {
+            return byKind;
+        }
         int at = bodyAt(layout(state(packed)));
         byte[] name = key.bytes();
         return Arrays.compareUnsigned(packed, at, at + (state(packed) & KEY_MASK), name, 0, name.length);
@@ -297,6 +310,7 @@ public final class PackedCells {
     /** Compares the keys of two records of the same slot. */
     public int compareRecords(Object record, Object other) {
         if (!(record instanceof byte[] one && other instanceof byte[] two)
+                || keyKind(state(one)) != keyKind(state(two))
                 || !cache(one).equals(cache(two))) {
             return compareKeys(record, key(other));
         }
@@ -327,7 +341,7 @@ public final class PackedCells {
         }
         int state = state(packed);
         int at = bodyAt(layout(state));
-        return Key.hash(cache(packed), packed, at, at + (state & KEY_MASK));
+        return Key.hash(cache(packed), keyKind(state), packed, at, at + (state & KEY_MASK));
     }
 
     /** Returns the approximate heap size of a record, excluding index overhead. */
@@ -362,6 +376,10 @@ public final class PackedCells {
 
     private static int valueLength(int state) {
         return (state >>> VALUE_SHIFT) & VALUE_MASK;
+    }
+
+    private static int keyKind(int state) {
+        return (state >>> KEY_KIND_SHIFT) & KEY_KIND_MASK;
     }
 
     private static int state(byte[] packed) {

@@ -1,27 +1,29 @@
 package io.murmur.storage.sstable;
 
 import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Encodes a key for an SSTable: slot (2 bytes), cache name, a zero byte, key bytes. Unsigned byte order matches the
- * order of {@link Key}, because cache names are ASCII without zero bytes.
+ * Encodes a key for an SSTable: slot (2 bytes), cache name, kind (1 byte), key bytes. Unsigned byte order matches the
+ * order of {@link Key}, because every kind is below the printable ASCII characters of a cache name.
  */
 public final class SsTableKey {
 
     private SsTableKey() {}
 
     static byte[] of(Key key) {
-        return of(key.slot(), key.cache(), key.bytes());
+        return of(key.slot(), key.cache(), key.kind(), key.bytes());
     }
 
-    private static byte[] of(int slot, String cacheName, byte[] bytes) {
+    private static byte[] of(int slot, String cacheName, KeyKind kind, byte[] bytes) {
         byte[] cache = cacheName.getBytes(StandardCharsets.US_ASCII);
         byte[] encoded = new byte[2 + cache.length + 1 + bytes.length];
         encoded[0] = (byte) (slot >>> 8);
         encoded[1] = (byte) slot;
         System.arraycopy(cache, 0, encoded, 2, cache.length);
+        encoded[2 + cache.length] = (byte) kind.ordinal();
         System.arraycopy(bytes, 0, encoded, 2 + cache.length + 1, bytes.length);
         return encoded;
     }
@@ -33,15 +35,15 @@ public final class SsTableKey {
 
     /** Returns the inclusive lower bound of a cache's keys in a slot. */
     static byte[] startOf(int slot, String cache) {
-        return of(slot, cache, new byte[0]);
+        return of(slot, cache, KeyKind.ENTRY, new byte[0]);
     }
 
     static Key keyOf(byte[] encoded) {
-        int zero = 2;
-        while (encoded[zero] != 0) {
-            zero++;
+        int kindAt = 2;
+        while (encoded[kindAt] > ' ') {
+            kindAt++;
         }
-        String cache = new String(encoded, 2, zero - 2, StandardCharsets.US_ASCII);
-        return new Key(cache, Arrays.copyOfRange(encoded, zero + 1, encoded.length));
+        String cache = new String(encoded, 2, kindAt - 2, StandardCharsets.US_ASCII);
+        return new Key(cache, KeyKind.of(encoded[kindAt]), Arrays.copyOfRange(encoded, kindAt + 1, encoded.length));
     }
 }

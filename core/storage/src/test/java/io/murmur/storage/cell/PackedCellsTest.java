@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
@@ -62,6 +63,10 @@ class PackedCellsTest {
         return List.of(
                 Key.of("default", "{one}"),
                 Key.of("other", "{one}"),
+                Key.of("default", KeyKind.REFRESH_LEASE, "{one}"),
+                Key.of("default", KeyKind.SCRIPT, "{one}a"),
+                Key.of("default", "{one}" + "x".repeat((1 << 14) - 6)),
+                Key.of("default", "{one}" + "x".repeat((1 << 14) - 5)),
                 Key.of("default", "{one}a"),
                 Key.of("default", "{one}b"),
                 Key.of("default", "{one}\u00e9"));

@@ -2,8 +2,6 @@ package io.murmur.cache.eviction;
 
 import io.murmur.cache.eviction.ShardSample.Value;
 import io.murmur.model.CacheSizeLimit;
-import io.murmur.model.ReservedKey;
-import io.murmur.model.TagRecord;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
@@ -88,11 +86,10 @@ record EvictionChoice(List<Value> singles, double shareByAge) {
             return subset.stream().mapToLong(weight).sum();
         }
 
-        /** Returns the matching values in the given order, excluding reserved keys other than tag records. */
+        /** Returns the matching values that may be evicted, in the given order. */
         private List<Value> candidates(Predicate<Value> filter, Comparator<Value> order) {
             return values.stream()
-                    .filter(value -> (!ReservedKey.isReserved(value.key()) || TagRecord.isKey(value.key()))
-                            && filter.test(value))
+                    .filter(value -> value.key().kind().isEvictable() && filter.test(value))
                     .sorted(order)
                     .toList();
         }

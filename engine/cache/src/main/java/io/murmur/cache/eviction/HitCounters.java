@@ -2,7 +2,6 @@ package io.murmur.cache.eviction;
 
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
-import io.murmur.model.ReservedKey;
 import io.murmur.model.SystemCache;
 import java.util.HashMap;
 import java.util.Map;
@@ -34,7 +33,7 @@ final class HitCounters {
 
     /** Counts a hit or a miss. */
     void recordRead(Key key, boolean isHit) {
-        if (ReservedKey.isReserved(key)) {
+        if (!key.isEntry()) {
             return;
         }
         Hits stats = hits(key);
@@ -53,7 +52,7 @@ final class HitCounters {
      * that the value has expired. Call this before {@link #recordRead}.
      */
     void missed(Key key, @Nullable Cell cell) {
-        if (cell == null || Cell.isEvictionTombstone(cell) || ReservedKey.isReserved(key)) {
+        if (cell == null || Cell.isEvictionTombstone(cell) || !key.isEntry()) {
             return;
         }
         Hits stats = hits(key);

@@ -136,7 +136,7 @@ public final class ExpiryNotifier implements CellObserver {
     @Override
     public void changed(Key key, @Nullable Cell previous, Cell now) {
         boolean expires = now instanceof Cell.Live live && live.expiresAtMillis() != Cell.NEVER;
-        if ((expires || !checksByKey.isEmpty()) && watchedCaches.contains(key.cache())) {
+        if ((expires || !checksByKey.isEmpty()) && key.isEntry() && watchedCaches.contains(key.cache())) {
             long nowMillis = environment.clock().wallMillis();
             schedule(key, now, nowMillis - TAKE_OVER_AFTER.toMillis(), nowMillis);
         }
@@ -205,6 +205,7 @@ public final class ExpiryNotifier implements CellObserver {
             }
             for (Storage.KeyedCell entry : page.entries()) {
                 if (entry.cell() instanceof Cell.Live live
+                        && entry.key().isEntry()
                         && watchedCaches.contains(entry.key().cache())
                         && live.expiresAtMillis() > scheduledUntilMillis
                         && !checksByKey.containsKey(entry.key())) {

@@ -14,7 +14,6 @@ import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
-import io.murmur.model.ReservedKey;
 import io.murmur.model.Slots;
 import io.murmur.model.TagRecord;
 import io.murmur.model.TypedValue;
@@ -143,13 +142,13 @@ public final class ChangeReporter implements CellObserver {
     }
 
     private void report(Key key, Cell written, boolean isRead, boolean isPageFlush) {
-        boolean isInternal = RangeTombstone.isEviction(key, written.version()) || ReservedKey.isReserved(key);
+        boolean isEviction = RangeTombstone.isEviction(key, written.version());
         String cache = RangeTombstone.cacheOf(key.cache());
         for (Subscription subscription : subscriptions) {
             // Every client-side cache depends on tag records.
-            boolean isVisible = !isInternal
-                    || subscription.isForNearCache
-                    || (!subscription.isForChangeFeed && TagRecord.isKey(key));
+            boolean isVisible = key.isEntry()
+                    ? !isEviction || subscription.isForNearCache
+                    : !subscription.isForChangeFeed && TagRecord.isKey(key);
             if (!subscription.caches.contains(cache) || !isVisible) {
                 continue;
             }

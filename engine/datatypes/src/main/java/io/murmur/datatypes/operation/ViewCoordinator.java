@@ -6,7 +6,6 @@ import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.page.PageStore;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Clock;
-import io.murmur.model.ReservedKey;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.ClientReply.Result;
@@ -66,9 +65,6 @@ public final class ViewCoordinator {
     }
 
     private @Nullable Failure rejection(ClientRequest.View request) {
-        if (ReservedKey.isReserved(request.key())) {
-            return new Failure.BadRequest("the key starts with a reserved prefix; use another key");
-        }
         if (request.operation().type().isWrite()
                 && (request.level() == null || !request.level().isSerial())) {
             return new Failure.BadRequest("changing a collection needs level SERIAL or LOCAL_SERIAL");

@@ -4,7 +4,7 @@ import com.google.common.primitives.Bytes;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.model.Key;
-import io.murmur.model.ReservedKey;
+import io.murmur.model.KeyKind;
 import io.murmur.model.SystemCache;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  * record, and then the pages by number.
  */
 public final class PageKeys {
-    private static final String PREFIX = "#";
-    private static final int PREFIX_BYTES = ReservedKey.of("any", 0, PREFIX).bytes().length;
+    /** Follows the hash tag in every key. Backups contain these keys, so it must not change. */
+    private static final String PREFIX = "\0#";
+    private static final int PREFIX_BYTES = first("any", 0).bytes().length;
 
     private PageKeys() {}
 
@@ -31,7 +32,7 @@ public final class PageKeys {
 
     /** Returns a key that directly precedes the collections of a slot. */
     static Key first(String cache, int slot) {
-        return ReservedKey.of(SystemCache.of(cache), slot, PREFIX);
+        return Key.inSlot(SystemCache.of(cache), KeyKind.ENTRY, slot, PREFIX);
     }
 
     /** Returns a key that directly precedes the pages with this number. */
@@ -65,7 +66,7 @@ public final class PageKeys {
     private static boolean hasSuffix(Key key, int length) {
         return key.bytes().length == PREFIX_BYTES + length
                 && SystemCache.is(key.cache())
-                && key.bytes()[PREFIX_BYTES - 1] == PREFIX.charAt(0);
+                && key.isEntry();
     }
 
     private static ByteBuffer suffix(Key key) {

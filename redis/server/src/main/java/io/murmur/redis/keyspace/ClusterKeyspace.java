@@ -11,6 +11,7 @@ import io.murmur.model.Clock;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
+import io.murmur.model.KeyKind;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Member;
@@ -101,7 +102,9 @@ public final class ClusterKeyspace implements Keyspace {
             throw new CommandException("ERR bad request: key too large: " + bytes.length + " bytes; at most "
                     + maxKeyBytes + " are allowed (limits.max-key-bytes)");
         }
-        return call.session().key(call.cache().name(), bytes);
+        return call.keyKind() == KeyKind.ENTRY
+                ? call.session().key(call.cache().name(), bytes)
+                : new Key(call.cache().name(), call.keyKind(), bytes);
     }
 
     private List<Key> keys(CommandCall call, List<byte[]> arguments) {

@@ -352,7 +352,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     }
 
     private int use(CommandCall call, byte[] bytes) {
-        return use(new Key(call.cache().name(), bytes));
+        return use(new Key(call.cache().name(), call.keyKind(), bytes));
     }
 
     private Cell.@Nullable Live liveCell(int index) {

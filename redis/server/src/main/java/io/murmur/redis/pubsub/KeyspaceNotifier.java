@@ -8,6 +8,7 @@ import io.murmur.datatypes.stream.StreamEvent;
 import io.murmur.model.Database;
 import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
+import io.murmur.model.KeyKind;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.session.CommandCall;
 import java.util.Arrays;
@@ -115,7 +116,7 @@ public final class KeyspaceNotifier {
     /** Publishes the enabled notifications for a command's change to a key. */
     public void changed(CommandCall call, byte[] key, @Nullable KeyChange change) {
         Set<KeyEvent> enabledEvents = call.cache().events();
-        if (enabledEvents.isEmpty() || change == null) {
+        if (enabledEvents.isEmpty() || change == null || call.keyKind() != KeyKind.ENTRY) {
             return;
         }
         Event event = event(call.request(), key, change);
@@ -156,7 +157,7 @@ public final class KeyspaceNotifier {
 
     /** Publishes {@code keymiss}, if enabled, for a read of a missing key. */
     public void missed(CommandCall call, byte[] key) {
-        if (call.cache().events().contains(KeyEvent.MISS)) {
+        if (call.cache().events().contains(KeyEvent.MISS) && call.keyKind() == KeyKind.ENTRY) {
             new Notification(
                             subscriberCache(call),
                             call.cache().name(),

@@ -4,7 +4,6 @@ import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
-import io.murmur.model.ReservedKey;
 import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Caches;
 import io.murmur.redis.keyspace.Keyspace;
@@ -12,6 +11,7 @@ import io.murmur.redis.keyspace.StagedKeyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.Levels;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -24,8 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class LibraryStore {
 
     static final CacheSettings CACHE = CacheSettings.named(Caches.FUNCTIONS);
-    private static final byte[] KEY =
-            ReservedKey.of(CACHE.name(), 0, "libraries").bytes();
+    private static final byte[] KEY = "libraries".getBytes(StandardCharsets.US_ASCII);
 
     private static final Levels ALL_REGIONS = new Levels(null, null, Consistency.SERIAL);
     private static final Levels LOCAL_REGION = new Levels(Consistency.LOCAL_QUORUM, null, null);
@@ -67,7 +66,7 @@ final class LibraryStore {
                     get(parent.child(parent.cache(), call.levels(), parent::reply), ignored -> restart.run()));
         }
         if (isLocal) {
-            keyspace.get(call.child(CACHE, LOCAL_REGION, call::reply), KEY, cell -> {
+            keyspace.get(call.onScripts(CACHE, LOCAL_REGION), KEY, cell -> {
                 Libraries libraries = Libraries.of(cell == null ? null : cell.bytes(), regional.libraries());
                 regional = new CachedLibraries(libraries, startNanos, startNanos);
                 callback.accept(libraries);
@@ -113,7 +112,7 @@ final class LibraryStore {
     }
 
     private static CommandCall onFunctionsCache(CommandCall call) {
-        return call.child(CACHE, ALL_REGIONS, call::reply);
+        return call.onScripts(CACHE, ALL_REGIONS);
     }
 
     private Libraries of(Cell.@Nullable Live cell) {

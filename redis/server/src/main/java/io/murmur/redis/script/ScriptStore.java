@@ -3,9 +3,6 @@ package io.murmur.redis.script;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.murmur.model.Database;
-import io.murmur.model.Key;
-import io.murmur.model.ReservedKey;
-import io.murmur.model.Slots;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.session.CommandCall;
@@ -46,13 +43,11 @@ final class ScriptStore {
 
     /** Returns a child execution on database 0, which stores the scripts for all databases of a cache. */
     private static CommandCall onDatabaseZero(CommandCall call) {
-        return call.child(call.cache().withName(Database.of(call.cache().name()).parent()), call::reply);
+        return call.onScripts(call.cache().withName(Database.of(call.cache().name()).parent()), call.levels());
     }
 
-    private static byte[] key(CommandCall call, String sha1) {
-        int slot = Slots.of(sha1.getBytes(StandardCharsets.US_ASCII));
-        Key key = ReservedKey.of(call.cache().name(), slot, "script " + sha1);
-        return key.bytes();
+    private static byte[] key(String sha1) {
+        return sha1.getBytes(StandardCharsets.US_ASCII);
     }
 
     /** Returns a locally cached script, or null if it is not cached. */
@@ -63,10 +58,10 @@ final class ScriptStore {
 
     /** Reads a script's source code from the cluster. The callback receives null if it is not stored. */
     void text(CommandCall call, String sha1, Consumer<byte @Nullable []> callback) {
-        // Verify the digest, because any client with write permission can overwrite this key.
+        // Verify the digest, because a restore can store any text under this key.
         keyspace.get(
                 onDatabaseZero(call),
-                key(call, sha1),
+                key(sha1),
                 found -> callback.accept(found != null && sha1(found.bytes()).equals(sha1) ? found.bytes() : null));
     }
 
@@ -94,13 +89,13 @@ final class ScriptStore {
     /** Stores a script locally and in the cluster, and then runs the callback. */
     void store(CommandCall call, byte[] text, LuaScript script, Runnable callback) {
         cache(script);
-        keyspace.put(onDatabaseZero(call), key(call, script.sha1()), text, ClientRequest.TTL_NONE, callback);
+        keyspace.put(onDatabaseZero(call), key( script.sha1()), text, ClientRequest.TTL_NONE, callback);
     }
 
     /** Deletes all locally cached scripts from this node's cache and from the cluster's storage. */
     void flush(CommandCall call) {
         for (String sha1 : cached.asMap().keySet()) {
-            keyspace.delete(onDatabaseZero(call.child(ignored -> {})), key(call, sha1), () -> {});
+            keyspace.delete(onDatabaseZero(call.child(ignored -> {})), key( sha1), () -> {});
         }
         cached.invalidateAll();
     }

@@ -6,6 +6,7 @@ import io.murmur.datatypes.tree.DamagedCollectionException;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
@@ -40,6 +41,7 @@ public final class CommandCall implements AtomicExecutor.Caller {
     private final @Nullable StagingArea staged;
     private @Nullable Consumer<Reply> callback;
     private @Nullable PageSource pages;
+    private KeyKind keyKind = KeyKind.ENTRY;
     private boolean hasChanged;
     private boolean isInHandler;
     private long startNanos;
@@ -96,6 +98,11 @@ public final class CommandCall implements AtomicExecutor.Caller {
     /** Returns the cache that stores the command's keys. */
     public CacheSettings cache() {
         return cache;
+    }
+
+    /** Returns the kind of the keys that this execution reads and writes. */
+    public KeyKind keyKind() {
+        return keyKind;
     }
 
     /** Returns whether the command runs inside a transaction or script. */
@@ -195,6 +202,13 @@ public final class CommandCall implements AtomicExecutor.Caller {
     /** Creates a child execution on another cache, with different consistency levels. */
     public CommandCall child(CacheSettings childCache, Levels childLevels, Consumer<Reply> onReply) {
         return new CommandCall(request, session, childLevels, childCache, this, staged, onReply);
+    }
+
+    /** Creates a child execution whose keys are of {@link KeyKind#SCRIPT}, which no command argument can address. */
+    public CommandCall onScripts(CacheSettings childCache, Levels childLevels) {
+        CommandCall child = child(childCache, childLevels, this::reply);
+        child.keyKind = KeyKind.SCRIPT;
+        return child;
     }
 
     /** Creates a detached execution whose reply, including any error, is discarded. */
