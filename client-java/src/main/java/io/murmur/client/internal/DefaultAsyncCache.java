@@ -53,7 +53,7 @@ final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
         this.keyCodec = keyCodec;
         this.valueCodec = valueCodec;
         this.codec = new CacheCodec<>(
-                requests.cacheName(), keyCodec, valueCodec,  requests.router()::leadMillis);
+                requests.cacheName(), keyCodec, valueCodec, requests.router()::leadMillis);
         this.plain = new KeyOperations<>(requests, codec);
         this.atomics = new AtomicOperations<>(requests, codec);
         this.batches = new BatchOperations<>(requests, codec);

@@ -7,7 +7,7 @@
  *   <li>{@link Version}, {@link HybridClock}, {@link NodeId}: the total order of writes. {@link Clock}: the source of
  *       time.
  *   <li>{@link Cell}: a value or a tombstone, and how two of them merge. {@link Digest}: a cell's fingerprint.
- *   <li>{@link RangeTombstone}, {@link TypedValue}: cells and values with a special meaning.
+ *   <li>{@link TypedValue}: a value and its kind. {@link RangeTombstone}, {@link ExpiredStub}: special cells.
  *   <li>{@link CacheSettings} with {@link Consistency}, {@link Durability}, {@link CacheSizeLimit} and {@link KeyEvent}: the
  *       definition of a cache. {@link Limits}: the maximum sizes of keys and values.
  * </ul>

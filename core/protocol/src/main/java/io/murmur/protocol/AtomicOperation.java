@@ -4,7 +4,8 @@ import io.murmur.model.TypedValue;
 
 /**
  * A linearizable read-modify-write operation on one key. Values are compared by kind and bytes. TTLs have the same
- * meaning as {@link ClientRequest.Put#timeToLiveMillis}. Operations that overwrite a value also accept {@link #TTL_KEEP}.
+ * meaning as {@link ClientRequest.Put#timeToLiveMillis}. Operations that overwrite a value also accept
+ * {@link #TTL_KEEP}.
  */
 public sealed interface AtomicOperation {
 

@@ -73,7 +73,7 @@ class GarbageTest {
             case SHRINK -> writeLargeKeys(() -> new Cell.Live(nextVersion(), Cell.NEVER, TypedValue.string(new byte[10])));
             case EVICT_BY_KEY ->
                 writeLargeKeys(
-                        () -> new Cell.Live(nextVersion(), Cell.evictionTombstoneExpiry(afterLarge), TypedValue.string(new byte[0])));
+                        () -> new Cell.Live(nextVersion(), Cell.evictionTombstoneExpiry(afterLarge), TypedValue.EVICTED));
             case CLEAR -> bench.write(mark, RangeTombstone.cell(afterLarge));
             case EVICT_BY_AGE -> bench.write(mark, RangeTombstone.evicting(afterLarge.timestamp()));
             case EXPIRE -> {}

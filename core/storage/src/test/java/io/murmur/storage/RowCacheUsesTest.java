@@ -108,7 +108,7 @@ class RowCacheUsesTest {
     void promotesReinsertedValueOnlyWhileGhostExists() {
         for (String key : List.of("soon", "late")) {
             write(key, 10, "value".repeat(20));
-            store(Key.of("cache", key), new Cell.Live(new Version(20, NODE), -1, TypedValue.string(new byte[0])));
+            store(Key.of("cache", key), new Cell.Live(new Version(20, NODE), -1, TypedValue.EVICTED));
         }
 
         write("soon", 40, "value".repeat(20));

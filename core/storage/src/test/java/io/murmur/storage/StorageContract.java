@@ -120,6 +120,23 @@ public abstract class StorageContract {
     }
 
     @Test
+    void keepsTheKindOfEachValue() throws Exception {
+        List<Cell> cells = new ArrayList<>();
+        for (int length : new int[] {12, 2048, 70_000}) {
+            for (TypedValue.Kind kind : TypedValue.Kind.values()) {
+                Cell cell = new Cell.Live(new Version(1, NODE), Cell.NEVER, new TypedValue(kind, new byte[length]));
+                write(key(cells.size()), cell);
+                assertThat(read(key(cells.size()))).isEqualTo(cell);
+                cells.add(cell);
+            }
+        }
+        bench().restart();
+        for (int index = 0; index < cells.size(); index++) {
+            assertThat(read(key(index))).isEqualTo(cells.get(index));
+        }
+    }
+
+    @Test
     void promiseCompletesAfterEarlierWritesAreVisible() {
         CompletableFuture<ReadOutcome> seen = bench().start((storage, callback) -> {
             storage.write(key(1), live(1, 10), Durability.INTERVAL, merged -> {});

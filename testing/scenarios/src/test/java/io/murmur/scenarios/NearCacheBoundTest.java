@@ -137,7 +137,7 @@ class NearCacheBoundTest {
         Cluster cluster = new Cluster(Mutant.NONE);
         Version version = cluster.update.version();
 
-        cluster.store(KEY, new Cell.Live(version, Cell.evictionTombstoneExpiry(version), TypedValue.string(new byte[0])), A, B, C);
+        cluster.store(KEY, new Cell.Live(version, Cell.evictionTombstoneExpiry(version), TypedValue.EVICTED), A, B, C);
 
         assertThat(cluster.isStale()).isFalse();
     }

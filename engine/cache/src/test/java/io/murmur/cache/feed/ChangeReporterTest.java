@@ -119,7 +119,7 @@ class ChangeReporterTest {
     @Test
     void invalidatesSlotsWhenCellsDifferWithoutReportedChange() {
         Cell evictionTombstone =
-                new Cell.Live(CELL.version().later(1), Cell.evictionTombstoneExpiry(CELL.version()), TypedValue.string(new byte[0]));
+                new Cell.Live(CELL.version().later(1), Cell.evictionTombstoneExpiry(CELL.version()), TypedValue.EVICTED);
         Changes report = reportOf(() -> {
             reporter.changed(KEY, CELL, evictionTombstone);
             reporter.changed(KEY, CELL, ShardTestBench.live(ShardTestBench.WALL_MILLIS, "valuf"));
