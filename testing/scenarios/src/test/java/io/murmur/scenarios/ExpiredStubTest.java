@@ -21,7 +21,7 @@ class ExpiredStubTest {
         assertThat(readAfterStaleReplicaReturns(Mutant.HIDE_EXPIRED_STUBS)).isNotNull();
     }
 
-    private static byte @Nullable [] readAfterStaleReplicaReturns(Mutant mutant) {
+    private static @Nullable TypedValue readAfterStaleReplicaReturns(Mutant mutant) {
         SingleKeyClient client = new SingleKeyClient(mutant, SimulationProfile.ROUNDS_ALONE);
         client.apply(new AtomicOperation.GetAndPut(TypedValue.string(new byte[1]), ClientRequest.TTL_NONE), null);
         client.advance(Duration.ofSeconds(1));
@@ -33,7 +33,7 @@ class ExpiredStubTest {
         client.crashLastCoordinator();
         client.start(compacted);
         client.start(stale);
-        return client.read().bytes();
+        return client.read();
     }
 
     private static void expireLargeValue(SingleKeyClient client) {
