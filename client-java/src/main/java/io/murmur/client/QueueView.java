@@ -40,8 +40,7 @@ public interface QueueView<E> extends CollectionView {
      * @param maxWait how long to wait, independently of the request timeout; zero or less does not wait
      * @return the messages; empty if none became available in time
      * @throws IllegalArgumentException if {@code count} is out of range
-     * @throws InterruptedException if the thread is interrupted. This is checked between requests, about every 100 ms,
-     *     so no message has been received
+     * @throws InterruptedException if the thread is interrupted while it waits; no message has been received
      */
     List<QueueMessage<E>> receive(int count, Duration maxWait) throws InterruptedException;
 

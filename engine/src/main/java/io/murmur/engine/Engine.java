@@ -29,6 +29,8 @@ import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.cluster.message.VersionMessage;
 import io.murmur.cluster.message.WritesStored;
 import io.murmur.datatypes.page.PageStore;
+import io.murmur.datatypes.waiting.KeyWaiters;
+import io.murmur.datatypes.waiting.KeyWatcher;
 import io.murmur.engine.EngineEnvironment.ControlEnvironment;
 import io.murmur.engine.clock.ClockMonitor;
 import io.murmur.membership.DiskRingStore;
@@ -105,6 +107,7 @@ public final class Engine implements Receiver {
     private final ChangeJournals journals;
     private final InvalidationFeeds invalidations;
     private final SilentPeers silentPeers = new SilentPeers(this::ring);
+    private final KeyWaiters waiters = new KeyWaiters(key -> withWatcher(key, watcher -> watcher.watch(key)));
     private volatile @Nullable Ring ring;
     private volatile BiConsumer<NodeId, PubSubMessage> pubSubListener = (from, message) -> {};
 
@@ -169,7 +172,8 @@ public final class Engine implements Receiver {
                 settings.self().id());
         SizeLimitShares shares = new SizeLimitShares();
         for (int index = 0; index < environment.shards().size(); index++) {
-            shards.add(new EngineShard(index, settings, environment, testHooks, rings, clocks, shares, store, pages));
+            shards.add(new EngineShard(
+                    index, settings, environment, testHooks, rings, clocks, shares, store, pages, waiters));
         }
         for (EngineShard shard : shards) {
             shard.quorum().setRouter(testHooks.tagRouter(router.from(shard)));
@@ -581,6 +585,9 @@ public final class Engine implements Receiver {
                     journals.receive(from, report);
                     invalidations.receive(from, report);
                 });
+            case TrackingMessage.Watch watch -> withWatcher(watch.key(), watcher -> watcher.receive(from, watch));
+            case TrackingMessage.KeyVersion report ->
+                withWatcher(report.key(), watcher -> watcher.receive(from, report));
             case GossipMessage gossip -> control.run(() -> membership().receive(from, gossip));
             case VersionMessage version -> control.run(() -> membership().receive(from, version));
             case ClockMessage time -> control.run(() -> clocks.receive(from, time));
@@ -590,6 +597,13 @@ public final class Engine implements Receiver {
             case ClientReply ignored -> LOG.error("ignoring a client reply sent by a node: {}", message);
             case Handshake ignored -> LOG.error("ignoring a repeated handshake: {}", message);
             default -> throw new IllegalStateException("unexpected message: " + message);
+        }
+    }
+
+    private void withWatcher(Key key, Consumer<KeyWatcher> action) {
+        if (ring() != null) {
+            EngineShard shard = router.shardOf(key);
+            shard.loop().run(() -> action.accept(shard.watcher()));
         }
     }
 
@@ -696,6 +710,11 @@ public final class Engine implements Receiver {
     /** Returns the store for the pages of large collections. */
     public PageStore pages() {
         return pages;
+    }
+
+    /** Returns the queues in which commands wait for a key to change. */
+    public KeyWaiters waiters() {
+        return waiters;
     }
 
     /** Returns the storage of all shards. */

@@ -21,6 +21,8 @@ import io.murmur.cluster.message.PeerCalls;
 import io.murmur.datatypes.operation.ViewCoordinator;
 import io.murmur.datatypes.page.PageStore;
 import io.murmur.datatypes.page.PageSweeper;
+import io.murmur.datatypes.waiting.KeyWaiters;
+import io.murmur.datatypes.waiting.KeyWatcher;
 import io.murmur.engine.EngineEnvironment.ShardEnvironment;
 import io.murmur.engine.Latencies.Operation;
 import io.murmur.engine.clock.ClockMonitor;
@@ -73,6 +75,7 @@ public final class EngineShard {
     private final CacheShard cache;
     private final PageSweeper sweeper;
     private final ViewCoordinator views;
+    private final KeyWatcher watcher;
     private final SyncShard sync;
     private final ShardHints hints;
     private final ReplicaInspector replicaInspector;
@@ -92,7 +95,8 @@ public final class EngineShard {
             ClockMonitor clocks,
             SizeLimitShares shares,
             ReplicaStore store,
-            PageStore pages) {
+            PageStore pages,
+            KeyWaiters waiters) {
         ShardEnvironment shardEnvironment = environment.shards().get(index);
         NodeId self = settings.self().id();
         this.index = index;
@@ -148,6 +152,7 @@ public final class EngineShard {
                 .orElseThrow());
         this.cache = new CacheShard(quorumEnvironment, quorumSettings, quorum, shares);
         this.sweeper = new PageSweeper(pages, quorumEnvironment, quorumSettings, loop);
+        this.watcher = new KeyWatcher(quorumEnvironment, quorumSettings.caches(), quorum.plans(), waiters);
         this.sync = new SyncShard(
                 new SyncEnvironment(
                         self,
@@ -169,6 +174,7 @@ public final class EngineShard {
                                                 .and(pages.cacheFiller())
                                                 .and(testHooks.sweepObserver(sweeper))
                                                 .and(quorum.decisionPause())
+                                                .and(watcher)
                                                 .and(cache.changeReporter()))),
                         shardEnvironment.liveness(),
                         shardEnvironment.random(),
@@ -185,7 +191,7 @@ public final class EngineShard {
                         rings),
                 settings.inspectionTimeout());
         this.isAntiEntropyEnabled = testHooks.isAntiEntropyEnabled();
-        this.views = new ViewCoordinator(loop, clock, quorumSettings, pages, this::coordinate);
+        this.views = new ViewCoordinator(loop, clock, quorumSettings, pages, waiters, this::coordinate);
         this.isSweepingEnabled = testHooks.isSweepingEnabled();
     }
 
@@ -327,6 +333,10 @@ public final class EngineShard {
 
     ViewCoordinator views() {
         return views;
+    }
+
+    KeyWatcher watcher() {
+        return watcher;
     }
 
     PageSweeper sweeper() {

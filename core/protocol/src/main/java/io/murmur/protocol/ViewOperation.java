@@ -18,8 +18,8 @@ public record ViewOperation(Opcode type, List<ViewElement> elements, List<Long> 
     /** Maximum number of messages that one operation can receive. */
     public static final int MAX_RECEIVED = 100;
 
-    /** The longest wait of {@link Opcode#QUEUE_AWAIT}. Its node does not notice the messages sent through other nodes. */
-    public static final int MAX_WAIT_MILLIS = 100;
+    /** The longest wait of {@link Opcode#QUEUE_AWAIT}. Only the next one notices an expired visibility timeout. */
+    public static final int MAX_WAIT_MILLIS = 1000;
 
     /** The view that an operation belongs to. */
     public enum Structure {

@@ -3,6 +3,7 @@ package io.murmur.node.redis;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.datatypes.page.AtomicExecutor;
+import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineShard;
 import io.murmur.engine.ReplicaInspector;
@@ -65,6 +66,11 @@ public final class DataAdapter implements DataBackend {
     @Override
     public AtomicExecutor newOperation(Executor callerLoop) {
         return engine.pages().newOperation(callerLoop);
+    }
+
+    @Override
+    public KeyWaiters waiters() {
+        return engine.waiters();
     }
 
     @Override

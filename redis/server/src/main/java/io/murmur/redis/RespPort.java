@@ -2,6 +2,7 @@ package io.murmur.redis;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
 import io.murmur.model.Database;
@@ -178,9 +179,9 @@ public final class RespPort implements RespServer.Host {
                 new TransactionCommands(keys),
                 scripts);
         List<CommandGroup> all = new ArrayList<>(groups);
-        all.addAll(
-                DataCommands.of(keys, databases, maxValueBytes(), keyspace.waiters(), this::accessCount, new Random()));
-        all.add(new StreamCommands(keys, keyspace.waiters(), maxValueBytes()));
+        KeyWaiters waiters = backend.data().waiters();
+        all.addAll(DataCommands.of(keys, databases, maxValueBytes(), waiters, this::accessCount, new Random()));
+        all.add(new StreamCommands(keys, waiters, maxValueBytes()));
         return all;
     }
 
@@ -209,10 +210,9 @@ public final class RespPort implements RespServer.Host {
         return cache == null || !key.isEntry() ? Set.of() : cache.events();
     }
 
-    /** Wakes blocked commands and publishes keyspace notifications for a non-Redis client's request. Thread-safe. */
+    /** Publishes keyspace notifications for a non-Redis client's request. Thread-safe. */
     public void onRequestCompleted(ClientRequest request, ClientReply reply) {
         NonRedisWrites.forEachWrite(request, reply, (key, command, change) -> {
-            keyspace.waiters().written(key);
             Set<KeyEvent> events = events(key);
             if (!events.isEmpty()) {
                 notifier.changed(subscriberCache(key), key, events, command, change);

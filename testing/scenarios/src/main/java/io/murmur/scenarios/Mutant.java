@@ -215,6 +215,34 @@ enum Mutant {
         }
     },
 
+    /** A node assumes that a replica that does not reply to a watch still has nothing stored. */
+    ASSUME_WATCHED_KEY_UNCHANGED("KeyWatcherTest#wakesWhileReplicaIsSilent") {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return environment.withNetwork((to, message) -> {
+                environment.network().send(to, message);
+                if (message instanceof TrackingMessage.Watch watch) {
+                    Message assumed = new TrackingMessage.KeyVersion(watch.key(), Version.ZERO);
+                    environment.shard().execute(() -> process.receive(to, assumed));
+                }
+            });
+        }
+    },
+
+    /** A replica does not repeat its report of a watched key, so a report that was lost stays lost. */
+    REPORT_WATCHED_VERSION_ONCE("KeyWatcherTest#nextRenewalReplacesLostReports") {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            Set<Message> sent = new HashSet<>();
+            return environment.withNetwork((to, message) -> {
+                Message mutated = message instanceof TrackingMessage.KeyVersion report && !sent.add(report)
+                        ? new TrackingMessage.KeyVersion(report.key(), Version.ZERO)
+                        : message;
+                environment.network().send(to, mutated);
+            });
+        }
+    },
+
     /** A node hides from consumers that its change journal has restarted and is incomplete. */
     HIDE_JOURNAL_RESTART(Scenario.FOLLOWED) {
         @Override

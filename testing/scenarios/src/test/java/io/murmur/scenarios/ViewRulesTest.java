@@ -111,9 +111,23 @@ class ViewRulesTest {
     }
 
     @Test
-    void eachMessageWakesOneWaiter() {
+    void messageSentThroughAnotherNodeWakesTheNextWaiterIfTheFirstDoesNotReceiveIt() {
         SingleKeyClient client = new SingleKeyClient(Mutant.NONE);
         ViewOperation await = ViewOperation.of(Opcode.QUEUE_AWAIT, List.of(), ViewOperation.MAX_WAIT_MILLIS, 1);
+        client.begin(await);
+        client.begin(await);
+        client.begin(await);
+        client.advance(Duration.ofMillis(40));
+
+        // The fourth request goes to the second node.
+        assertThat(List.of(client.attempt(send(1), null), client.nextResult())).contains(Elements.of(1));
+        assertThat(List.of(client.nextResult(), client.nextResult())).containsOnly(Elements.of(1));
+    }
+
+    @Test
+    void eachMessageWakesOneWaiter() {
+        SingleKeyClient client = new SingleKeyClient(Mutant.NONE);
+        ViewOperation await = ViewOperation.of(Opcode.QUEUE_AWAIT, List.of(), 100, 1);
         client.begin(await);
         client.begin(await);
         client.advance(Duration.ofMillis(40));

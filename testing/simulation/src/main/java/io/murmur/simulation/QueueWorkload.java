@@ -70,7 +70,17 @@ public final class QueueWorkload extends AbstractWorkload {
         for (int number = 1; number <= CLIENTS; number++) {
             RetryingClient client = new RetryingClient(world, number, this::pickCoordinator);
             repeat(client, () -> produce(client));
-            repeat(client, () -> receive(client, 2, messages -> messages.forEach(message -> process(client, message))));
+            repeat(client, () -> work(client));
+        }
+    }
+
+    /** Receives messages, in half of the cases after waiting for one. */
+    private void work(RetryingClient client) {
+        Runnable receive = () -> receive(client, 2, messages -> messages.forEach(message -> process(client, message)));
+        if (random.nextBoolean()) {
+            receive.run();
+        } else {
+            call(client, ViewOperation.of(Opcode.QUEUE_AWAIT, List.of(), 300, VISIBILITY_MILLIS), any -> receive.run());
         }
     }
 

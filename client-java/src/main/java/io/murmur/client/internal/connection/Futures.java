@@ -3,6 +3,7 @@ package io.murmur.client.internal.connection;
 import io.murmur.client.MurmurException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 
 /** Waits for the results of requests. */
 public final class Futures {
@@ -31,6 +32,15 @@ public final class Futures {
             // The exception was created on the event loop, so add the caller's stack trace.
             failure.addSuppressed(new RuntimeException("called from here"));
             throw failure;
+        }
+    }
+
+    /** Like {@link #await}, but stops waiting if the thread is interrupted. */
+    public static <T> T awaitInterruptibly(CompletableFuture<T> future) throws InterruptedException {
+        try {
+            return future.get();
+        } catch (ExecutionException e) {
+            return await(future);
         }
     }
 }

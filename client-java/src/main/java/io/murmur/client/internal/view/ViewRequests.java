@@ -88,7 +88,7 @@ public final class ViewRequests {
     }
 
     /** Waits briefly, and returns whether the queue may have a message. Does not notify the request observer. */
-    boolean awaitMessage(long maxWaitMillis, long visibilityMillis) {
+    boolean awaitMessage(long maxWaitMillis, long visibilityMillis) throws InterruptedException {
         long timeoutMillis = requests.timeout(readOptions).toMillis();
         // An attempt counts as late after a third of the timeout.
         long waitMillis = Math.min(Math.min(maxWaitMillis, ViewOperation.MAX_WAIT_MILLIS), timeoutMillis / 6);
@@ -96,7 +96,7 @@ public final class ViewRequests {
                 Consistency.SERIAL.equals(writeOptions.wireLevel()) ? Consistency.QUORUM : Consistency.LOCAL_QUORUM;
         PendingCall call =
                 call(ViewOperation.of(Opcode.QUEUE_AWAIT, List.of(), waitMillis, visibilityMillis), withLevel(level));
-        return ((Elements) Futures.await(requests.send(call))).number() > 0;
+        return ((Elements) Futures.awaitInterruptibly(requests.send(call))).number() > 0;
     }
 
     private PendingCall call(ViewOperation operation, DefaultRequestOptions options) {

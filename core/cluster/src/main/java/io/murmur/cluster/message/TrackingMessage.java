@@ -8,9 +8,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message with which replicas report changed keys to a node that serves client-side caches or change-feed consumers.
+ * A message with which replicas report changed keys to a node that serves client-side caches, change-feed consumers or
+ * blocked clients.
  */
 public sealed interface TrackingMessage extends PeerMessage {
+
+    /** Returns the id of the subscription, or 0 for the messages about a watched key. */
+    @Override
+    default long id() {
+        return 0;
+    }
 
     /**
      * Subscribes to a replica's changes to the given caches for the next few seconds.
@@ -106,4 +113,10 @@ public sealed interface TrackingMessage extends PeerMessage {
      * @param cell the cell, which only one replica sends; null from the others
      */
     record StoredCell(int checksum, @Nullable Cell cell) {}
+
+    /** Asks a replica for a {@link KeyVersion} now, and after each change of the key in the next two seconds. */
+    record Watch(Key key) implements TrackingMessage {}
+
+    /** Reports the version that a replica stores for a watched key: {@link Version#ZERO} if it is absent or expired. */
+    record KeyVersion(Key key, Version version) implements TrackingMessage {}
 }

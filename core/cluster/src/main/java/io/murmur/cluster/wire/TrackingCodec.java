@@ -4,10 +4,12 @@ import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TrackingMessage.AsOf;
 import io.murmur.cluster.message.TrackingMessage.Change;
 import io.murmur.cluster.message.TrackingMessage.Changes;
+import io.murmur.cluster.message.TrackingMessage.KeyVersion;
 import io.murmur.cluster.message.TrackingMessage.Purpose;
 import io.murmur.cluster.message.TrackingMessage.SlotRange;
 import io.murmur.cluster.message.TrackingMessage.StoredCell;
 import io.murmur.cluster.message.TrackingMessage.Track;
+import io.murmur.cluster.message.TrackingMessage.Watch;
 import io.murmur.model.Slots;
 import io.murmur.protocol.wire.CellCodec;
 import io.murmur.protocol.wire.FieldCodec;
@@ -21,6 +23,8 @@ final class TrackingCodec {
 
     private static final int TRACK = 91;
     private static final int CHANGES = 92;
+    private static final int WATCH = 93;
+    private static final int KEY_VERSION = 94;
 
     /** A shard index must fit in the low byte of a message id. */
     private static final int MAX_SHARDS = 256;
@@ -34,7 +38,7 @@ final class TrackingCodec {
     private TrackingCodec() {}
 
     static boolean isType(int type) {
-        return type == TRACK || type == CHANGES;
+        return type >= TRACK && type <= KEY_VERSION;
     }
 
     static void write(WireWriter out, TrackingMessage message) {
@@ -63,6 +67,13 @@ final class TrackingCodec {
             out.writeCount(changes.expired().size(), TrackingMessage.MAX_CHANGES);
             changes.expired().forEach(key -> CellCodec.writeKey(out, key));
             write(out, changes.asOf());
+        } else if (message instanceof Watch watch) {
+            out.writeByte(WATCH);
+            CellCodec.writeKey(out, watch.key());
+        } else if (message instanceof KeyVersion report) {
+            out.writeByte(KEY_VERSION);
+            CellCodec.writeKey(out, report.key());
+            CellCodec.writeVersion(out, report.version());
         }
     }
 
@@ -88,6 +99,12 @@ final class TrackingCodec {
     }
 
     static TrackingMessage read(int type, WireReader in) {
+        if (type == WATCH) {
+            return new Watch(CellCodec.readKey(in));
+        }
+        if (type == KEY_VERSION) {
+            return new KeyVersion(CellCodec.readKey(in), CellCodec.readVersion(in));
+        }
         long id = in.readLong();
         if (type == TRACK) {
             int count = in.readCount(Math.min(TrackingMessage.MAX_CACHES, in.remaining()));

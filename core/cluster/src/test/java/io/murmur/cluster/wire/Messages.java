@@ -115,6 +115,10 @@ final class Messages {
                 ClockMessage.Reading.class,
                 Combinators.combine(longs(), longs(), longs(), longs(), booleans())
                         .as(ClockMessage.Reading::new));
+        kinds.put(TrackingMessage.Watch.class, keys().map(TrackingMessage.Watch::new));
+        kinds.put(
+                TrackingMessage.KeyVersion.class,
+                Combinators.combine(keys(), versions()).as(TrackingMessage.KeyVersion::new));
         kinds.put(
                 TrackingMessage.Track.class,
                 Combinators.combine(

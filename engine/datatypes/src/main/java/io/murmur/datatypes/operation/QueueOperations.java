@@ -51,7 +51,7 @@ final class QueueOperations {
         return switch (arguments.type()) {
             case QUEUE_SIZE -> Elements.of(stream.length());
             case QUEUE_IN_FLIGHT -> Elements.of(group == null ? 0 : group.pendingCount());
-            case QUEUE_AWAIT -> Elements.of(hasMessage() ? 1 : 0);
+            case QUEUE_AWAIT -> Elements.of(availableCount());
             case QUEUE_SEND ->
                 Elements.of(arguments.elements().stream().map(this::send).toList());
             case QUEUE_RECEIVE -> Elements.of(stream.exists() ? receive() : List.of());
@@ -81,10 +81,9 @@ final class QueueOperations {
         return ViewElement.named(id.bytes());
     }
 
-    private boolean hasMessage() {
-        return group == null
-                ? stream.length() > 0
-                : group.hasUndelivered() || !redeliverable(group, 1).isEmpty();
+    /** Returns the number of messages that can be received. Counts at most one redelivery. */
+    private long availableCount() {
+        return group == null ? stream.length() : group.undeliveredCount() + redeliverable(group, 1).size();
     }
 
     private List<ViewElement> receive() {

@@ -1,11 +1,15 @@
 package io.murmur.datatypes.operation;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import io.murmur.cluster.Loop;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.page.PageStore;
+import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Clock;
+import io.murmur.model.Key;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.ClientReply.Result;
@@ -17,6 +21,7 @@ import io.murmur.protocol.ViewOperation.Opcode;
 import io.murmur.quorum.call.CallLimits;
 import io.murmur.quorum.common.QuorumSettings;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -28,20 +33,27 @@ public final class ViewCoordinator {
         void get(ClientRequest.Get request, long sinceNanos, Consumer<ClientReply> reply);
     }
 
+    /** How long a message is left to the client that was woken for it, before another client is woken. */
+    private static final Duration ANNOUNCEMENT_TIMEOUT = Duration.ofMillis(100);
+
     private final Loop loop;
     private final Clock clock;
     private final QuorumSettings settings;
     private final PageStore store;
     private final Reader reader;
-    private final QueueWaiters waiters;
+    private final KeyWaiters waiters;
 
-    public ViewCoordinator(Loop loop, Clock clock, QuorumSettings settings, PageStore store, Reader reader) {
+    /** The polls that have announced a message which no client has come to receive yet. */
+    private final ListMultimap<Key, MessagePoll> announced = ArrayListMultimap.create();
+
+    public ViewCoordinator(
+            Loop loop, Clock clock, QuorumSettings settings, PageStore store, KeyWaiters waiters, Reader reader) {
         this.loop = loop;
         this.clock = clock;
         this.settings = settings;
         this.store = store;
         this.reader = reader;
-        this.waiters = new QueueWaiters(loop.timers());
+        this.waiters = waiters;
     }
 
     /**
@@ -57,8 +69,7 @@ public final class ViewCoordinator {
         } else if (operation.type().isWrite()) {
             update(request, sinceNanos, reply);
         } else if (operation.type() == Opcode.QUEUE_AWAIT) {
-            int waitMillis = Math.clamp(operation.parameters().getFirst(), 0, ViewOperation.MAX_WAIT_MILLIS);
-            read(request, sinceNanos, waiters.add(request.key(), Duration.ofMillis(waitMillis), reply));
+            new MessagePoll(request, reply).start(sinceNanos);
         } else {
             read(request, sinceNanos, reply);
         }
@@ -82,7 +93,6 @@ public final class ViewCoordinator {
 
     private void update(ClientRequest.View request, long sinceNanos, Consumer<Result> reply) {
         AtomicExecutor pages = store.newOperation(loop);
-        Opcode type = request.operation().type();
         pages.update(
                 request.key(),
                 Objects.requireNonNull(request.level()),
@@ -91,11 +101,9 @@ public final class ViewCoordinator {
                 request.origin(),
                 function(request, pages),
                 outcome -> {
-                    Result result = resultOf(outcome);
-                    reply.accept(result);
-                    if ((type == Opcode.QUEUE_SEND || type == Opcode.QUEUE_RELEASE)
-                            && result instanceof Elements messages) {
-                        waiters.wake(request.key(), messages.number());
+                    reply.accept(resultOf(outcome));
+                    if (request.operation().type() == Opcode.QUEUE_RECEIVE && announced.containsKey(request.key())) {
+                        announced.get(request.key()).getFirst().endAnnouncement();
                     }
                 });
     }
@@ -135,5 +143,60 @@ public final class ViewCoordinator {
             case CasOutcome.Done<Result> done -> done.result();
             case CasOutcome.Failed<Result> failed -> new ClientReply.Failed(failed.failure());
         };
+    }
+
+    /**
+     * The long poll of a client that waits for a message. The client must then request the message itself, so a dead
+     * client never receives one. Each message ends one poll.
+     */
+    private final class MessagePoll {
+        private final ClientRequest.View request;
+        private final Consumer<Result> reply;
+        private final Runnable wakeUp = () -> loop.execute(this::readAgain);
+        private boolean hasReplied;
+
+        MessagePoll(ClientRequest.View request, Consumer<Result> reply) {
+            this.request = request;
+            this.reply = reply;
+        }
+
+        void start(long sinceNanos) {
+            waiters.add(Opcode.QUEUE_AWAIT, List.of(request.key()), wakeUp, 1);
+            int waitMillis = Math.clamp(request.operation().parameters().getFirst(), 0, ViewOperation.MAX_WAIT_MILLIS);
+            read(request, sinceNanos, result -> {
+                onRead(result);
+                loop.timers().after(Duration.ofMillis(waitMillis), () -> complete(Elements.of(0)));
+            });
+        }
+
+        private void readAgain() {
+            if (!hasReplied) {
+                read(request, clock.monotonicNanos(), this::onRead);
+            }
+        }
+
+        private void onRead(Result result) {
+            if (!(result instanceof Elements available)) {
+                complete(result);
+            } else if (!hasReplied && available.number() > announced.get(request.key()).size()) {
+                announced.put(request.key(), this);
+                loop.timers().after(ANNOUNCEMENT_TIMEOUT, this::endAnnouncement);
+                complete(Elements.of(1));
+            }
+        }
+
+        void endAnnouncement() {
+            if (announced.remove(request.key(), this)) {
+                waiters.wake(request.key());
+            }
+        }
+
+        private void complete(Result result) {
+            if (!hasReplied) {
+                hasReplied = true;
+                waiters.remove(Opcode.QUEUE_AWAIT, List.of(request.key()), wakeUp);
+                reply.accept(result);
+            }
+        }
     }
 }

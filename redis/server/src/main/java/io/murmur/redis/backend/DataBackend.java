@@ -1,6 +1,7 @@
 package io.murmur.redis.backend;
 
 import io.murmur.datatypes.page.AtomicExecutor;
+import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
@@ -36,6 +37,9 @@ public interface DataBackend {
 
     /** Returns a new operation, through which one command changes keys atomically and reads large collections. */
     AtomicExecutor newOperation(Executor callerLoop);
+
+    /** Returns the queues in which commands wait for a key to change. */
+    KeyWaiters waiters();
 
     /** Lists one page of the keys that hold a value, in key order. Exactly one of the callbacks runs. */
     void listKeys(KeyQuery query, Executor callerLoop, Consumer<KeyPage> onPage, Consumer<Failure> onFailure);

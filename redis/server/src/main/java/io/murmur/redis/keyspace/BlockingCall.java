@@ -1,5 +1,6 @@
 package io.murmur.redis.keyspace;
 
+import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.Key;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.SessionErrors;
@@ -11,16 +12,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command that waits until one of its keys can serve it. It is woken immediately by writes through the local node, and
- * polls every {@value #POLL_INTERVAL_MILLIS} ms for writes through other nodes. It never waits in a transaction or script.
- * Confined to the connection's event loop.
+ * A command that waits until one of its keys can serve it. It makes another attempt whenever {@link KeyWaiters} wakes
+ * it, and never waits in a transaction or script. Confined to the connection's event loop.
  */
 public abstract class BlockingCall {
 
-    private static final long POLL_INTERVAL_MILLIS = 100;
+    /** How often a blocked command checks whether its client has disconnected. */
+    private static final long TICK_MILLIS = 100;
 
     private final CommandCall call;
-    private final BlockedCommands waiters;
+    private final KeyWaiters waiters;
     private final Object queue;
     private final List<Key> keys;
     private final long minElements;
@@ -33,19 +34,19 @@ public abstract class BlockingCall {
 
     private boolean isPolling;
     private boolean shouldPollAgain;
-    private @Nullable Future<?> scheduledPoll;
+    private @Nullable Future<?> nextTick;
     private @Nullable Reply unblockReply;
 
     /**
      * Creates a command that has not started.
      *
-     * @param queue see {@link BlockedCommands#add}
+     * @param queue see {@link KeyWaiters#add}
      * @param timeoutMillis 0 for a single attempt, or {@link Long#MAX_VALUE} for no timeout
      * @param emptyReply the reply after the timeout
      */
     protected BlockingCall(
             CommandCall call,
-            BlockedCommands waiters,
+            KeyWaiters waiters,
             Object queue,
             List<byte[]> keys,
             long minElements,
@@ -70,7 +71,7 @@ public abstract class BlockingCall {
 
     /** Returns whether the first attempt has found nothing. */
     protected final boolean isBlocked() {
-        return scheduledPoll != null;
+        return nextTick != null;
     }
 
     /**
@@ -82,10 +83,9 @@ public abstract class BlockingCall {
 
     private void wake() {
         call.session().loop().execute(() -> {
-            if (isPolling) {
-                shouldPollAgain = true;
-            } else if (scheduledPoll != null && scheduledPoll.cancel(false)) {
-                call.child(this::complete).runStep(this::pollNow);
+            shouldPollAgain = true;
+            if (!isPolling && nextTick != null && nextTick.cancel(false)) {
+                call.child(this::complete).runStep(this::tick);
             }
         });
     }
@@ -108,13 +108,13 @@ public abstract class BlockingCall {
             complete(Objects.requireNonNullElse(unblockReply, emptyReply));
             return;
         }
-        if (scheduledPoll == null) {
+        if (nextTick == null) {
             // Poll again immediately, because a write may have occurred between the read and this registration.
             waiters.add(queue, keys, wakeUp, minElements);
             call.session().block(this::unblock);
             shouldPollAgain = true;
         }
-        schedule(shouldPollAgain ? 0 : POLL_INTERVAL_MILLIS);
+        schedule(shouldPollAgain ? 0 : TICK_MILLIS);
     }
 
     private long remainingMillis() {
@@ -123,7 +123,7 @@ public abstract class BlockingCall {
 
     private void schedule(long pauseMillis) {
         long millis = Math.max(0, Math.min(remainingMillis(), pauseMillis));
-        scheduledPoll = call.session()
+        nextTick = call.session()
                 .loop()
                 .schedule(() -> call.child(this::complete).runStep(this::tick), millis, TimeUnit.MILLISECONDS);
     }
@@ -131,23 +131,23 @@ public abstract class BlockingCall {
     private void tick() {
         if (remainingMillis() <= 0 || call.session().connection().isInputClosed()) {
             complete(emptyReply);
-        } else if (shouldPollAgain || waiters.isNext(queue, keys, wakeUp)) {
+        } else if (shouldPollAgain) {
             pollNow();
         } else {
-            schedule(POLL_INTERVAL_MILLIS);
+            schedule(TICK_MILLIS);
         }
     }
 
     /** Unblocks the client. Waits for any poll in flight, because elements that it has already taken must not be lost. */
     private void unblock(boolean isError) {
         unblockReply = isError ? new Reply.Failed(SessionErrors.UNBLOCKED) : emptyReply;
-        if (!isPolling && scheduledPoll != null && scheduledPoll.cancel(false)) {
+        if (!isPolling && nextTick != null && nextTick.cancel(false)) {
             complete(unblockReply);
         }
     }
 
     private void complete(Reply reply) {
-        if (scheduledPoll != null) {
+        if (nextTick != null) {
             waiters.remove(queue, keys, wakeUp);
             call.session().block(null);
         }

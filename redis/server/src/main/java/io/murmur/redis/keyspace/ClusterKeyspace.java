@@ -49,9 +49,7 @@ import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Implements the keyspace with requests to the cluster, and reports the changes to subscribers and waiting commands.
- */
+/** Implements the keyspace with requests to the cluster, and reports the changes to subscribers. */
 public final class ClusterKeyspace implements Keyspace {
 
     /**
@@ -66,7 +64,6 @@ public final class ClusterKeyspace implements Keyspace {
     private final long writeTimeoutNanos;
     private final int maxKeyBytes;
     private final KeyspaceNotifier notifier;
-    private final BlockedCommands waiters = new BlockedCommands();
 
     public ClusterKeyspace(DataBackend data, NodeInfo node, KeyspaceNotifier notifier) {
         this.data = data;
@@ -75,11 +72,6 @@ public final class ClusterKeyspace implements Keyspace {
         this.writeTimeoutNanos = node.profile().writeTimeout().toNanos();
         this.maxKeyBytes = node.profile().limits().maxKeyBytes();
         this.notifier = notifier;
-    }
-
-    /** Returns the registry of blocked commands, such as {@code BLPOP}. */
-    public BlockedCommands waiters() {
-        return waiters;
     }
 
     /** Returns the publisher of keyspace notifications. */
@@ -682,7 +674,6 @@ public final class ClusterKeyspace implements Keyspace {
     }
 
     private void recordWrite(CommandCall call, Key key, CasOutcome.Done<?> done) {
-        waiters.written(key);
         if (done.version() != null) {
             call.session().recordWrite(key, done.version(), done.holders());
         }

@@ -6,7 +6,7 @@
  *   <li>{@link io.murmur.redis.keyspace.StagedKeyspace} executes them in memory for a transaction or a script, and
  *       {@link io.murmur.redis.keyspace.StagedCall} commits the result atomically.
  *   <li>{@link io.murmur.redis.keyspace.CallKeyspace} picks one of the two for each call.
- *   <li>{@link io.murmur.redis.keyspace.BlockedCommands} wakes blocking commands when a key is written.
+ *   <li>{@link io.murmur.redis.keyspace.BlockingCall} repeats a blocking command when one of its keys changes.
  * </ul>
  */
 @NullMarked

@@ -3,6 +3,7 @@ package io.murmur.redis.keyspace;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.datatypes.collection.BinaryString;
+import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.Key;
 import io.murmur.redis.command.data.CommandLine;
 import java.util.List;
@@ -25,7 +26,7 @@ class BlockedCommandsTest {
 
     @Test
     void newCommandSkipsTheQueueOnlyIfAllWaitersCanBeServed() {
-        BlockedCommands waiters = new BlockedCommands();
+        KeyWaiters waiters = new KeyWaiters(watched -> {});
         Key key = Key.of("default", "jobs");
         Runnable first = () -> {};
         Runnable second = () -> {};

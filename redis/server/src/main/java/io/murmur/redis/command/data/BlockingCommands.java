@@ -8,10 +8,10 @@ import io.murmur.datatypes.collection.ScoredMembers;
 import io.murmur.datatypes.collection.ScoredMembers.Scored;
 import io.murmur.datatypes.collection.StoredCollection;
 import io.murmur.datatypes.collection.WrongTypeException;
+import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.Cell;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
-import io.murmur.redis.keyspace.BlockedCommands;
 import io.murmur.redis.keyspace.BlockingCall;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
@@ -34,7 +34,7 @@ public final class BlockingCommands implements CommandGroup {
     private static final KeyPositions ALL_BUT_LAST = new KeyPositions(1, -2, 1);
 
     private final Keyspace keyspace;
-    private final BlockedCommands waiters;
+    private final KeyWaiters waiters;
     private final CommandFamily family;
     private final CollectionAccessor<ElementList> lists;
     private final CollectionAccessor<ScoredMembers> sortedSets;
@@ -44,7 +44,7 @@ public final class BlockingCommands implements CommandGroup {
      *
      * @param family either {@code LIST} or {@code SORTED_SET}
      */
-    public BlockingCommands(Keyspace keyspace, BlockedCommands waiters, CommandFamily family) {
+    public BlockingCommands(Keyspace keyspace, KeyWaiters waiters, CommandFamily family) {
         this.keyspace = keyspace;
         this.waiters = waiters;
         this.family = family;

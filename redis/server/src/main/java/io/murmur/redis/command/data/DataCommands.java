@@ -1,8 +1,8 @@
 package io.murmur.redis.command.data;
 
+import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
-import io.murmur.redis.keyspace.BlockedCommands;
 import io.murmur.redis.keyspace.Databases;
 import io.murmur.redis.keyspace.Keyspace;
 import java.util.List;
@@ -26,7 +26,7 @@ public final class DataCommands {
             Keyspace keys,
             Databases databases,
             int maxBytes,
-            BlockedCommands waiters,
+            KeyWaiters waiters,
             ToLongFunction<byte[]> accessCounts,
             RandomGenerator random) {
         return List.of(

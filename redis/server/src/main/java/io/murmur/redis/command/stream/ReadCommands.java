@@ -4,8 +4,8 @@ import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.stream.ConsumerGroup;
 import io.murmur.datatypes.stream.EntryStream;
 import io.murmur.datatypes.stream.StreamId;
+import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.Cell;
-import io.murmur.redis.keyspace.BlockedCommands;
 import io.murmur.redis.keyspace.BlockingCall;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
@@ -21,9 +21,9 @@ final class ReadCommands {
 
     private final Keyspace keyspace;
     private final StreamAccessor streams;
-    private final BlockedCommands waiters;
+    private final KeyWaiters waiters;
 
-    ReadCommands(Keyspace keyspace, StreamAccessor streams, BlockedCommands waiters) {
+    ReadCommands(Keyspace keyspace, StreamAccessor streams, KeyWaiters waiters) {
         this.keyspace = keyspace;
         this.streams = streams;
         this.waiters = waiters;

@@ -1,8 +1,8 @@
 package io.murmur.redis.command.stream;
 
+import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
-import io.murmur.redis.keyspace.BlockedCommands;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
@@ -24,7 +24,7 @@ public final class StreamCommands implements CommandGroup {
      *
      * @param maxBytes the maximum size of an entry
      */
-    public StreamCommands(Keyspace keyspace, BlockedCommands waiters, int maxBytes) {
+    public StreamCommands(Keyspace keyspace, KeyWaiters waiters, int maxBytes) {
         StreamAccessor streams = new StreamAccessor(keyspace);
         this.entries = new EntryCommands(streams, maxBytes);
         this.reads = new ReadCommands(keyspace, streams, waiters);

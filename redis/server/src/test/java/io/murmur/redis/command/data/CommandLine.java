@@ -2,13 +2,13 @@ package io.murmur.redis.command.data;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.ring.Caches;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.Commands;
 import io.murmur.redis.command.connection.TransactionCommands;
 import io.murmur.redis.command.stream.StreamCommands;
-import io.murmur.redis.keyspace.BlockedCommands;
 import io.murmur.redis.keyspace.CallKeyspace;
 import io.murmur.redis.keyspace.Databases;
 import io.murmur.redis.keyspace.InMemoryKeyspace;
@@ -40,7 +40,7 @@ public final class CommandLine {
     public static final int MAX_BYTES = 1 << 20;
 
     public final InMemoryKeyspace keyspace;
-    public final BlockedCommands waiters = new BlockedCommands();
+    public final KeyWaiters waiters = new KeyWaiters(watched -> {});
     public BooleanSupplier hasGivenUp = () -> false;
     private final Commands commands;
     private final ClientSession session;

@@ -1,8 +1,7 @@
-package io.murmur.redis.keyspace;
+package io.murmur.datatypes.waiting;
 
 import io.murmur.model.Key;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,34 +9,41 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * Tracks this node's blocked commands, such as {@code BLPOP}, and wakes them in FIFO order when a key is written.
- * Writes through other nodes are not reported here, so blocked commands must also poll. Thread-safe.
+ * Queues this node's waiters, such as {@code BLPOP} commands, and wakes them in FIFO order when a key changes. A waiter
+ * must read its keys after it has been added, and again whenever it is woken, which may be spurious. Thread-safe.
  */
-public final class BlockedCommands {
+public final class KeyWaiters {
 
     /**
      * The queues of each key. A queue has its waiters in arrival order, each with the minimum number of elements that it needs.
      */
     private final Map<Key, Map<Object, Map<Runnable, Long>>> waiting = new ConcurrentHashMap<>();
 
+    private final Consumer<Key> watch;
+
+    /** Creates empty queues. {@code watch} passes a key to the {@link KeyWatcher} of its shard. */
+    public KeyWaiters(Consumer<Key> watch) {
+        this.watch = watch;
+    }
+
     /**
-     * Registers a waiter. It runs when one of the keys is written through this node and no earlier waiter would take
-     * the elements.
+     * Registers a waiter. It runs, on any thread, when one of the keys changes and no earlier waiter would take the
+     * elements.
      *
      * @param queue equal for waiters that compete for the same elements: a data type, or the name of a consumer group
      * @param minElements the minimum number of elements needed; later waiters may be served while there are fewer
      */
-    void add(Object queue, List<Key> keys, Runnable waiter, long minElements) {
+    public void add(Object queue, List<Key> keys, Runnable waiter, long minElements) {
         keys.forEach(key -> waiting.compute(key, (ignored, existing) -> {
-            Map<Object, Map<Runnable, Long>> queues = existing == null ? new HashMap<>() : existing;
+            Map<Object, Map<Runnable, Long>> queues = existing == null ? new LinkedHashMap<>() : existing;
             queues.computeIfAbsent(queue, absent -> new LinkedHashMap<>()).put(waiter, minElements);
             return queues;
         }));
+        keys.forEach(watch);
     }
 
-    /** Returns whether a waiter is next in line for at least one of the keys. */
-    boolean isNext(Object queue, List<Key> keys, Runnable waiter) {
-        return keys.stream().map(key -> next(queue, key)).anyMatch(next -> next.isEmpty() || next.contains(waiter));
+    boolean hasWaiters(Key key) {
+        return waiting.containsKey(key);
     }
 
     /**
@@ -45,7 +51,7 @@ public final class BlockedCommands {
      * or the command is new and there are enough elements for all waiters too. Waiters are served one at a time, so
      * workers that kept joining the queue would never again pop concurrently.
      */
-    boolean mayTake(Object queue, Key key, Runnable waiter, long elements) {
+    public boolean mayTake(Object queue, Key key, Runnable waiter, long elements) {
         boolean[] mayTake = {true};
         withQueues(key, queues -> {
             Map<Runnable, Long> waiters = queues.getOrDefault(queue, Map.of());
@@ -65,25 +71,25 @@ public final class BlockedCommands {
     }
 
     /** Unregisters a waiter and wakes the next ones, because elements may remain. */
-    void remove(Object queue, List<Key> keys, Runnable waiter) {
+    public void remove(Object queue, List<Key> keys, Runnable waiter) {
+        List<Runnable> next = new ArrayList<>();
         for (Key key : keys) {
             withQueues(
                     key,
                     queues -> queues.computeIfPresent(queue, (ignored, all) -> {
                         all.remove(waiter);
+                        collectNext(all, next);
                         return all.isEmpty() ? null : all;
                     }));
         }
-        keys.forEach(key -> next(queue, key).forEach(Runnable::run));
+        next.forEach(Runnable::run);
     }
 
     /** Wakes the waiters that a write to the key could serve. */
-    public void written(Key key) {
-        if (!waiting.isEmpty()) {
-            List<Runnable> next = new ArrayList<>();
-            withQueues(key, queues -> queues.values().forEach(all -> collectNext(all, next)));
-            next.forEach(Runnable::run);
-        }
+    public void wake(Key key) {
+        List<Runnable> next = new ArrayList<>();
+        withQueues(key, queues -> queues.values().forEach(all -> collectNext(all, next)));
+        next.forEach(Runnable::run);
     }
 
     /** Runs an action with exclusive access to the queues of a key, if it has any. */
@@ -92,12 +98,6 @@ public final class BlockedCommands {
             action.accept(queues);
             return queues.isEmpty() ? null : queues;
         });
-    }
-
-    private List<Runnable> next(Object queue, Key key) {
-        List<Runnable> next = new ArrayList<>(1);
-        withQueues(key, queues -> collectNext(queues.getOrDefault(queue, Map.of()), next));
-        return next;
     }
 
     /**
