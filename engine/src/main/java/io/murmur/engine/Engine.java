@@ -178,6 +178,7 @@ public final class Engine implements Receiver {
         for (EngineShard shard : shards) {
             shard.quorum().setRouter(testHooks.tagRouter(router.from(shard)));
             shard.quorum().setTransactionRouter(testHooks.transactionRouter(router.transactionsFrom(shard)));
+            shard.quorum().setClearListener(this::onPartitionCleared);
         }
         this.membership = environment.control().ring() == null ? membership(environment, testHooks, ringStore) : null;
 
@@ -212,6 +213,11 @@ public final class Engine implements Receiver {
         for (EngineShard shard : shards) {
             shard.loop().execute(() -> clocks.raiseHighWater(shard.quorum().highWaterMillis()));
         }
+    }
+
+    private void onPartitionCleared(Key key, ClientReply.Written written) {
+        control.run(() ->
+                changes.partitionCleared(new ChangeTracker.Written(key, written.version(), written.acknowledged())));
     }
 
     private ChangeTracker tracker(EngineEnvironment environment, boolean isForChangeFeed) {

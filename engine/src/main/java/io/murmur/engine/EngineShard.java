@@ -175,7 +175,7 @@ public final class EngineShard {
                                                 .and(testHooks.sweepObserver(sweeper))
                                                 .and(quorum.decisionPause())
                                                 .and(watcher)
-                                                .and(cache.changeReporter()))),
+                                                .and(testHooks.reportObserver(cache.changeReporter())))),
                         shardEnvironment.liveness(),
                         shardEnvironment.random(),
                         rings),

@@ -74,6 +74,11 @@ public interface EngineTestHooks {
         return cluster;
     }
 
+    /** Wraps the observer that reports changes to subscribed nodes. */
+    default CellObserver reportObserver(CellObserver observer) {
+        return observer;
+    }
+
     /** Wraps the observer through which the page sweeper learns of writes. */
     default CellObserver sweepObserver(CellObserver observer) {
         return observer;

@@ -49,6 +49,7 @@ import io.murmur.quorum.transaction.TransactionCoordinator;
 import io.murmur.quorum.transaction.TransactionRouter;
 import io.murmur.quorum.write.WriteCoordinator;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Assembles the replica and the coordinators of one shard. Call it only on the shard's thread; no method blocks. */
@@ -397,6 +398,11 @@ public final class QuorumShard {
     /** Sets the listener that is notified of the reads and writes that this shard coordinates. */
     public void setAccessListener(AccessListener listener) {
         context.setAccessListener(listener);
+    }
+
+    /** Sets the listener that is notified of each cleared partition; see {@link WriteCoordinator#setClearListener}. */
+    public void setClearListener(BiConsumer<Key, ClientReply.Written> listener) {
+        writes.setClearListener(listener);
     }
 
     /** Returns the replicas of each partition and their liveness, as this shard sees them. */

@@ -12,6 +12,7 @@ import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientReply.Result;
+import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
@@ -28,6 +29,7 @@ import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.replica.Replica;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +51,7 @@ public final class WriteCoordinator {
     private final CasCoordinator atomics;
     private final WriteBatcher batches;
     private final long writeTimeoutNanos;
+    private BiConsumer<Key, Written> clearListener = (key, written) -> {};
 
     /**
      * Creates the write coordinator of one shard.
@@ -139,6 +142,11 @@ public final class WriteCoordinator {
                 caller);
     }
 
+    /** Sets the listener that receives the key and the result of each range tombstone that a clear has written. */
+    public void setClearListener(BiConsumer<Key, Written> listener) {
+        clearListener = listener;
+    }
+
     /** Writes a range tombstone to each partition that this shard coordinates. */
     public void clear(ClientRequest.Clear clear, long sinceNanos, Consumer<Result> callback) {
         CacheSettings cache = context.settings().caches().getIncludingClosed(clear.cache());
@@ -154,11 +162,12 @@ public final class WriteCoordinator {
         ClearResult result = new ClearResult(partitions.length, callback);
         for (int partition : partitions) {
             int first = ring.firstSlot(partition);
+            Key key = RangeTombstone.key(cache.name(), first, first + ring.slotsPerPartition() - 1);
             write(
                     Trace.Kind.DELETE,
                     clear,
                     sinceNanos,
-                    RangeTombstone.key(cache.name(), first, first + ring.slotsPerPartition() - 1),
+                    key,
                     context.plans().plan(first, cache).majorityLevel(level),
                     false,
                     cache,
@@ -167,6 +176,9 @@ public final class WriteCoordinator {
                     CLEAR_TIMEOUT_NANOS,
                     (part, trace) -> {
                         context.slowCalls().addIfSlow(trace);
+                        if (part instanceof Written written) {
+                            clearListener.accept(key, written);
+                        }
                         result.add(part);
                     });
         }

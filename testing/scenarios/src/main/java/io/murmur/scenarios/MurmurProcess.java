@@ -419,6 +419,11 @@ final class MurmurProcess implements SimulatedProcess {
         }
 
         @Override
+        public CellObserver reportObserver(CellObserver observer) {
+            return mutant.mutateReportObserver(observer);
+        }
+
+        @Override
         public CellObserver sweepObserver(CellObserver observer) {
             return mutant.mutateSweepObserver(observer);
         }

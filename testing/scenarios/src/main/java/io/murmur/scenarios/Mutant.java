@@ -178,6 +178,56 @@ enum Mutant {
         }
     },
 
+    /** A replica reports every rewrite as a change. */
+    REPORT_REWRITES("InvalidationsTest#keysThatTransactionOnlyReadsAreNotInvalidated") {
+        @Override
+        CellObserver mutateReportObserver(CellObserver observer) {
+            return reporting(observer, (key, previous, now) -> observer.overwritten(key, now, true));
+        }
+    },
+
+    /** A replica assumes that it already had the value of each rewrite. */
+    IGNORE_CHANGES_IN_REWRITES("InvalidationsTest#rewriteOfMissedChangeIsInvalidated") {
+        @Override
+        CellObserver mutateReportObserver(CellObserver observer) {
+            return reporting(observer, (key, previous, now) -> {
+                if (!now.isRewrite()) {
+                    observer.changed(key, previous, now);
+                }
+            });
+        }
+    },
+
+    /** A replica never reports a transaction lock, although the transaction may have committed. */
+    IGNORE_ABANDONED_LOCKS("InvalidationsTest#abandonedLockIsInvalidated") {
+        @Override
+        CellObserver mutateReportObserver(CellObserver observer) {
+            return reporting(observer, (key, previous, now) -> {
+                if (TransactionLock.of(now) == null) {
+                    observer.changed(key, previous, now);
+                }
+            });
+        }
+    },
+
+    /** A node does not recognize the reports of a clear that it has coordinated. */
+    REPEAT_OWN_CLEAR("InvalidationsTest#lateReportsOfOwnClearBeforeTrackingAreIgnored") {
+        @Override
+        TrackingMessage.Changes mutateReport(
+                TrackingMessage.@Nullable Changes previous, TrackingMessage.Changes report) {
+            return withClearVersions(previous, report, version -> version.later(1));
+        }
+    },
+
+    /** A node mistakes the reports of any clear for those of a clear that it has coordinated. */
+    IGNORE_CLEARS_AFTER_OWN("InvalidationsTest#clearThroughAnotherNodeIsInvalidatedAfterOwnClear") {
+        @Override
+        TrackingMessage.Changes mutateReport(
+                TrackingMessage.@Nullable Changes previous, TrackingMessage.Changes report) {
+            return withClearVersions(previous, report, version -> Version.ZERO);
+        }
+    },
+
     /** A node hides from near caches that change reports were lost. */
     HIDE_INVALIDATION_GAPS("NearCacheBoundTest#lostReportsEndRenewal") {
         @Override
@@ -2138,6 +2188,45 @@ enum Mutant {
 
     CellObserver mutateSweepObserver(CellObserver observer) {
         return observer;
+    }
+
+    /** Returns the observer through which a replica reports its changes. */
+    CellObserver mutateReportObserver(CellObserver observer) {
+        return observer;
+    }
+
+    /** Replaces {@link CellObserver#changed(Key, Cell, Cell)}. */
+    private interface CellChange {
+        void changed(Key key, @Nullable Cell previous, Cell now);
+    }
+
+    private static CellObserver reporting(CellObserver observer, CellChange replacement) {
+        return new CellObserver() {
+            @Override
+            public void changed(Key key, @Nullable Cell previous, Cell now) {
+                replacement.changed(key, previous, now);
+            }
+
+            @Override
+            public void overwritten(Key key, Cell written, boolean isVisible) {
+                observer.overwritten(key, written, isVisible);
+            }
+
+            @Override
+            public void changed(int firstSlot, int lastSlot) {
+                observer.changed(firstSlot, lastSlot);
+            }
+        };
+    }
+
+    private static TrackingMessage.Changes withClearVersions(
+            TrackingMessage.@Nullable Changes previous, TrackingMessage.Changes report, UnaryOperator<Version> alter) {
+        List<TrackingMessage.Change> changes = report.changes().stream()
+                .map(change -> RangeTombstone.isKey(change.key())
+                        ? new TrackingMessage.Change(change.key(), alter.apply(change.version()))
+                        : change)
+                .toList();
+        return renumbered(previous, report, changes);
     }
 
     /** Returns an atomic operation that reports success without changing anything. */

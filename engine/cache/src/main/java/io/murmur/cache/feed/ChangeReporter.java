@@ -1,6 +1,7 @@
 package io.murmur.cache.feed;
 
 import io.murmur.cluster.CellObserver;
+import io.murmur.cluster.Timers;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TrackingMessage.AsOf;
 import io.murmur.cluster.message.TrackingMessage.Change;
@@ -21,17 +22,26 @@ import io.murmur.model.ring.Ring;
 import io.murmur.quorum.QuorumShard;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumSettings;
+import io.murmur.quorum.paxos.TransactionLock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports changes in one shard's storage to subscribed nodes. Every stored cell is
- * reported, whether it came from a write, a hint, a repair or bootstrapping, so a change is noticed even if its
- * coordinator fails. Reports for change feeds also describe the stored cell, which saves a read
- * ({@link ReportedReads}). Confined to the shard's thread.
+ * Reports changes in one shard's storage to subscribed nodes. Every change is reported, whether it came from a write, a
+ * hint, a repair or bootstrapping, so it is noticed even if its coordinator fails. Reports for change feeds also
+ * describe the stored cell, which saves a read ({@link ReportedReads}).
+ *
+ * <p>A {@linkplain Cell#isRewrite rewrite} is reported only if it may contain a change that this replica has missed. A
+ * transaction lock is such a rewrite, but may hide a committed value. It is therefore reported to near caches, which
+ * must prove that nothing has changed, and to the other subscribers if it seems to be abandoned.
+ *
+ * <p>Confined to the shard's thread.
  */
 public final class ChangeReporter implements CellObserver {
 
@@ -44,6 +54,9 @@ public final class ChangeReporter implements CellObserver {
      */
     private static final Duration FEED_BATCH_DELAY = Duration.ofMillis(50);
 
+    /** Time after which a transaction lock is reported. Only a read would release it if its coordinator has failed. */
+    private static final Duration ABANDONED_LOCK_AGE = Duration.ofSeconds(1);
+
     /** Approximate maximum size of a report, chosen so that most reports count as small messages. */
     private static final int MAX_REPORT_BYTES = 56 << 10;
 
@@ -54,6 +67,7 @@ public final class ChangeReporter implements CellObserver {
     private final QuorumSettings settings;
     private final QuorumShard quorum;
     private final List<Subscription> subscriptions = new ArrayList<>();
+    private final Map<Key, Timers.Timer> lockTimers = new HashMap<>();
 
     /**
      * Identifies one of a node's trackers.
@@ -118,30 +132,56 @@ public final class ChangeReporter implements CellObserver {
         if (subscriptions.isEmpty()) {
             return;
         }
-        if (previous == null || now.version().isAfter(previous.version())) {
-            report(key, now, true, isPageFlush(previous, now));
+        cancelLockTimer(key);
+        if (previous != null && !now.version().isAfter(previous.version())) {
+            changed(key.slot(), key.slot());
+        } else if (!now.isRewrite() || differs(previous, now)) {
+            report(key, now, true, subscription -> true);
         } else {
             changed(key.slot(), key.slot());
+            if (TransactionLock.of(now) != null) {
+                reportLock(key, now);
+            }
         }
     }
 
     @Override
     public void overwritten(Key key, Cell written, boolean isRead) {
         if (!subscriptions.isEmpty()) {
-            report(key, written, isRead, false);
+            cancelLockTimer(key);
+            report(key, written, isRead, subscription -> true);
         }
     }
 
-    /** Returns whether a large collection was rewritten with a change that this replica has already reported. */
-    private static boolean isPageFlush(@Nullable Cell previous, Cell now) {
-        return previous instanceof Cell.Live before
-                && now instanceof Cell.Live after
-                && before.value().isPaged()
-                && after.value().isPaged()
-                && before.lastChange().equals(after.lastChange());
+    /** Returns whether a rewrite changes the value that a read of this replica returns. */
+    private static boolean differs(@Nullable Cell previous, Cell rewrite) {
+        return previous != null && hasValue(previous)
+                ? !hasValue(rewrite) || !previous.lastChange().equals(rewrite.lastChange())
+                : hasValue(rewrite);
     }
 
-    private void report(Key key, Cell written, boolean isRead, boolean isPageFlush) {
+    /** Returns whether a cell has a value, which may be expired or wrapped in a lock. */
+    private static boolean hasValue(Cell cell) {
+        TransactionLock lock = TransactionLock.of(cell);
+        return lock == null ? cell instanceof Cell.Live && !Cell.isEvictionTombstone(cell) : lock.previous() != null;
+    }
+
+    private void reportLock(Key key, Cell lock) {
+        report(key, lock, false, subscription -> subscription.isForNearCache);
+        lockTimers.put(key, environment.timers().after(ABANDONED_LOCK_AGE, () -> {
+            lockTimers.remove(key);
+            report(key, lock, false, subscription -> !subscription.isForNearCache);
+        }));
+    }
+
+    private void cancelLockTimer(Key key) {
+        Timers.Timer timer = lockTimers.isEmpty() ? null : lockTimers.remove(key);
+        if (timer != null) {
+            timer.cancel();
+        }
+    }
+
+    private void report(Key key, Cell written, boolean isRead, Predicate<Subscription> isRecipient) {
         boolean isEviction = RangeTombstone.isEviction(key, written.version());
         String cache = RangeTombstone.cacheOf(key.cache());
         for (Subscription subscription : subscriptions) {
@@ -149,10 +189,7 @@ public final class ChangeReporter implements CellObserver {
             boolean isVisible = key.isEntry()
                     ? !isEviction || subscription.isForNearCache
                     : !subscription.isForChangeFeed && TagRecord.isKey(key);
-            if (!subscription.caches.contains(cache) || !isVisible) {
-                continue;
-            }
-            if (isPageFlush && !subscription.isForChangeFeed && !subscription.isForNearCache) {
+            if (!subscription.caches.contains(cache) || !isVisible || !isRecipient.test(subscription)) {
                 continue;
             }
             if (Cell.isEvictionTombstone(written) && !subscription.isForNearCache) {

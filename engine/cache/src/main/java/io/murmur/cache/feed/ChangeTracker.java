@@ -19,9 +19,10 @@ import io.murmur.quorum.plan.QuorumRule;
 import io.murmur.quorum.plan.ReplicaPlan;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -39,10 +40,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Coordinators cannot send these notifications: one may fail during a write that hints or repair complete later. A
  * notification must not be early either, or the client would read and cache the stale value again.
  *
- * <p>So each replica reports every cell that it stores ({@link ChangeReporter}). The listener is notified when the
+ * <p>So each replica reports every change that it stores ({@link ChangeReporter}). The listener is notified when the
  * replicas that have not reported a change are too few to serve a read at the cache's level. Any read then either
  * precedes the notification or sees the change. If that takes longer than {@link #REPORT_RETENTION}, for example
  * because a replica is down, the listener is notified anyway, and again for each replica that reports later.
+ *
+ * <p>A clear writes one range tombstone per partition. The listener is notified once, when no read can miss any of them,
+ * or {@link #REPORT_RETENTION} after the first.
  *
  * <p>Reports are numbered. If one is missing, or a replica is silent for {@link #SILENCE_TIMEOUT} or resumes reporting,
  * the listener is notified that any key may have changed. This bounds how long a client caches a stale value.
@@ -66,6 +70,9 @@ public final class ChangeTracker {
 
     /** Maximum total size of the cells retained for {@link #read}. */
     private static final long MAX_CELL_BYTES = 32 << 20;
+
+    /** The range tombstones of one cache that have taken effect since the given monotonic time. */
+    private record PendingClear(long sinceNanos, Set<Key> rangeTombstones) {}
 
     /** Receives change notifications on the control thread. */
     public interface Listener {
@@ -97,7 +104,13 @@ public final class ChangeTracker {
     private final List<Runnable> waiting = new ArrayList<>();
     private final Map<Key, KeyReports> reports = new LinkedHashMap<>();
     private final ReportedReads reads;
-    private final Set<String> cleared = new LinkedHashSet<>();
+
+    /** By cache, the clears of which the listener has not been notified yet. */
+    private final Map<String, PendingClear> clears = new LinkedHashMap<>();
+
+    /** The last write of each range tombstone that this node has coordinated, even while nothing was tracked. */
+    private final Map<Key, Written> ownRangeTombstones = new HashMap<>();
+
     private @Nullable SharedPlans plans;
     private Listener listener = new Listener() {
         @Override
@@ -175,7 +188,7 @@ public final class ChangeTracker {
         caches.clear();
         streams.clear();
         clearReports();
-        cleared.clear();
+        clears.clear();
         isOpen = false;
         isResubscribing = false;
         runWaiting();
@@ -340,14 +353,37 @@ public final class ChangeTracker {
     private void notifyListener(List<Change> all) {
         List<Change> keyChanges = new ArrayList<>(all.size());
         for (Change change : all) {
-            if (RangeTombstone.isKey(change.key())) {
-                cleared.add(RangeTombstone.cacheOf(change.key().cache()));
-            } else {
+            if (!RangeTombstone.isKey(change.key())) {
                 keyChanges.add(change);
+            } else if (!isCoveredByOwnClear(change)) {
+                addToClear(change.key());
             }
         }
         if (!keyChanges.isEmpty()) {
             listener.changed(keyChanges);
+        }
+    }
+
+    /** Returns whether a range tombstone hides nothing that a read could return since a clear through this node. */
+    private boolean isCoveredByOwnClear(Change change) {
+        Written own = ownRangeTombstones.get(change.key());
+        return own != null && !change.version().isAfter(own.version()) && !mayBeMissed(own);
+    }
+
+    private void addToClear(Key rangeTombstone) {
+        String cache = RangeTombstone.cacheOf(rangeTombstone.cache());
+        PendingClear clear =
+                clears.computeIfAbsent(cache, ignored -> new PendingClear(clock.monotonicNanos(), new HashSet<>()));
+        clear.rangeTombstones().add(rangeTombstone);
+        Ring ring = rings.get();
+        if (ring != null && clear.rangeTombstones().size() >= ring.partitions()) {
+            notifyClear(cache);
+        }
+    }
+
+    private void notifyClear(String cache) {
+        if (clears.remove(cache) != null) {
+            listener.cleared(cache);
         }
     }
 
@@ -399,18 +435,32 @@ public final class ChangeTracker {
 
     /** Records completed writes, so that this node's clients can be notified before the writer gets its reply. */
     public void written(List<Written> writes) {
+        notifyWritten(writes);
+        for (Written write : writes) {
+            if (RangeTombstone.isKey(write.key())) {
+                // The clear is complete, but a restamp or a concurrent clear may have left some partitions pending.
+                notifyClear(RangeTombstone.cacheOf(write.key().cache()));
+            }
+        }
+    }
+
+    /**
+     * Records that a clear through this node has completed in one partition. The replicas' reports of that write then
+     * cause no further notification, however late they arrive.
+     */
+    public void partitionCleared(Written rangeTombstone) {
+        notifyWritten(List.of(rangeTombstone));
+        ownRangeTombstones.put(rangeTombstone.key(), rangeTombstone);
+    }
+
+    private void notifyWritten(List<Written> writes) {
         if (!isOpen) {
             return;
         }
         List<Change> notifications = new ArrayList<>();
         for (Written write : writes) {
-            if (RangeTombstone.isKey(write.key())) {
-                // Replicas report the per-partition range tombstones later, which causes a second notification.
-                listener.cleared(RangeTombstone.cacheOf(write.key().cache()));
-                continue;
-            }
-            KeyReports keyReports = reportsOf(write.key(), clock.monotonicNanos());
-            if (keyReports != null && keyReports.needsNotification(write.version()) && !mayBeMissed(write)) {
+            KeyReports keyReports = mayBeMissed(write) ? null : reportsOf(write.key(), clock.monotonicNanos());
+            if (keyReports != null && keyReports.needsNotification(write.version())) {
                 keyReports.markNotified(write.version());
                 notifications.add(new Change(write.key(), write.version()));
             }
@@ -420,7 +470,7 @@ public final class ChangeTracker {
 
     /** Returns whether a read at the cache's level could miss the write. */
     private boolean mayBeMissed(Written write) {
-        CacheSettings cache = settings.get(write.key().cache());
+        CacheSettings cache = settings.get(RangeTombstone.cacheOf(write.key().cache()));
         Ring ring = rings.get();
         if (cache == null || ring == null || !caches.contains(cache.name())) {
             return true;
@@ -451,10 +501,11 @@ public final class ChangeTracker {
             invalidateAll();
         }
         expireReports(now);
-        List.copyOf(cleared).forEach(cache -> {
-            cleared.remove(cache);
-            listener.cleared(cache);
-        });
+        clears.entrySet().stream()
+                .filter(clear -> now - clear.getValue().sinceNanos() >= REPORT_RETENTION.toNanos())
+                .map(Map.Entry::getKey)
+                .toList()
+                .forEach(this::notifyClear);
         if (!isOpen || now - lastPollNanos >= POLL_INTERVAL.toNanos()) {
             poll();
         }

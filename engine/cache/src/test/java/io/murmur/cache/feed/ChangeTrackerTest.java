@@ -13,6 +13,7 @@ import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Caches;
+import io.murmur.model.ring.Ring;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ManualShardTime;
 import io.murmur.quorum.ShardTestBench;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -211,21 +213,64 @@ class ChangeTrackerTest {
         assertThat(events).containsExactly("changed 1");
     }
 
+    private static List<Key> rangeTombstones() {
+        Ring ring = Layouts.ring(3);
+        return IntStream.range(0, ring.partitions())
+                .map(ring::firstSlot)
+                .mapToObj(first -> RangeTombstone.key("cache", first, first + ring.slotsPerPartition() - 1))
+                .toList();
+    }
+
     @Test
-    void notifiesClearOnceForAllPartitions() {
-        for (int slot : new int[] {0, 1}) {
-            report(SECOND, RangeTombstone.key("cache", slot, slot), FIRST);
-            report(THIRD, RangeTombstone.key("cache", slot, slot), FIRST);
-        }
+    void notifiesClearOnceWhenAllPartitionsAreCleared() {
+        rangeTombstones().forEach(key -> report(SECOND, key, FIRST));
+        report(THIRD, rangeTombstones().getFirst(), FIRST);
         pass(Duration.ofMillis(500), SELF, SECOND, THIRD);
+        assertThat(events).isEmpty();
+
+        rangeTombstones().stream().skip(1).forEach(key -> report(THIRD, key, FIRST));
+        assertThat(events).containsExactly("cleared cache");
+        pass(Duration.ofSeconds(3), SELF, SECOND, THIRD);
+        assertThat(events).hasSize(1);
+    }
+
+    @Test
+    void notifiesPartialClearAfterTimeout() {
+        report(SECOND, rangeTombstones().getFirst(), FIRST);
+        report(THIRD, rangeTombstones().getFirst(), FIRST);
+        pass(Duration.ofMillis(1500), SELF, SECOND, THIRD);
 
         assertThat(events).containsExactly("cleared cache");
     }
 
     @Test
-    void notifiesLocalClearImmediately() {
-        tracker.written(List.of(new ChangeTracker.Written(RangeTombstone.key("cache", 0, 1), FIRST, 2)));
+    void notifiesLocalClearImmediatelyAndOnce() {
+        rangeTombstones().forEach(key -> tracker.partitionCleared(new ChangeTracker.Written(key, FIRST, 2)));
+        assertThat(events).containsExactly("cleared cache");
 
+        tracker.written(List.of(new ChangeTracker.Written(rangeTombstones().getFirst(), FIRST, 2)));
+        pass(Duration.ofSeconds(2), SELF, SECOND, THIRD);
+        rangeTombstones().forEach(key -> report(THIRD, key, FIRST));
+        pass(Duration.ofSeconds(3), SELF, SECOND, THIRD);
+        assertThat(events).hasSize(1);
+    }
+
+    /** A client may have cached a value between the two versions. */
+    @Test
+    void notifiesRestampedPartitionBeforeReplyToLocalClear() {
+        rangeTombstones().forEach(key -> List.of(SECOND, THIRD).forEach(replica -> report(replica, key, FIRST)));
+        tracker.partitionCleared(new ChangeTracker.Written(rangeTombstones().getLast(), NEXT, 2));
+        tracker.written(List.of(new ChangeTracker.Written(rangeTombstones().getFirst(), FIRST, 2)));
+
+        assertThat(events).containsExactly("cleared cache", "cleared cache");
+    }
+
+    @Test
+    void localClearThatReadsMayMissWaitsForReports() {
+        rangeTombstones().forEach(key -> tracker.partitionCleared(new ChangeTracker.Written(key, FIRST, 1)));
+        assertThat(events).isEmpty();
+
+        rangeTombstones().forEach(key -> List.of(SECOND, THIRD).forEach(replica -> report(replica, key, FIRST)));
         assertThat(events).containsExactly("cleared cache");
     }
 
