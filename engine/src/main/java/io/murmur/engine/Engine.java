@@ -4,6 +4,7 @@ import io.murmur.antientropy.BootstrapTask;
 import io.murmur.cache.eviction.SizeLimitShares;
 import io.murmur.cache.feed.ChangeJournals;
 import io.murmur.cache.feed.ChangeTracker;
+import io.murmur.cache.feed.FeedEnvironment;
 import io.murmur.cache.feed.InvalidationFeeds;
 import io.murmur.cluster.ClockStatus;
 import io.murmur.cluster.Disk;
@@ -148,21 +149,18 @@ public final class Engine implements Receiver {
                 environment.fatal());
         this.rings = environment.control().ring() == null ? new AgreedRing() : suppliedRing(environment.control());
         this.router = new ShardRouter(shards, settings.store().shardOfSlot(), this::ring);
-        this.changes = tracker(environment, false);
-        this.journals = new ChangeJournals(
-                clock,
-                control.timers(),
-                environment.control().random(),
-                settings.membership().caches(),
-                () -> tracker(environment, true),
-                settings.minKeysPerReport());
-        this.invalidations = new InvalidationFeeds(
+        FeedEnvironment feeds = new FeedEnvironment(
+                settings.self().id(),
                 clock,
                 control.timers(),
                 environment.control().network(),
                 environment.control().random(),
                 this::ring,
+                this::isDown,
                 settings.membership().caches());
+        this.changes = new ChangeTracker(feeds, false);
+        this.journals = new ChangeJournals(feeds, settings.minKeysPerReport());
+        this.invalidations = new InvalidationFeeds(feeds);
         this.keyCountEstimator = new KeyCountEstimator(settings.self().id(), clock, shards, this::ring);
         this.cleanup = new Cleanup(settings, control, testHooks.cleanup(new ShardCleanupSteps(shards, store)));
         this.pages = new PageStore(
@@ -218,19 +216,6 @@ public final class Engine implements Receiver {
     private void onPartitionCleared(Key key, ClientReply.Written written) {
         control.run(() ->
                 changes.partitionCleared(new ChangeTracker.Written(key, written.version(), written.acknowledged())));
-    }
-
-    private ChangeTracker tracker(EngineEnvironment environment, boolean isForChangeFeed) {
-        return new ChangeTracker(
-                settings.self().id(),
-                clock,
-                control.timers(),
-                environment.control().network(),
-                environment.control().random(),
-                this::ring,
-                this::isDown,
-                settings.membership().caches(),
-                isForChangeFeed);
     }
 
     /**

@@ -20,39 +20,25 @@ import java.util.random.RandomGenerator;
 /**
  * Records the changed keys of one cache for change-feed consumers, in the order in which this node learned of them.
  * Repeated changes of a key share one entry until it is delivered. If changes may have been missed, the journal
- * restarts with a new id, and consumers catch up by scanning the cache. Confined to the control thread.
+ * gets a new id, and consumers catch up by scanning the cache. Confined to the control thread.
  */
 final class ChangeJournal implements ChangeTracker.Listener {
-
-    /** Maximum retained entries. A consumer that lags further behind scans the cache instead. */
-    static final int MAX_CHANGES = 1 << 18;
 
     /** Approximate maximum size of the keys and values in one reply. */
     private static final int MAX_REPLY_BYTES = 1 << 20;
 
-    /** Maximum memory for retained keys, including per-entry overhead. */
+    /** Maximum memory for retained keys. A consumer that lags further behind scans the cache instead. */
     private static final long MAX_RETAINED_BYTES = 64 << 20;
-
-    private static final int ENTRY_BYTES = 200;
 
     private final String cache;
     private final Clock clock;
-    private final RandomGenerator random;
-
-    /** Entries in sequence order, up to {@link #last}. Discarded entries at the front are removed in batches. */
-    private final List<JournalEntry> entries = new ArrayList<>();
+    private final ChangeLog<JournalEntry> log;
 
     /** Keys of the entries not yet delivered to any consumer. */
     private final Set<Key> undelivered = new HashSet<>();
 
-    private long id;
-    private long last;
-    private long lastDiscarded;
-
-    /** Highest sequence number that has been delivered or discarded. */
-    private long lastDelivered;
-
-    private long retainedBytes;
+    /** The position up to which entries have been delivered or discarded. */
+    private long delivered;
 
     /** Last time at which all live nodes were reporting. */
     private long allReportingMillis;
@@ -64,8 +50,7 @@ final class ChangeJournal implements ChangeTracker.Listener {
     ChangeJournal(String cache, Clock clock, RandomGenerator random) {
         this.cache = cache;
         this.clock = clock;
-        this.random = random;
-        reset();
+        this.log = new ChangeLog<>(random, MAX_RETAINED_BYTES, JournalEntry::key, this::markDelivered);
     }
 
     /** Starts serving consumers. Called once the tracker receives every change. */
@@ -77,15 +62,6 @@ final class ChangeJournal implements ChangeTracker.Listener {
     /** Records that all live nodes are currently sending change reports. */
     void markAllReporting() {
         allReportingMillis = clock.wallMillis();
-    }
-
-    private void reset() {
-        id = random.nextLong() | 1;
-        entries.clear();
-        undelivered.clear();
-        retainedBytes = 0;
-        lastDiscarded = last;
-        lastDelivered = last;
     }
 
     @Override
@@ -107,34 +83,19 @@ final class ChangeJournal implements ChangeTracker.Listener {
 
     @Override
     public void lost() {
-        reset();
+        log.addGap();
     }
 
     private void add(Key key, long nowMillis) {
-        if (!undelivered.add(key)) {
-            return;
-        }
-        last++;
-        entries.add(new JournalEntry(key, nowMillis));
-        retainedBytes += ENTRY_BYTES + key.bytes().length;
-        while (last - lastDiscarded > MAX_CHANGES || retainedBytes > MAX_RETAINED_BYTES) {
-            markDelivered(lastDiscarded + 1);
-            retainedBytes -= ENTRY_BYTES + entry(++lastDiscarded).key().bytes().length;
-        }
-        int retained = (int) (last - lastDiscarded);
-        if (entries.size() - retained > retained / 8) {
-            entries.subList(0, entries.size() - retained).clear();
+        if (undelivered.add(key)) {
+            log.add(new JournalEntry(key, nowMillis));
         }
     }
 
-    private JournalEntry entry(long number) {
-        return entries.get(entries.size() - 1 - (int) (last - number));
-    }
-
-    /** Marks entries up to a sequence number as delivered, so that the next change of their keys adds a new entry. */
-    private void markDelivered(long number) {
-        while (lastDelivered < number) {
-            undelivered.remove(entry(++lastDelivered).key());
+    /** Marks the entries before a position as delivered, so that the next change of their keys adds a new entry. */
+    private void markDelivered(long position) {
+        while (delivered < position) {
+            undelivered.remove(log.get(delivered++).key());
         }
     }
 
@@ -144,17 +105,18 @@ final class ChangeJournal implements ChangeTracker.Listener {
      */
     long recentKeysFor(ClientRequest.GetChanges request) {
         int shares = Integer.bitCount(request.shares() & ((1 << ConsumerGroupState.SHARES) - 1));
-        if (!canResume(request) || request.number() == last || shares == 0) {
+        if (!canResume(request) || request.number() == log.end() || shares == 0) {
             return 0;
         }
         long until = Math.min(
-                last, request.number() + Math.max(1, (long) request.limit() * ConsumerGroupState.SHARES / shares));
-        boolean isRecent = clock.wallMillis() - entry(until).atMillis() < ChangeTracker.REPORT_RETENTION.toMillis();
+                log.end(), request.number() + Math.max(1, (long) request.limit() * ConsumerGroupState.SHARES / shares));
+        long ageMillis = clock.wallMillis() - log.get(until - 1).atMillis();
+        boolean isRecent = ageMillis < ChangeTracker.REPORT_RETENTION.toMillis();
         return isRecent ? Math.ceilDiv((until - request.number()) * shares, ConsumerGroupState.SHARES) : 0;
     }
 
     private boolean canResume(ClientRequest.GetChanges request) {
-        return request.journal() == id && request.number() >= lastDiscarded && request.number() <= last;
+        return log.isContiguous(request.journal(), request.number());
     }
 
     /** Returns the keys changed since the requested position, with their values where known. */
@@ -164,15 +126,15 @@ final class ChangeJournal implements ChangeTracker.Listener {
         }
         if (!canResume(request)) {
             // A consumer that resumes here must see all later changes, including those of keys already in the journal.
-            markDelivered(last);
-            return new ClientReply.ChangedKeys(id, last, deliveredUntil(clock.wallMillis()), false, List.of());
+            markDelivered(log.end());
+            return new ClientReply.ChangedKeys(log.id(), log.end(), deliveredUntil(clock.wallMillis()), false, List.of());
         }
         List<Key> keys = new ArrayList<>();
         List<Optional<ClientReply.Value>> values = new ArrayList<>();
         long reached = request.number();
         int bytes = 0;
-        while (reached < last && keys.size() < request.limit() && bytes <= MAX_REPLY_BYTES) {
-            Key key = entry(++reached).key();
+        while (reached < log.end() && keys.size() < request.limit() && bytes <= MAX_REPLY_BYTES) {
+            Key key = log.get(reached++).key();
             if ((request.shares() >>> ConsumerGroupState.shareOf(key) & 1) != 0 || RangeTombstone.isKey(key)) {
                 Optional<ClientReply.Value> value = read.of(key);
                 Cell.Live cell = value.isEmpty() ? null : value.get().cell();
@@ -183,8 +145,8 @@ final class ChangeJournal implements ChangeTracker.Listener {
         }
         markDelivered(reached);
         long receivedMillis =
-                reached == last ? clock.wallMillis() : entry(reached + 1).atMillis();
-        return new ClientReply.ChangedKeys(id, reached, deliveredUntil(receivedMillis), true, keys, values);
+                reached == log.end() ? clock.wallMillis() : log.get(reached).atMillis();
+        return new ClientReply.ChangedKeys(log.id(), reached, deliveredUntil(receivedMillis), true, keys, values);
     }
 
     private long deliveredUntil(long receivedMillis) {

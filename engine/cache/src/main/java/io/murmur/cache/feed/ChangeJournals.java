@@ -1,11 +1,8 @@
 package io.murmur.cache.feed;
 
-import io.murmur.cluster.Timers;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.model.CacheSettings;
-import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
-import io.murmur.model.ring.Caches;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -14,8 +11,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 
 /**
  * Serves change-feed consumers from one {@link ChangeJournal} per cache. A journal is created by the first poll and
@@ -30,33 +25,18 @@ public final class ChangeJournals {
      */
     static final Duration IDLE_TIMEOUT = Duration.ofMinutes(15);
 
-    private final Clock clock;
-    private final Timers timers;
-    private final RandomGenerator random;
-    private final Caches caches;
-    private final Supplier<ChangeTracker> trackers;
+    private final FeedEnvironment environment;
     private final int minKeysPerReport;
     private final Map<String, Feed> feeds = new HashMap<>();
 
     /**
      * Creates an empty set of journals.
      *
-     * @param trackers creates the tracker of each journal
      * @param minKeysPerReport minimum number of keys per reporting shard for a reply to include their values
      */
-    public ChangeJournals(
-            Clock clock,
-            Timers timers,
-            RandomGenerator random,
-            Caches caches,
-            Supplier<ChangeTracker> trackers,
-            int minKeysPerReport) {
+    public ChangeJournals(FeedEnvironment environment, int minKeysPerReport) {
+        this.environment = environment;
         this.minKeysPerReport = minKeysPerReport;
-        this.clock = clock;
-        this.timers = timers;
-        this.random = random;
-        this.caches = caches;
-        this.trackers = trackers;
     }
 
     private static final class Feed {
@@ -73,13 +53,13 @@ public final class ChangeJournals {
     /** Replies to a consumer's poll within 50 ms. The first poll of a cache creates its journal. */
     public void poll(ClientRequest.GetChanges request, Consumer<ClientReply.Result> callback) {
         String cache = request.cache();
-        CacheSettings settings = caches.get(cache);
+        CacheSettings settings = environment.caches().get(cache);
         if (settings == null) {
             callback.accept(new ClientReply.Failed(QuorumFailures.unknownCache(cache)));
             return;
         }
         if (request.failsIfEvictable()
-                && caches.isBounded(settings)
+                && environment.caches().isBounded(settings)
                 && settings.sizeLimit().eviction().isAccessBased()) {
             callback.accept(new ClientReply.Failed(new Failure.BadRequest("cache '" + cache
                     + "' may evict a value before it is written behind; set its eviction to written or none")));
@@ -87,13 +67,15 @@ public final class ChangeJournals {
         }
         Feed feed = feeds.get(cache);
         if (feed == null) {
-            feed = new Feed(trackers.get(), new ChangeJournal(cache, clock, random));
+            feed = new Feed(
+                    new ChangeTracker(environment, true),
+                    new ChangeJournal(cache, environment.clock(), environment.random()));
             feeds.put(cache, feed);
             feed.tracker.setListener(feed.journal);
             feed.tracker.track(cache, feed.journal::open);
             closeWhenIdle(cache, feed);
         }
-        feed.lastPollNanos = clock.monotonicNanos();
+        feed.lastPollNanos = environment.clock().monotonicNanos();
         if (feed.tracker.isIsolated()) {
             callback.accept(new ClientReply.Failed(new Failure.Unavailable(0, 1)));
             return;
@@ -111,8 +93,8 @@ public final class ChangeJournals {
     }
 
     private void closeWhenIdle(String cache, Feed feed) {
-        timers.after(IDLE_TIMEOUT, () -> {
-            if (clock.monotonicNanos() - feed.lastPollNanos >= IDLE_TIMEOUT.toNanos()) {
+        environment.timers().after(IDLE_TIMEOUT, () -> {
+            if (environment.clock().monotonicNanos() - feed.lastPollNanos >= IDLE_TIMEOUT.toNanos()) {
                 feeds.remove(cache);
                 feed.tracker.stop();
             } else {

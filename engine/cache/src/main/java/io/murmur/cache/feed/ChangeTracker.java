@@ -1,18 +1,14 @@
 package io.murmur.cache.feed;
 
-import io.murmur.cluster.Network;
-import io.murmur.cluster.Timers;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TrackingMessage.Change;
 import io.murmur.cluster.message.TrackingMessage.Purpose;
 import io.murmur.model.CacheSettings;
-import io.murmur.model.Clock;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
-import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.quorum.plan.QuorumRule;
@@ -28,9 +24,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,17 +83,10 @@ public final class ChangeTracker {
         default void expired(List<Key> keys) {}
     }
 
-    private final NodeId self;
-    private final Clock clock;
-    private final Timers timers;
-    private final Network network;
-    private final RandomGenerator random;
-    private final Supplier<@Nullable Ring> rings;
-    private final Predicate<NodeId> isDown;
-    private final Caches settings;
+    private final FeedEnvironment environment;
     private final boolean isForChangeFeed;
     private final Set<String> caches = new TreeSet<>();
-    private final ReportStreams streams = new ReportStreams();
+    private final ReportSubscription subscription;
     private final List<Runnable> waiting = new ArrayList<>();
     private final Map<Key, KeyReports> reports = new LinkedHashMap<>();
     private final ReportedReads reads;
@@ -123,12 +109,9 @@ public final class ChangeTracker {
         public void lost() {}
     };
 
-    private long id;
-    private long polls;
     private long reportsReceived;
     private long cellBytes;
     private long subscribedNanos;
-    private long lastPollNanos;
     private boolean isOpen;
     private boolean isResubscribing;
     private boolean isTicking;
@@ -136,31 +119,15 @@ public final class ChangeTracker {
     /**
      * Creates an idle tracker.
      *
-     * @param rings supplies this node's newest ring, or null if it has none yet
-     * @param isDown tests whether a node is known to be down, so that its reply is not awaited
      * @param isForChangeFeed true for change feeds, which read at QUORUM and need expiry notifications; false for
      *     client-side caches, which read at the cache's level and know each TTL
      */
-    public ChangeTracker(
-            NodeId self,
-            Clock clock,
-            Timers timers,
-            Network network,
-            RandomGenerator random,
-            Supplier<@Nullable Ring> rings,
-            Predicate<NodeId> isDown,
-            Caches settings,
-            boolean isForChangeFeed) {
-        this.self = self;
-        this.clock = clock;
-        this.timers = timers;
-        this.network = network;
-        this.random = random;
-        this.rings = rings;
-        this.isDown = isDown;
-        this.settings = settings;
+    public ChangeTracker(FeedEnvironment environment, boolean isForChangeFeed) {
+        this.environment = environment;
         this.isForChangeFeed = isForChangeFeed;
-        this.reads = new ReportedReads(clock, timers, rings, streams, reports);
+        this.subscription =
+                new ReportSubscription(environment, isForChangeFeed ? Purpose.CHANGE_FEED : Purpose.CLIENT_TRACKING);
+        this.reads = new ReportedReads(environment, subscription, reports);
     }
 
     public void setListener(Listener newListener) {
@@ -186,7 +153,7 @@ public final class ChangeTracker {
     /** Stops tracking all caches, and runs any pending callbacks. */
     public void stop() {
         caches.clear();
-        streams.clear();
+        subscription.reset();
         clearReports();
         clears.clear();
         isOpen = false;
@@ -198,9 +165,8 @@ public final class ChangeTracker {
     private void subscribe() {
         isResubscribing |= isOpen;
         isOpen = false;
-        id = random.nextLong();
-        streams.clear();
-        subscribedNanos = clock.monotonicNanos();
+        subscription.reset();
+        subscribedNanos = environment.clock().monotonicNanos();
         poll();
         if (!isTicking) {
             isTicking = true;
@@ -209,25 +175,17 @@ public final class ChangeTracker {
     }
 
     private void poll() {
-        lastPollNanos = clock.monotonicNanos();
-        polls++;
-        Ring ring = rings.get();
-        if (ring != null) {
-            Purpose purpose = isForChangeFeed ? Purpose.CHANGE_FEED : Purpose.CLIENT_TRACKING;
-            TrackingMessage.Track request =
-                    new TrackingMessage.Track(id, List.copyOf(caches), purpose, polls, List.of());
-            ring.participants().forEach(member -> network.send(member.id(), request));
-        }
+        subscription.poll(List.copyOf(caches), List.of());
     }
 
     /** Returns the number of shards, on all nodes, that reply to a poll. */
     int reportingShards() {
-        return streams.size();
+        return subscription.size();
     }
 
     /** Reads all recently changed keys at QUORUM, with a single poll of the replicas. */
     void read(Consumer<ReportedReads.Values> callback) {
-        reads.await(polls + 1, callback);
+        reads.await(subscription.nextPoll(), callback);
         poll();
     }
 
@@ -235,14 +193,11 @@ public final class ChangeTracker {
 
     /** Processes a replica's change report. */
     public void receive(NodeId from, TrackingMessage.Changes report) {
-        if (report.id() != id || caches.isEmpty()) {
+        ReportSubscription.Order order = subscription.accept(from, report);
+        if (order == ReportSubscription.Order.FOREIGN || order == ReportSubscription.Order.STALE) {
             return;
         }
-        ReportStreams.Order order = streams.accept(from, report, clock.monotonicNanos());
-        if (order == ReportStreams.Order.STALE) {
-            return;
-        }
-        if (order == ReportStreams.Order.AFTER_GAP || (order == ReportStreams.Order.FIRST && isOpen)) {
+        if (order == ReportSubscription.Order.AFTER_GAP || (order == ReportSubscription.Order.FIRST && isOpen)) {
             invalidateAll();
         }
         reportsReceived++;
@@ -266,22 +221,22 @@ public final class ChangeTracker {
      * that the others accept.
      */
     boolean isIsolated() {
-        Ring ring = rings.get();
+        Ring ring = environment.rings().get();
         return isOpen
                 && ring != null
                 && 2
                                 * ring.participants().stream()
-                                        .filter(member -> streams.areAllShardsReporting(member.id()))
+                                        .filter(member -> subscription.areAllShardsReporting(member.id()))
                                         .count()
                         <= ring.participants().size();
     }
 
     private boolean haveAllReplied() {
-        Ring ring = rings.get();
+        Ring ring = environment.rings().get();
         return ring != null
                 && ring.participants().stream()
                         .map(Member::id)
-                        .allMatch(node -> isDown.test(node) || streams.areAllShardsReporting(node));
+                        .allMatch(node -> environment.isDown().test(node) || subscription.areAllShardsReporting(node));
     }
 
     private void onSubscribed() {
@@ -312,7 +267,7 @@ public final class ChangeTracker {
 
     private void recordChanges(NodeId from, List<Change> changes) {
         List<Change> notifications = new ArrayList<>();
-        long now = clock.monotonicNanos();
+        long now = environment.clock().monotonicNanos();
         for (Change change : changes) {
             KeyReports keyReports = reportsOf(change.key(), now);
             if (keyReports == null) {
@@ -336,11 +291,11 @@ public final class ChangeTracker {
     /** Returns the reports of a key, creating the entry if needed. May return null while this node has no ring. */
     private @Nullable KeyReports reportsOf(Key key, long nowNanos) {
         KeyReports keyReports = reports.get(key);
-        Ring ring = rings.get();
+        Ring ring = environment.rings().get();
         if (ring == null || (keyReports != null && keyReports.isPlannedFor(ring))) {
             return keyReports;
         }
-        CacheSettings cache = settings.getIncludingClosed(RangeTombstone.cacheOf(key.cache()));
+        CacheSettings cache = environment.caches().getIncludingClosed(RangeTombstone.cacheOf(key.cache()));
         ReplicaPlan plan = plan(ring, key, cache == null ? ring.replicas() : cache.replicas());
         if (keyReports == null) {
             keyReports = new KeyReports(nowNanos, plan);
@@ -373,9 +328,9 @@ public final class ChangeTracker {
     private void addToClear(Key rangeTombstone) {
         String cache = RangeTombstone.cacheOf(rangeTombstone.cache());
         PendingClear clear =
-                clears.computeIfAbsent(cache, ignored -> new PendingClear(clock.monotonicNanos(), new HashSet<>()));
+                clears.computeIfAbsent(cache, ignored -> new PendingClear(environment.clock().monotonicNanos(), new HashSet<>()));
         clear.rangeTombstones().add(rangeTombstone);
-        Ring ring = rings.get();
+        Ring ring = environment.rings().get();
         if (ring != null && clear.rangeTombstones().size() >= ring.partitions()) {
             notifyClear(cache);
         }
@@ -389,7 +344,7 @@ public final class ChangeTracker {
 
     /** Returns the newest version that no read can miss, or null if the listener already knows it. */
     private @Nullable Version versionToNotify(Key key, KeyReports keyReports) {
-        CacheSettings cache = settings.getIncludingClosed(RangeTombstone.cacheOf(key.cache()));
+        CacheSettings cache = environment.caches().getIncludingClosed(RangeTombstone.cacheOf(key.cache()));
         if (cache == null) {
             return null;
         }
@@ -412,7 +367,7 @@ public final class ChangeTracker {
         int mask = 0;
         for (int index = 0; index < plan.size(); index++) {
             NodeId replica = plan.node(index);
-            if (!keyReports.hasReported(replica, version) && (!isOpen || streams.isAnyShardReporting(replica))) {
+            if (!keyReports.hasReported(replica, version) && (!isOpen || subscription.isAnyShardReporting(replica))) {
                 mask |= 1 << index;
             }
         }
@@ -421,7 +376,7 @@ public final class ChangeTracker {
 
     private ReplicaPlan plan(Ring ring, Key key, int replicas) {
         if (plans == null || !plans.isFor(ring)) {
-            plans = new SharedPlans(ring, self);
+            plans = new SharedPlans(ring, environment.self());
         }
         return plans.of(key.slot(), ring.replication(RangeTombstone.cacheOf(key.cache()), replicas));
     }
@@ -459,7 +414,7 @@ public final class ChangeTracker {
         }
         List<Change> notifications = new ArrayList<>();
         for (Written write : writes) {
-            KeyReports keyReports = mayBeMissed(write) ? null : reportsOf(write.key(), clock.monotonicNanos());
+            KeyReports keyReports = mayBeMissed(write) ? null : reportsOf(write.key(), environment.clock().monotonicNanos());
             if (keyReports != null && keyReports.needsNotification(write.version())) {
                 keyReports.markNotified(write.version());
                 notifications.add(new Change(write.key(), write.version()));
@@ -470,8 +425,8 @@ public final class ChangeTracker {
 
     /** Returns whether a read at the cache's level could miss the write. */
     private boolean mayBeMissed(Written write) {
-        CacheSettings cache = settings.get(RangeTombstone.cacheOf(write.key().cache()));
-        Ring ring = rings.get();
+        CacheSettings cache = environment.caches().get(RangeTombstone.cacheOf(write.key().cache()));
+        Ring ring = environment.rings().get();
         if (cache == null || ring == null || !caches.contains(cache.name())) {
             return true;
         }
@@ -484,7 +439,7 @@ public final class ChangeTracker {
     // ---- periodic work
 
     private void scheduleTick() {
-        timers.after(TICK_INTERVAL, this::tick);
+        environment.timers().after(TICK_INTERVAL, this::tick);
     }
 
     private void tick() {
@@ -493,11 +448,11 @@ public final class ChangeTracker {
             return;
         }
         scheduleTick();
-        long now = clock.monotonicNanos();
+        long now = environment.clock().monotonicNanos();
         if (!isOpen && now - subscribedNanos > SUBSCRIBE_TIMEOUT.toNanos()) {
             onSubscribed();
         }
-        if (streams.removeSilent(now - SILENCE_TIMEOUT.toNanos()) && isOpen) {
+        if (subscription.removeSilent(now - SILENCE_TIMEOUT.toNanos()) && isOpen) {
             invalidateAll();
         }
         expireReports(now);
@@ -506,7 +461,7 @@ public final class ChangeTracker {
                 .map(Map.Entry::getKey)
                 .toList()
                 .forEach(this::notifyClear);
-        if (!isOpen || now - lastPollNanos >= POLL_INTERVAL.toNanos()) {
+        if (!isOpen || !subscription.hasPolledWithin(POLL_INTERVAL)) {
             poll();
         }
     }

@@ -1,13 +1,14 @@
 package io.murmur.cache.feed;
 
-import io.murmur.cluster.Network;
 import io.murmur.cluster.Timers;
 import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.cluster.message.TrackingMessage.Change;
+import io.murmur.cluster.message.TrackingMessage.Purpose;
 import io.murmur.model.CacheSettings;
-import io.murmur.model.Clock;
 import io.murmur.model.Consistency;
+import io.murmur.model.Key;
 import io.murmur.model.NodeId;
-import io.murmur.model.ring.Caches;
+import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
@@ -17,14 +18,12 @@ import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.plan.ReplicaPlan;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Answers the long polls of near caches (decision 0052). Forwards every report of every {@link ChangeReporter}, and
@@ -52,37 +51,23 @@ public final class InvalidationFeeds {
 
     private static final ClientReply.Result UNAVAILABLE = new ClientReply.Failed(new Failure.Unavailable(0, 1));
 
-    private final Clock clock;
-    private final Timers timers;
-    private final Network network;
-    private final RandomGenerator random;
-    private final Supplier<@Nullable Ring> rings;
-    private final Caches caches;
+    /** Maximum memory for the retained changes of a cache. */
+    static final int MAX_RETAINED_BYTES = 4 << 20;
+
+    /** Approximate maximum size of the keys in one reply. */
+    private static final int MAX_REPLY_BYTES = 256 << 10;
+
+    private final FeedEnvironment environment;
     private final Map<String, Feed> feeds = new HashMap<>();
 
-    /**
-     * Creates an instance without subscriptions.
-     *
-     * @param rings supplies this node's newest ring, or null if it has none yet
-     */
-    public InvalidationFeeds(
-            Clock clock,
-            Timers timers,
-            Network network,
-            RandomGenerator random,
-            Supplier<@Nullable Ring> rings,
-            Caches caches) {
-        this.clock = clock;
-        this.timers = timers;
-        this.network = network;
-        this.random = random;
-        this.rings = rings;
-        this.caches = caches;
+    /** Creates an instance without subscriptions. */
+    public InvalidationFeeds(FeedEnvironment environment) {
+        this.environment = environment;
     }
 
     /** Replies when keys have changed or the request's wait has ended. The first request subscribes to the cache. */
     public void poll(ClientRequest.GetInvalidations request, Consumer<ClientReply.Result> callback) {
-        if (caches.get(request.cache()) == null) {
+        if (environment.caches().get(request.cache()) == null) {
             callback.accept(new ClientReply.Failed(QuorumFailures.unknownCache(request.cache())));
             return;
         }
@@ -119,20 +104,41 @@ public final class InvalidationFeeds {
         return false;
     }
 
+    /** Returns the changes after the client's position; see {@link ClientReply.Invalidations} for the parameters. */
+    static ClientReply.Invalidations read(
+            ChangeLog<Change> log,
+            ClientRequest.GetInvalidations request,
+            long nextPoll,
+            long confirmedPoll,
+            long wallMillis) {
+        // A new client may already have copies, so it also gets the latest changes.
+        long position = log.contains(request.log(), request.position())
+                ? request.position()
+                : Math.max(log.start(), log.end() - ClientRequest.MAX_BATCH);
+        Map<Key, Version> versions = new LinkedHashMap<>();
+        int bytes = 0;
+        while (position < log.end() && versions.size() < ClientRequest.MAX_BATCH && bytes < MAX_REPLY_BYTES) {
+            Change change = log.get(position++);
+            versions.merge(change.key(), change.version(), (a, b) -> a.isAfter(b) ? a : b);
+            bytes += change.key().bytes().length;
+        }
+        boolean isContiguous = log.isContiguous(request.log(), request.position());
+        long confirmed = position == log.end() ? confirmedPoll : 0;
+        return new ClientReply.Invalidations(log.id(), position, isContiguous, nextPoll, confirmed, wallMillis, versions);
+    }
+
     /** The subscription to one cache, and the clients that wait for its changes. */
     private final class Feed {
         private final String cache;
-        private final long id = random.nextLong(1, Long.MAX_VALUE / 2);
-        private final long startNanos = clock.monotonicNanos();
-        private final InvalidationLog log = new InvalidationLog(id);
-        private final ReportStreams streams = new ReportStreams();
+        private final long startNanos = environment.clock().monotonicNanos();
+        private final ChangeLog<Change> log =
+                new ChangeLog<>(environment.random(), MAX_RETAINED_BYTES, Change::key, start -> {});
+        private final ReportSubscription subscription = new ReportSubscription(environment, Purpose.NEAR_CACHE);
         private final Set<Waiter> waiters = new LinkedHashSet<>();
         private List<NodeId> silent = List.of();
         private List<NodeId> reporting = List.of();
         private boolean canConfirm;
         private long epoch = -1;
-        private long polls;
-        private long lastPollNanos = startNanos - TICK_INTERVAL.toNanos();
         private long lastRequestNanos = startNanos;
         private boolean isReplyScheduled;
 
@@ -141,18 +147,18 @@ public final class InvalidationFeeds {
         }
 
         void tick() {
-            if (clock.monotonicNanos() - lastRequestNanos > IDLE_TIMEOUT.toNanos()) {
+            if (environment.clock().monotonicNanos() - lastRequestNanos > IDLE_TIMEOUT.toNanos()) {
                 feeds.remove(cache);
             } else {
-                timers.after(TICK_INTERVAL, this::tick);
+                environment.timers().after(TICK_INTERVAL, this::tick);
                 pollReplicas(TICK_INTERVAL);
             }
         }
 
         void serve(ClientRequest.GetInvalidations request, Consumer<ClientReply.Result> callback) {
-            lastRequestNanos = clock.monotonicNanos();
+            lastRequestNanos = environment.clock().monotonicNanos();
             Duration wait = Duration.ofMillis(request.waitMillis());
-            long nextPoll = polls + 1;
+            long nextPoll = subscription.nextPoll();
             pollReplicas(wait.dividedBy(2));
             if (reporting.isEmpty() || reporting.size() < silent.size()) {
                 // This node is probably cut off, so the client should try another.
@@ -160,48 +166,48 @@ public final class InvalidationFeeds {
                 return;
             }
             waiters.add(new Waiter(request, nextPoll, wait, callback));
-            if (!log.isAtEnd(request)) {
+            if (!isAtEnd(request)) {
                 replySoon();
             }
         }
 
+        /** Returns whether the client has received all changes and gaps. */
+        private boolean isAtEnd(ClientRequest.GetInvalidations request) {
+            return request.log() == log.id() && request.position() == log.end();
+        }
+
         /** Asks all nodes for their outstanding reports, unless they were asked within {@code interval}. */
         private void pollReplicas(Duration interval) {
-            long now = clock.monotonicNanos();
-            Ring ring = rings.get();
-            if (ring == null || now - lastPollNanos < interval.toNanos()) {
-                return;
+            Ring ring = environment.rings().get();
+            if (ring != null && !subscription.hasPolledWithin(interval)) {
+                updateNodes(ring, environment.clock().monotonicNanos() - SILENCE_TIMEOUT.toNanos());
+                subscription.poll(List.of(cache), silent);
             }
-            lastPollNanos = now;
-            updateNodes(ring, now - SILENCE_TIMEOUT.toNanos());
-            TrackingMessage.Track track =
-                    new TrackingMessage.Track(id, List.of(cache), TrackingMessage.Purpose.NEAR_CACHE, ++polls, silent);
-            ring.participants().forEach(member -> network.send(member.id(), track));
         }
 
         private void updateNodes(Ring ring, long silentSinceNanos) {
-            streams.removeSilent(silentSinceNanos);
+            subscription.removeSilent(silentSinceNanos);
             List<NodeId> nodes = ring.participants().stream().map(Member::id).toList();
             List<NodeId> nowSilent = nodes.stream()
-                    .filter(node -> silentSinceNanos - startNanos > 0 && !streams.areAllShardsReporting(node))
+                    .filter(node -> silentSinceNanos - startNanos > 0 && !subscription.areAllShardsReporting(node))
                     .toList();
             if (ring.epoch() != epoch || !nowSilent.equals(silent)) {
                 epoch = ring.epoch();
                 silent = nowSilent;
                 reporting =
                         nodes.stream().filter(node -> !silent.contains(node)).toList();
-                CacheSettings settings = caches.get(cache);
+                CacheSettings settings = environment.caches().get(cache);
                 canConfirm = settings != null && !canServeReads(silent, ring, settings);
                 addGap();
             }
         }
 
         void receive(NodeId from, TrackingMessage.Changes report) {
-            if (report.id() != id) {
+            ReportSubscription.Order order = subscription.accept(from, report);
+            if (order == ReportSubscription.Order.FOREIGN) {
                 return;
             }
-            ReportStreams.Order order = streams.accept(from, report, clock.monotonicNanos());
-            if (order == ReportStreams.Order.FIRST || order == ReportStreams.Order.AFTER_GAP) {
+            if (order == ReportSubscription.Order.FIRST || order == ReportSubscription.Order.AFTER_GAP) {
                 addGap();
             }
             if (!report.changes().isEmpty()) {
@@ -218,7 +224,7 @@ public final class InvalidationFeeds {
         private void replySoon() {
             if (!isReplyScheduled && !waiters.isEmpty()) {
                 isReplyScheduled = true;
-                timers.after(BATCH_DELAY, () -> {
+                environment.timers().after(BATCH_DELAY, () -> {
                     isReplyScheduled = false;
                     List.copyOf(waiters).forEach(Waiter::replyUnlessAtEnd);
                 });
@@ -240,11 +246,11 @@ public final class InvalidationFeeds {
                 this.request = request;
                 this.nextPoll = nextPoll;
                 this.callback = callback;
-                this.timeout = timers.after(wait, this::reply);
+                this.timeout = environment.timers().after(wait, this::reply);
             }
 
             void replyUnlessAtEnd() {
-                if (!log.isAtEnd(request)) {
+                if (!isAtEnd(request)) {
                     timeout.cancel();
                     reply();
                 }
@@ -252,8 +258,8 @@ public final class InvalidationFeeds {
 
             private void reply() {
                 waiters.remove(this);
-                long confirmedPoll = canConfirm ? streams.lastPollRepliedBy(reporting, epoch) : 0;
-                callback.accept(log.read(request, nextPoll, confirmedPoll, clock.wallMillis()));
+                long confirmedPoll = canConfirm ? subscription.lastPollRepliedBy(reporting, epoch) : 0;
+                callback.accept(read(log, request, nextPoll, confirmedPoll, environment.clock().wallMillis()));
             }
         }
     }

@@ -3,7 +3,6 @@ package io.murmur.cache.feed;
 import io.murmur.cluster.Timers;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.model.Cell;
-import io.murmur.model.Clock;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -18,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,10 +34,8 @@ final class ReportedReads {
     /** How long polls do not wait for a replica that timed out, since it may be distant or down. */
     private static final Duration SKIP_LATE_NODES_FOR = Duration.ofSeconds(1);
 
-    private final Clock clock;
-    private final Timers timers;
-    private final Supplier<@Nullable Ring> rings;
-    private final ReportStreams streams;
+    private final FeedEnvironment environment;
+    private final ReportSubscription subscription;
     private final Map<Key, KeyReports> reports;
     private final List<Poll> polls = new ArrayList<>();
 
@@ -61,22 +57,15 @@ final class ReportedReads {
 
     private record Poll(long number, Timers.Timer timeout, Consumer<Values> callback) {}
 
-    ReportedReads(
-            Clock clock,
-            Timers timers,
-            Supplier<@Nullable Ring> rings,
-            ReportStreams streams,
-            Map<Key, KeyReports> reports) {
-        this.clock = clock;
-        this.timers = timers;
-        this.rings = rings;
-        this.streams = streams;
+    ReportedReads(FeedEnvironment environment, ReportSubscription subscription, Map<Key, KeyReports> reports) {
+        this.environment = environment;
+        this.subscription = subscription;
         this.reports = reports;
     }
 
     /** Calls back when the replicas have replied to the poll that is about to be sent, or have timed out. */
     void await(long poll, Consumer<Values> callback) {
-        polls.add(new Poll(poll, timers.after(POLL_TIMEOUT, () -> onTimeout(poll)), callback));
+        polls.add(new Poll(poll, environment.timers().after(POLL_TIMEOUT, () -> onTimeout(poll)), callback));
     }
 
     /**
@@ -91,17 +80,17 @@ final class ReportedReads {
             }
             Arrays.fill(invalidatedByReport, slots.first(), Math.max(slots.first(), slots.last()) + 1, number);
         }
-        if (clock.monotonicNanos() - lateSinceNanos > SKIP_LATE_NODES_FOR.toNanos()) {
+        if (environment.clock().monotonicNanos() - lateSinceNanos > SKIP_LATE_NODES_FOR.toNanos()) {
             lateNodes = Set.of();
         }
-        while (!polls.isEmpty() && lateNodes.containsAll(streams.pendingNodes(polls.getFirst().number))) {
+        while (!polls.isEmpty() && lateNodes.containsAll(subscription.pendingNodes(polls.getFirst().number))) {
             completeUpTo(polls.getFirst().number);
         }
     }
 
     private void onTimeout(long poll) {
-        lateNodes = streams.pendingNodes(poll);
-        lateSinceNanos = clock.monotonicNanos();
+        lateNodes = subscription.pendingNodes(poll);
+        lateSinceNanos = environment.clock().monotonicNanos();
         completeUpTo(poll);
     }
 
@@ -114,12 +103,12 @@ final class ReportedReads {
     }
 
     private Values values(long poll) {
-        Ring ring = rings.get();
+        Ring ring = environment.rings().get();
         if (ring == null) {
             return Values.NONE;
         }
-        Set<NodeId> replied = streams.repliedNodes(poll, ring.epoch());
-        long nowMillis = clock.wallMillis();
+        Set<NodeId> replied = subscription.repliedNodes(poll, ring.epoch());
+        long nowMillis = environment.clock().wallMillis();
         return key -> Optional.ofNullable(read(key, ring, replied, nowMillis));
     }
 

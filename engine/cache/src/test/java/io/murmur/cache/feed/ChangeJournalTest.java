@@ -106,7 +106,7 @@ class ChangeJournalTest {
     @Test
     void reportsGapToLaggingConsumer() {
         ChangedKeys before = last;
-        for (int i = 0; i <= ChangeJournal.MAX_CHANGES; i++) {
+        for (int i = 0; i <= ChangeLog.MAX_ENTRIES; i++) {
             change(Key.of("cache", "key-" + i));
         }
 
@@ -120,15 +120,15 @@ class ChangeJournalTest {
     /** The journal fills twice, and the second time it discards undelivered entries. */
     @Test
     void deliversDiscardedKeyWhenItChangesAgain() {
-        for (int i = 0; i < ChangeJournal.MAX_CHANGES; i++) {
+        for (int i = 0; i < ChangeLog.MAX_ENTRIES; i++) {
             change(Key.of("cache", "told-" + i));
             assertThat(poll().keys()).containsExactly(Key.of("cache", "told-" + i));
         }
         change(A);
-        for (int i = 0; i < ChangeJournal.MAX_CHANGES; i++) {
+        for (int i = 0; i < ChangeLog.MAX_ENTRIES; i++) {
             change(Key.of("cache", "untold-" + i));
         }
-        long end = last.number() + 1 + ChangeJournal.MAX_CHANGES;
+        long end = last.number() + 1 + ChangeLog.MAX_ENTRIES;
 
         change(A);
 

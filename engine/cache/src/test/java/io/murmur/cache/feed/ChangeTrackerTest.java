@@ -42,14 +42,15 @@ class ChangeTrackerTest {
     private final Set<NodeId> downNodes = new HashSet<>();
     private final Map<NodeId, TrackingMessage.Track> polls = new HashMap<>();
     private final ChangeTracker tracker = new ChangeTracker(
-            SELF,
-            time.clock(0),
-            time,
-            (to, message) -> polls.put(to, (TrackingMessage.Track) message),
-            new Random(1),
-            () -> Layouts.ring(3),
-            downNodes::contains,
-            Caches.of(Map.of("cache", ShardTestBench.CACHE)),
+            new FeedEnvironment(
+                    SELF,
+                    time.clock(0),
+                    time,
+                    (to, message) -> polls.put(to, (TrackingMessage.Track) message),
+                    new Random(1),
+                    () -> Layouts.ring(3),
+                    downNodes::contains,
+                    Caches.of(Map.of("cache", ShardTestBench.CACHE))),
             false);
 
     @BeforeEach

@@ -51,14 +51,15 @@ class ReportedReadsTest {
     private Track lastPoll = new Track(0, List.of(), Purpose.CHANGE_FEED, 0, List.of());
 
     private final ChangeTracker tracker = new ChangeTracker(
-            SELF,
-            time.clock(0),
-            time,
-            (to, message) -> lastPoll = (Track) message,
-            new Random(1),
-            () -> ring,
-            node -> false,
-            Caches.of(Map.of("cache", ShardTestBench.CACHE)),
+            new FeedEnvironment(
+                    SELF,
+                    time.clock(0),
+                    time,
+                    (to, message) -> lastPoll = (Track) message,
+                    new Random(1),
+                    () -> ring,
+                    node -> false,
+                    Caches.of(Map.of("cache", ShardTestBench.CACHE))),
             true);
 
     @BeforeEach

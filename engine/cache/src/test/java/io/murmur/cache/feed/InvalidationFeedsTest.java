@@ -8,19 +8,21 @@ import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply.Invalidations;
 import io.murmur.protocol.ClientRequest;
 import java.util.Map;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** Tests paging, gaps and the memory limit of the log that near caches read. */
-class InvalidationLogTest {
+class InvalidationFeedsTest {
 
-    private static final long ID = 7;
     private static final Key KEY = Key.of("cache", "key");
     private static final Version VERSION = Version.before(1);
 
-    private final InvalidationLog log = new InvalidationLog(ID);
+    private final ChangeLog<Change> log =
+            new ChangeLog<>(new Random(1), InvalidationFeeds.MAX_RETAINED_BYTES, Change::key, start -> {});
+    private final long firstId = log.id();
 
     private Invalidations read(long id, long position) {
-        return log.read(new ClientRequest.GetInvalidations(0, 0, 0, "cache", id, position, 0), 6, 5, 0);
+        return InvalidationFeeds.read(log, new ClientRequest.GetInvalidations(0, 0, 0, "cache", id, position, 0), 6, 5, 0);
     }
 
     @Test
@@ -29,7 +31,7 @@ class InvalidationLogTest {
         log.addGap();
         log.add(new Change(KEY, VERSION));
 
-        Invalidations reply = read(ID, 0);
+        Invalidations reply = read(firstId, 0);
 
         assertThat(reply.versions()).isEqualTo(Map.of(KEY, VERSION.later(1)));
         assertThat(reply.isContiguous()).isFalse();
@@ -42,21 +44,21 @@ class InvalidationLogTest {
             log.add(new Change(Key.of("cache", "key" + i), VERSION));
         }
 
-        Invalidations first = read(ID, 0);
+        Invalidations first = read(firstId, 0);
 
         assertThat(first.confirmedPoll()).isZero();
-        assertThat(read(ID, first.position()).confirmedPoll()).isEqualTo(5);
+        assertThat(read(firstId, first.position()).confirmedPoll()).isEqualTo(5);
     }
 
     @Test
     void slowClientAndUnknownPositionSeeGap() {
         Key large = new Key("cache", new byte[1 << 10]);
-        for (int i = 0; i < InvalidationLog.MAX_RETAINED_BYTES >> 10; i++) {
+        for (int i = 0; i < InvalidationFeeds.MAX_RETAINED_BYTES >> 10; i++) {
             log.add(new Change(large, VERSION));
         }
 
-        assertThat(read(ID, 0).isContiguous()).isFalse();
-        assertThat(read(ID, Long.MAX_VALUE).isContiguous()).isFalse();
-        assertThat(read(0, read(ID, 0).position()).isContiguous()).isFalse();
+        assertThat(read(firstId, 0).isContiguous()).isFalse();
+        assertThat(read(firstId, Long.MAX_VALUE).isContiguous()).isFalse();
+        assertThat(read(0, read(firstId, 0).position()).isContiguous()).isFalse();
     }
 }

@@ -1,7 +1,10 @@
 package io.murmur.cache.feed;
 
 import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.cluster.message.TrackingMessage.Purpose;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -10,10 +13,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Detects missing reports and silent senders for one subscription. Each shard of each node sends one numbered
- * stream of reports.
+ * A subscription to the change reports of all nodes. Sends the numbered polls that renew it, and detects missing
+ * reports and silent senders. Each shard of each node sends one numbered stream of reports.
  */
-final class ReportStreams {
+final class ReportSubscription {
 
     /** How a report relates to the previous one in its stream. */
     enum Order {
@@ -22,10 +25,17 @@ final class ReportStreams {
         NEXT,
         AFTER_GAP,
         /** A duplicate, or a report overtaken by a later one. */
-        STALE
+        STALE,
+        /** A report for another subscription. */
+        FOREIGN
     }
 
+    private final FeedEnvironment environment;
+    private final Purpose purpose;
     private final Map<NodeId, Map<Integer, Stream>> byNode = new HashMap<>();
+    private long id;
+    private long polls;
+    private long lastPollNanos;
 
     /**
      * The state of one stream of change reports.
@@ -34,8 +44,42 @@ final class ReportStreams {
      */
     private record Stream(long id, int shards, long number, long pollNumber, long epoch, long receivedNanos) {}
 
+    ReportSubscription(FeedEnvironment environment, Purpose purpose) {
+        this.environment = environment;
+        this.purpose = purpose;
+    }
+
+    /** Forgets all streams, and makes the next poll start a new subscription. */
+    void reset() {
+        byNode.clear();
+        id = 0;
+    }
+
+    /** Asks all nodes for their outstanding reports; see {@link TrackingMessage.Track}. */
+    void poll(List<String> caches, List<NodeId> silent) {
+        id = id == 0 ? environment.random().nextLong() | 1 : id;
+        lastPollNanos = environment.clock().monotonicNanos();
+        TrackingMessage.Track request = new TrackingMessage.Track(id, caches, purpose, ++polls, silent);
+        Ring ring = environment.rings().get();
+        if (ring != null) {
+            ring.participants().forEach(member -> environment.network().send(member.id(), request));
+        }
+    }
+
+    /** Returns the number that the next poll will have. */
+    long nextPoll() {
+        return polls + 1;
+    }
+
+    boolean hasPolledWithin(Duration interval) {
+        return polls > 0 && environment.clock().monotonicNanos() - lastPollNanos < interval.toNanos();
+    }
+
     /** Records a report, and returns how it relates to the previous one. */
-    Order accept(NodeId from, TrackingMessage.Changes report, long nowNanos) {
+    Order accept(NodeId from, TrackingMessage.Changes report) {
+        if (report.id() != id) {
+            return Order.FOREIGN;
+        }
         Map<Integer, Stream> byShard = byNode.computeIfAbsent(from, node -> new HashMap<>());
         Stream previous = byShard.get(report.shard());
         boolean isFirst = previous == null || previous.id != report.stream();
@@ -43,6 +87,7 @@ final class ReportStreams {
         if (!isFirst && ahead <= 0) {
             return Order.STALE;
         }
+        long nowNanos = environment.clock().monotonicNanos();
         TrackingMessage.AsOf asOf = report.asOf();
         byShard.put(
                 report.shard(),
@@ -59,10 +104,6 @@ final class ReportStreams {
         byNode.values().forEach(byShard -> byShard.values().removeIf(stream -> stream.receivedNanos - sinceNanos < 0));
         byNode.values().removeIf(Map::isEmpty);
         return size() < before;
-    }
-
-    void clear() {
-        byNode.clear();
     }
 
     /** Returns the number of active streams. */
