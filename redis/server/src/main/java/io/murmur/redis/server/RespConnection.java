@@ -221,6 +221,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     private void flushAndClose() {
         isClosed = true;
         auth.stop();
+        session.stopTracking();
         replies.close();
         // Force the close if the client does not read its last replies in time.
         deadline = channel.eventLoop().schedule(() -> channel.close(), CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);

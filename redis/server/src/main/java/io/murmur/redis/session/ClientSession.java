@@ -363,7 +363,7 @@ public final class ClientSession {
         isTracked = tracked;
     }
 
-    /** Implements {@code CLIENT TRACKING OFF}. */
+    /** Stops tracking, for {@code CLIENT TRACKING OFF} or because the connection can send no more invalidations. */
     public void stopTracking() {
         tracking.stop(this);
     }
