@@ -616,6 +616,12 @@ public final class Engine implements Receiver {
         } else if (request instanceof ClientRequest.View view) {
             EngineShard shard = router.shardOf(view.key());
             shard.loop().run(() -> shard.views().coordinate(view, sinceNanos, replyTo(request, callerLoop, reply)));
+        } else if (request instanceof ClientRequest.Clear clear) {
+            control.run(() -> changes.clearStarted(clear.cache()));
+            router.call(clear, sinceNanos, callerLoop, result -> {
+                control.run(() -> changes.clearEnded(clear.cache()));
+                reply.accept(result);
+            });
         } else {
             router.call(request, sinceNanos, callerLoop, reply);
         }

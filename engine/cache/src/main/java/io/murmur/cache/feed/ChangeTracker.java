@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  * precedes the notification or sees the change. If that takes longer than {@link #REPORT_RETENTION}, for example
  * because a replica is down, the listener is notified anyway, and again for each replica that reports later.
  *
- * <p>A clear writes one range tombstone per partition. The listener is notified once, when no read can miss any of them,
- * or {@link #REPORT_RETENTION} after the first.
+ * <p>A clear writes one range tombstone per partition. The listener is notified once: when the clear ends if this node
+ * coordinates it, and otherwise when no read can miss any of them. It waits at most {@link #REPORT_RETENTION}.
  *
  * <p>Reports are numbered. If one is missing, or a replica is silent for {@link #SILENCE_TIMEOUT} or resumes reporting,
  * the listener is notified that any key may have changed. This bounds how long a client caches a stale value.
@@ -93,6 +93,9 @@ public final class ChangeTracker {
 
     /** By cache, the clears of which the listener has not been notified yet. */
     private final Map<String, PendingClear> clears = new LinkedHashMap<>();
+
+    /** The cache of each clear that this node is coordinating. */
+    private final List<String> ownClears = new ArrayList<>();
 
     /** The last write of each range tombstone that this node has coordinated, even while nothing was tracked. */
     private final Map<Key, Written> ownRangeTombstones = new HashMap<>();
@@ -331,7 +334,7 @@ public final class ChangeTracker {
                 clears.computeIfAbsent(cache, ignored -> new PendingClear(environment.clock().monotonicNanos(), new HashSet<>()));
         clear.rangeTombstones().add(rangeTombstone);
         Ring ring = environment.rings().get();
-        if (ring != null && clear.rangeTombstones().size() >= ring.partitions()) {
+        if (ring != null && clear.rangeTombstones().size() >= ring.partitions() && !ownClears.contains(cache)) {
             notifyClear(cache);
         }
     }
@@ -390,25 +393,6 @@ public final class ChangeTracker {
 
     /** Records completed writes, so that this node's clients can be notified before the writer gets its reply. */
     public void written(List<Written> writes) {
-        notifyWritten(writes);
-        for (Written write : writes) {
-            if (RangeTombstone.isKey(write.key())) {
-                // The clear is complete, but a restamp or a concurrent clear may have left some partitions pending.
-                notifyClear(RangeTombstone.cacheOf(write.key().cache()));
-            }
-        }
-    }
-
-    /**
-     * Records that a clear through this node has completed in one partition. The replicas' reports of that write then
-     * cause no further notification, however late they arrive.
-     */
-    public void partitionCleared(Written rangeTombstone) {
-        notifyWritten(List.of(rangeTombstone));
-        ownRangeTombstones.put(rangeTombstone.key(), rangeTombstone);
-    }
-
-    private void notifyWritten(List<Written> writes) {
         if (!isOpen) {
             return;
         }
@@ -421,6 +405,26 @@ public final class ChangeTracker {
             }
         }
         notifyListener(notifications);
+    }
+
+    /** Records the start of a clear through this node, which may write a partition again if it races with a write. */
+    public void clearStarted(String cache) {
+        ownClears.add(cache);
+    }
+
+    /**
+     * Records that a clear through this node has completed in one partition. The replicas' reports of that write then
+     * cause no further notification, however late they arrive.
+     */
+    public void partitionCleared(Written rangeTombstone) {
+        written(List.of(rangeTombstone));
+        ownRangeTombstones.put(rangeTombstone.key(), rangeTombstone);
+    }
+
+    /** Records that a clear through this node has succeeded or failed, and notifies the listener of its effect. */
+    public void clearEnded(String cache) {
+        ownClears.remove(cache);
+        notifyClear(cache);
     }
 
     /** Returns whether a read at the cache's level could miss the write. */

@@ -246,7 +246,9 @@ class ChangeTrackerTest {
 
     @Test
     void notifiesLocalClearImmediatelyAndOnce() {
+        tracker.clearStarted("cache");
         rangeTombstones().forEach(key -> tracker.partitionCleared(new ChangeTracker.Written(key, FIRST, 2)));
+        tracker.clearEnded("cache");
         assertThat(events).containsExactly("cleared cache");
 
         tracker.written(List.of(new ChangeTracker.Written(rangeTombstones().getFirst(), FIRST, 2)));
@@ -256,14 +258,16 @@ class ChangeTrackerTest {
         assertThat(events).hasSize(1);
     }
 
-    /** A client may have cached a value between the two versions. */
+    /** Until the clear ends, a client may cache a value between the two versions. */
     @Test
-    void notifiesRestampedPartitionBeforeReplyToLocalClear() {
+    void notifiesRestampedLocalClearWhenItEnds() {
+        tracker.clearStarted("cache");
         rangeTombstones().forEach(key -> List.of(SECOND, THIRD).forEach(replica -> report(replica, key, FIRST)));
         tracker.partitionCleared(new ChangeTracker.Written(rangeTombstones().getLast(), NEXT, 2));
-        tracker.written(List.of(new ChangeTracker.Written(rangeTombstones().getFirst(), FIRST, 2)));
+        assertThat(events).isEmpty();
 
-        assertThat(events).containsExactly("cleared cache", "cleared cache");
+        tracker.clearEnded("cache");
+        assertThat(events).containsExactly("cleared cache");
     }
 
     @Test
