@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Creates a node's threads, and stops the node when a check of {@link Invariants} fails on one of them. Thread-safe.
  *
- * <p>In a server, {@link Fatal} halts the process. An embedded node must leave the JVM running, so it is cut off from
- * its disk and its sockets before the failing thread continues.
+ * <p>In a server, {@link Fatal} halts the process. An embedded node must leave the JVM running, so its disk rejects
+ * writes from then on, and each event loop closes its sockets before it runs another task of the failing thread.
  */
 final class FailStop {
 

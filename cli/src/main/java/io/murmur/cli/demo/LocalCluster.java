@@ -185,6 +185,7 @@ public final class LocalCluster implements AutoCloseable {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(inheritedJvmFlags());
         command.add(MappedFileReleaser.JVM_OPTION);
+        // A test runner enables assertions without a JVM option that could be inherited.
         if (Invariants.EXPENSIVE) {
             command.add("-ea:io.murmur...");
         }
