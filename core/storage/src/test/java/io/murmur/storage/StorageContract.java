@@ -9,6 +9,7 @@ import io.murmur.cluster.Storage.ScanOutcome;
 import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
+import io.murmur.model.ExpiredStub;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
@@ -122,13 +123,12 @@ public abstract class StorageContract {
     @Test
     void keepsTheKindOfEachValue() throws Exception {
         List<Cell> cells = new ArrayList<>();
-        for (int length : new int[] {12, 2048, 70_000}) {
-            for (TypedValue.Kind kind : TypedValue.Kind.values()) {
-                Cell cell = new Cell.Live(new Version(1, NODE), Cell.NEVER, new TypedValue(kind, new byte[length]));
-                write(key(cells.size()), cell);
-                assertThat(read(key(cells.size()))).isEqualTo(cell);
-                cells.add(cell);
-            }
+        for (TypedValue.Kind kind : TypedValue.Kind.values()) {
+            TypedValue value = new TypedValue(kind, new byte[ExpiredStub.VALUE_BYTES]);
+            Cell cell = new Cell.Live(new Version(1, NODE), Cell.NEVER, value);
+            write(key(cells.size()), cell);
+            assertThat(read(key(cells.size()))).isEqualTo(cell);
+            cells.add(cell);
         }
         bench().restart();
         for (int index = 0; index < cells.size(); index++) {

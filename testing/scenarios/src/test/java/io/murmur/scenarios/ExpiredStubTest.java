@@ -21,7 +21,7 @@ class ExpiredStubTest {
         assertThat(readAfterStaleReplicaReturns(Mutant.HIDE_EXPIRED_STUBS)).isNotNull();
     }
 
-    private static @Nullable TypedValue readAfterStaleReplicaReturns(Mutant mutant) {
+    private static byte @Nullable [] readAfterStaleReplicaReturns(Mutant mutant) {
         SingleKeyClient client = new SingleKeyClient(mutant, SimulationProfile.ROUNDS_ALONE);
         client.apply(new AtomicOperation.GetAndPut(TypedValue.string(new byte[1]), ClientRequest.TTL_NONE), null);
         client.advance(Duration.ofSeconds(1));

@@ -6,7 +6,6 @@ import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
-import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.RingPlanner;
@@ -122,11 +121,10 @@ final class SingleKeyClient {
         return sizes;
     }
 
-    @Nullable
-    TypedValue read() {
+    byte @Nullable [] read() {
         ClientReply.Result result = send(new ClientRequest.Get(++lastId, 0, deadline(), KEY, Consistency.SERIAL));
         Cell.Live cell = ((ClientReply.Value) result).cell();
-        return cell == null ? null : cell.value();
+        return cell == null ? null : cell.bytes();
     }
 
     private long deadline() {

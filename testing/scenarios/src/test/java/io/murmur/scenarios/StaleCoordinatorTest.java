@@ -100,7 +100,7 @@ class StaleCoordinatorTest {
 
         ClientReply.Changed result = cluster.change(MEMBERS.getFirst(), counter, increment, first);
 
-        assertThat(result.value()).asString().isEqualTo(expectedCount);
+        assertThat(Objects.requireNonNull(result.value()).bytes()).asString().isEqualTo(expectedCount);
     }
 
     /** Returns a cluster in which only the coordinator lacks the lock. */

@@ -44,7 +44,7 @@ class TtlOperationsTest {
         client.apply(new AtomicOperation.PutIfAbsent(TypedValue.string(LARGE), ClientRequest.TTL_NONE), null);
         AtomicOperation touch = new AtomicOperation.GetAndTouch(TTL.toMillis());
         IdempotencyKey first = client.newOrigin();
-        assertThat(client.apply(touch, first).value()).isEqualTo(LARGE);
+        assertThat(client.apply(touch, first).value()).isEqualTo(TypedValue.string(LARGE));
         client.apply(new AtomicOperation.Expire(ClientRequest.TTL_NONE), null);
         client.apply(touch, new IdempotencyKey(first.version(), first.sinceNanos(), true));
         return isPresentAfterTtl(client);

@@ -3,6 +3,7 @@ package io.murmur.scenarios;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.datatypes.tree.StoredRoot;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Elements;
@@ -44,8 +45,8 @@ class ViewRulesTest {
                 .toList();
         run(client, ViewOperation.of(Opcode.MAP_PUT, fields));
         client.advance(Duration.ofSeconds(5));
-        assertThat(StoredRoot.of(Objects.requireNonNull(client.read())).inlinePages())
-                .isEmpty();
+        TypedValue root = new TypedValue(TypedValue.Kind.PAGED_HASH, Objects.requireNonNull(client.read()));
+        assertThat(StoredRoot.of(root).inlinePages()).isEmpty();
 
         ViewOperation increment = ViewOperation.of(Opcode.MAP_INCREMENT, List.of(fields.get(100)), 1);
         IdempotencyKey first = client.newOrigin();

@@ -35,7 +35,7 @@ class LargeCellsTest {
         new Random(length).nextBytes(value);
 
         for (long expiry : new long[] {Cell.NEVER, 12_345}) {
-            Cell cell = new Cell.Live(VERSION, expiry, TypedValue.string(value));
+            Cell cell = new Cell.Live(VERSION, expiry, new TypedValue(TypedValue.Kind.HASH, value));
             assertThat(LargeCells.read(row(cell), db.getStore())).isEqualTo(cell);
         }
     }

@@ -90,7 +90,7 @@ public abstract class NetworkContract {
         await(() -> !atB.isEmpty());
         PeerReply.ReadReply arrived =
                 (PeerReply.ReadReply) Objects.requireNonNull(atB.peek()).message();
-        assertThat(((Cell.Live) Objects.requireNonNull(arrived.cell())).value())
+        assertThat(((Cell.Live) Objects.requireNonNull(arrived.cell())).bytes())
                 .isEqualTo(value)
                 .isNotSameAs(value);
     }
