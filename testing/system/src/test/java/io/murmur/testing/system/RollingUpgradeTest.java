@@ -186,7 +186,7 @@ class RollingUpgradeTest {
         tellWorkers(Command.SLOW_DOWN);
         cluster.start(NEWCOMER);
         assertThat(murmur(1, "backup", "create", backups)).contains("which is newer");
-        assertThat(java("backup", NEXT, MAIN, "backup", "create", backups, http(), "--token=" + cluster.httpToken(0))
+        assertThat(java("backup", NEXT, MAIN, "backup", "create", backups, http())
                         .waitFor())
                 .as(log("backup"))
                 .isZero();
