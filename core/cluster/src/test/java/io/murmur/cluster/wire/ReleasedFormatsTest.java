@@ -1,6 +1,7 @@
 package io.murmur.cluster.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.murmur.model.Key;
 import io.murmur.model.ring.ClusterVersion;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class ReleasedFormatsTest {
 
+    private static final boolean IS_UPDATING = Boolean.getBoolean("formats.update");
     private static final Base64.Encoder ENCODER = Base64.getEncoder();
     private static final Base64.Decoder DECODER = Base64.getDecoder();
     private static final MessageCodec CODEC = new PeerMessageCodec(new SettableClock(Messages.NOW_NANOS, 0));
@@ -51,6 +53,7 @@ class ReleasedFormatsTest {
     @ParameterizedTest
     @MethodSource("versions")
     void readsAndWritesRecordedFrames(int version) throws IOException {
+        assumeFalse(IS_UPDATING && version == ClusterVersion.RELEASED.newest(), "the file is being rewritten");
         for (String line : Files.readAllLines(file(version))) {
             String[] fields = line.split(" ", -1);
             byte[] frame = DECODER.decode(fields[1]);
@@ -70,7 +73,7 @@ class ReleasedFormatsTest {
     void messagesDeclareTheVersionOfTheirTypesAndConstants() throws IOException {
         List<Message> samples = samples(30);
         int newest = ClusterVersion.RELEASED.newest();
-        if (Boolean.getBoolean("formats.update")) {
+        if (IS_UPDATING) {
             record(samples(200), newest);
         }
         Set<String> released = new HashSet<>();

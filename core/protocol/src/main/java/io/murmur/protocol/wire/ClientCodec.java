@@ -38,8 +38,6 @@ final class ClientCodec {
     private static final int GET_INVALIDATIONS = 28;
     private static final int ACQUIRE_TAG = 27;
     private static final int LOCAL_CHANGE = 26;
-    private static final int CLEAR_AT_LEVEL = 29;
-    private static final int ACQUIRE_TAG_AT_LEVEL = 9;
     private static final int VIEW = 8;
     private static final int TRANSFER = 7;
 
@@ -69,9 +67,7 @@ final class ClientCodec {
                 || type == ACQUIRE_TAG
                 || type == LOCAL_CHANGE
                 || type == VIEW
-                || type == TRANSFER
-                || type == CLEAR_AT_LEVEL
-                || type == ACQUIRE_TAG_AT_LEVEL;
+                || type == TRANSFER;
     }
 
     static boolean isReply(int type) {
@@ -131,22 +127,16 @@ final class ClientCodec {
         } else if (request instanceof ClientRequest.GetRing m) {
             header.writeRequest(out, GET_RING, m);
         } else if (request instanceof ClientRequest.AcquireTag m) {
-            boolean hasLevel = !Consistency.QUORUM.equals(m.level());
-            header.writeRequest(out, hasLevel ? ACQUIRE_TAG_AT_LEVEL : ACQUIRE_TAG, m);
+            header.writeRequest(out, ACQUIRE_TAG, m);
             CellCodec.writeCache(out, m.cache());
             TagCodec.writeTag(out, m.tag());
             out.writeVarint(m.timeToLiveMillis());
-            if (hasLevel) {
-                FieldCodec.writeLevel(out, m.level());
-            }
+            FieldCodec.writeLevel(out, m.level());
         } else if (request instanceof ClientRequest.Clear m) {
-            boolean hasLevel = !Consistency.QUORUM.equals(m.level());
-            header.writeRequest(out, hasLevel ? CLEAR_AT_LEVEL : CLEAR, m);
+            header.writeRequest(out, CLEAR, m);
             CellCodec.writeCache(out, m.cache());
             header.writeOrigin(out, m.origin(), null);
-            if (hasLevel) {
-                FieldCodec.writeLevel(out, m.level());
-            }
+            FieldCodec.writeLevel(out, m.level());
         } else if (request instanceof ClientRequest.ManageCache m) {
             header.writeRequest(out, MANAGE_CACHE, m);
             out.writeByte(ACTIONS.indexOf(m.action()));
@@ -293,7 +283,7 @@ final class ClientCodec {
                         in.readBoolean(),
                         header.readOrigin(in, null));
             case GET_RING -> new ClientRequest.GetRing(id, epoch, deadline);
-            case ACQUIRE_TAG, ACQUIRE_TAG_AT_LEVEL ->
+            case ACQUIRE_TAG ->
                 new ClientRequest.AcquireTag(
                         id,
                         epoch,
@@ -301,15 +291,15 @@ final class ClientCodec {
                         CellCodec.readCache(in),
                         TagCodec.readTag(in),
                         in.readVarint(),
-                        type == ACQUIRE_TAG ? Consistency.QUORUM : FieldCodec.readLevel(in));
-            case CLEAR, CLEAR_AT_LEVEL ->
+                        FieldCodec.readLevel(in));
+            case CLEAR ->
                 new ClientRequest.Clear(
                         id,
                         epoch,
                         deadline,
                         CellCodec.readCache(in),
                         header.readOrigin(in, null),
-                        type == CLEAR ? Consistency.QUORUM : FieldCodec.readLevel(in));
+                        FieldCodec.readLevel(in));
             case MANAGE_CACHE ->
                 new ClientRequest.ManageCache(
                         id,
