@@ -101,6 +101,7 @@ class MalformedFramesTest {
         body.writeByte(0); // no transition
         body.writeVarint(0); // no caches
         body.writeVarint(0); // no fixed settings
+        body.writeVarint(0); // no fenced nodes
         body.writeVarint(0); // the time
         body.writeVarint(0); // lead over real time
         byte[] frame = Frames.framed(body.toByteArray());
