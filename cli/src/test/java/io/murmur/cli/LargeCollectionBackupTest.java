@@ -16,9 +16,6 @@ import io.murmur.client.ChangeEvent;
 import io.murmur.client.ChangeFeed;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
-import io.murmur.client.RequestOptions;
-import io.murmur.client.internal.cache.CacheRequests;
-import io.murmur.client.internal.cache.InternalCache;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;
@@ -286,13 +283,9 @@ class LargeCollectionBackupTest {
 
     @Test
     void rejectsMalformedTransfer() {
-        CacheRequests requests = ((InternalCache<String, String>)
-                        client.cache("default", Codec.string(), Codec.string()).async())
-                .requests();
+        TransferClient transfers = new TransferClient(client, Key.of("default", "key"));
         for (TransferStep step : EnumSet.complementOf(EnumSet.of(TransferStep.BEGIN))) {
-            assertThatThrownBy(
-                            requests.transfer(Key.of("default", "key"), step, new byte[] {1}, RequestOptions.defaults())
-                                    ::join)
+            assertThatThrownBy(transfers.send(step, new byte[] {1})::join)
                     .hasMessageContaining("malformed page transfer");
         }
     }
