@@ -19,6 +19,7 @@ import io.murmur.client.MurmurClient;
 import io.murmur.client.WriteBehind;
 import io.murmur.client.WriteBehindOptions;
 import io.murmur.fixtures.RespClient;
+import io.murmur.model.Key;
 import io.murmur.protocol.ChangePosition;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.feed.ConsumerGroupState;
@@ -51,6 +52,7 @@ import org.slf4j.LoggerFactory;
 @Timeout(120)
 class WriteBehindTest {
 
+    private static final Codec<Key> WIRE_KEYS = Codec.of(Key::bytes, bytes -> new Key("rows", bytes));
     private static final WriteBehindOptions OPTIONS =
             WriteBehindOptions.defaults().maxDelay(Duration.ofMillis(50)).batchSize(10);
 
@@ -163,8 +165,8 @@ class WriteBehindTest {
     void mirrorModeLogsMissedRemovalsAfterLongDowntime() {
         ConsumerStateEntry<ConsumerGroupState> entry = ConsumerStateEntry.group("rows", "write-behind");
         ChangePosition longAgo = new ChangePosition(1, 1, 1, ClientReply.Keys.NO_SLOT, null, 0);
-        client.cache("rows", Codec.bytes(), Codec.bytes())
-                .put(entry.key().bytes(), entry.encode(ConsumerGroupState.at(longAgo)));
+        client.cache("rows", WIRE_KEYS, Codec.bytes())
+                .put(entry.key(), entry.encode(ConsumerGroupState.at(longAgo)));
         Logger logger = (Logger) LoggerFactory.getLogger(WriteBehind.class);
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
@@ -287,20 +289,20 @@ class WriteBehindTest {
             }
         };
         ConsumerStateEntry<ConsumerGroupState> entry = ConsumerStateEntry.group("rows", "write-behind");
-        Cache<byte[], byte[]> stored = client.cache("rows", Codec.bytes(), Codec.bytes());
+        Cache<Key, byte[]> stored = client.cache("rows", WIRE_KEYS, Codec.bytes());
         Supplier<ConsumerGroupState> group =
-                () -> entry.decode(stored.get(entry.key().bytes()).orElse(null));
+                () -> entry.decode(stored.get(entry.key()).orElse(null));
         try (WriteBehind<String, Long> rows = cache.writeBehind(table, OPTIONS)) {
             rows.put("a", 1L);
             Await.until("the write is in flight", () -> !table.batches.isEmpty());
-            stored.getAndPut(entry.key().bytes(), entry.encode(ConsumerGroupState.NEW));
+            stored.getAndPut(entry.key(), entry.encode(ConsumerGroupState.NEW));
             Await.until("the member rejoins", () -> !group.get().members().isEmpty());
 
             // Simulate another member that writes the next value and then leaves.
             rows.put("a", 2L);
             table.rows.put("a", 2L);
             ConsumerGroupState past = ConsumerGroupState.at(ChangePosition.NOW);
-            stored.getAndPut(entry.key().bytes(), entry.encode(past));
+            stored.getAndPut(entry.key(), entry.encode(past));
             Await.until("the member rejoins again", () -> !group.get().members().isEmpty());
             resume.complete(true);
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
+import io.murmur.model.Key;
 import io.murmur.protocol.ChangePosition;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.feed.ConsumerGroupState;
@@ -31,7 +32,8 @@ class MurmurSourceTaskTest {
                 MurmurClient client = murmur.client()) {
             Cache<byte[], byte[]> cache = client.cache("default", Codec.bytes(), Codec.bytes());
             ConsumerStateEntry<ConsumerGroupState> group = ConsumerStateEntry.group("default", "kafka-copy");
-            cache.put(group.key().bytes(), group.encode(ConsumerGroupState.at(LONG_AGO)));
+            client.cache("default", Codec.of(Key::bytes, bytes -> group.key()), Codec.bytes())
+                    .put(group.key(), group.encode(ConsumerGroupState.at(LONG_AGO)));
             cache.put(new byte[] {1}, new byte[] {2});
             Map<String, String> settings =
                     new HashMap<>(Map.of("murmur.seeds", murmur.address(), "murmur.cache", "default", "topic", "copy"));
