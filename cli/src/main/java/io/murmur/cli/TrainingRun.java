@@ -299,7 +299,10 @@ public final class TrainingRun implements AutoCloseable {
         }
     }
 
-    /** Changes the same two keys through all founders at once, so that they share transactions. */
+    /**
+     * Changes the same keys through all founders at once, so that they share transactions, within a slot and across
+     * slots. Without the archive, loading this code can use up the time limit of a node's first transaction.
+     */
     private void runTransactions() {
         int clients = 2 * FOUNDERS;
         try (ExecutorService threads = Executors.newFixedThreadPool(clients)) {
@@ -317,7 +320,8 @@ public final class TrainingRun implements AutoCloseable {
             BufferedReader replies =
                     new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII));
             for (int call = 0; call < requestsPerPhase / 40; call++) {
-                exchange(socket, replies, command("EVAL", TRANSFER_SCRIPT, "2", "{stock}:free", "{stock}:sold"));
+                String target = call % 4 == 0 ? "{returns}:received" : "{stock}:sold";
+                exchange(socket, replies, command("EVAL", TRANSFER_SCRIPT, "2", "{stock}:free", target));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
