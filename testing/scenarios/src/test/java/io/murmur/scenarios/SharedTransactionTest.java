@@ -74,6 +74,7 @@ class SharedTransactionTest {
         LOST_CHANGES,
         LOST_OUTCOME,
         DUPLICATE_JOIN,
+        HOST_KILLED_BEFORE_OFFER,
         HOST_KILLED_BEFORE_COMMIT,
         HOST_KILLED_AFTER_COMMIT,
         HOST_FROZEN,
@@ -112,17 +113,28 @@ class SharedTransactionTest {
         assertThat(cluster.failures).isEmpty();
     }
 
+    /** No guest has sent changes, so none aborts the transaction when it stops waiting for the host after 250 ms. */
+    @Test
+    void guestsDoNotWaitAgainForTheLocksOfFailedHost() {
+        for (int seed = 1; seed <= 8; seed++) {
+            assertResumes(new Cluster(Mutant.NONE, seed), Fault.HOST_KILLED_BEFORE_OFFER, Duration.ofMillis(400));
+        }
+    }
+
+    /** The guests must first abort or finish the host's transaction. This takes up to 480 ms in 20 seeds. */
     @ParameterizedTest
     @EnumSource(names = {"HOST_KILLED_BEFORE_COMMIT", "HOST_KILLED_AFTER_COMMIT"})
-    void guestsDoNotWaitAgainForTheLocksOfFailedHost(Fault fault) {
-        Cluster cluster = new Cluster(Mutant.NONE);
+    void guestsResumeAfterHostFailsDuringCommit(Fault fault) {
+        assertResumes(new Cluster(Mutant.NONE), fault, Duration.ofMillis(600));
+    }
+
+    private static void assertResumes(Cluster cluster, Fault fault, Duration limit) {
         cluster.inject(fault);
         cluster.transactions.clear();
-        // The timeouts for the host (250 ms) and for its locks (400 ms) must not add up.
         assertThat(cluster.world.runUntil(
                         () -> cluster.transactions.keySet().stream()
                                 .anyMatch(id -> !id.node().equals(HOST)),
-                        Duration.ofMillis(600)))
+                        limit))
                 .isTrue();
     }
 
@@ -333,6 +345,10 @@ class SharedTransactionTest {
                             HOST,
                             (shard, deadline) ->
                                     shard.receive(GUEST, new Join(id, RING.epoch(), deadline, KEYS, false, false)));
+                }
+                case HOST_KILLED_BEFORE_OFFER -> {
+                    intercept(Offer.class);
+                    world.lose(HOST);
                 }
                 case HOST_KILLED_BEFORE_COMMIT -> {
                     intercept(Changes.class);
