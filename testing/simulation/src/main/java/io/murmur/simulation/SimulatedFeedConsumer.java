@@ -2,6 +2,7 @@ package io.murmur.simulation;
 
 import static io.murmur.simulation.Choices.pick;
 
+import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -224,14 +225,19 @@ final class SimulatedFeedConsumer {
     }
 
     private void compare(Key key, ClientReply.@Nullable Value known, ClientReply.Value stored) {
-        Object consumerValue = known == null || known.cell() == null ? "nothing" : known.cell();
-        Object clusterValue = stored.cell() == null ? "nothing" : stored.cell();
+        Object consumerValue = known == null || known.cell() == null ? "nothing" : asWritten(known.cell());
+        Object clusterValue = stored.cell() == null ? "nothing" : asWritten(stored.cell());
         boolean mayBeEvicted = areValuesEvicted && stored.cell() == null;
         if (!consumerValue.equals(clusterValue) && !mayBeEvicted) {
             violations.add(new Violation(
                     "a consumer receives every change",
                     key + " holds " + clusterValue + ", but the consumer has " + consumerValue));
         }
+    }
+
+    /** Returns the cell that the last change wrote. Rewrites give it newer versions, which the feed does not report. */
+    private static Cell asWritten(Cell.Live cell) {
+        return new Cell.Live(cell.lastChange(), cell.expiresAtMillis(), cell.value());
     }
 
     /**
