@@ -508,7 +508,7 @@ final class MerkleDiff {
         if (tombstones.isEmpty()) {
             done.run();
         } else {
-            counters.recordStaleKeysDeleted(tombstones.size());
+            counters.add(SyncCounter.STALE_KEYS_DELETED, tombstones.size());
             replica.store(tombstones, done);
         }
     }

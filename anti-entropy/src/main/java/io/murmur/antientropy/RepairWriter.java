@@ -87,7 +87,7 @@ final class RepairWriter {
             switch (outcome) {
                 case WriteOutcome.Stored held -> {
                     if (Cell.compare(held.cell(), entry.cell()) == 0) {
-                        counters.recordRepairedKeys(1);
+                        counters.add(SyncCounter.KEYS_REPAIRED, 1);
                     }
                 }
                 case WriteOutcome.Refused refused -> {

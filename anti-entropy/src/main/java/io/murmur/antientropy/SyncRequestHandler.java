@@ -101,7 +101,7 @@ final class SyncRequestHandler {
     void receive(NodeId from, SyncRequest request) {
         Ring ring = environment.ring().current();
         if (!isActive(request)) {
-            counters.expired();
+            counters.add(SyncCounter.REQUESTS_EXPIRED, 1);
             return;
         }
         if (request.partition() >= ring.partitions()) {
@@ -373,7 +373,7 @@ final class SyncRequestHandler {
             writer.writeAll(m.entries(), counters, this::checkDeadline, taken -> {
                 switch (taken) {
                     case RepairWriter.Result.Stored ignored -> {
-                        counters.recordPushReceived(m.entries().size());
+                        counters.add(SyncCounter.PUSHED_ENTRIES_RECEIVED, m.entries().size());
                         end(new SyncReply.PushAck(request.id(), epoch()));
                     }
                     case RepairWriter.Result.Refused refused ->
@@ -580,7 +580,7 @@ final class SyncRequestHandler {
 
         private void drop() {
             count(request, -1);
-            counters.expired();
+            counters.add(SyncCounter.REQUESTS_EXPIRED, 1);
         }
     }
 

@@ -5,6 +5,7 @@ import io.murmur.cluster.RingSource;
 import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.CacheRange;
+import io.murmur.model.Counters;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
 import java.time.Duration;
@@ -226,13 +227,13 @@ public final class SyncShard {
     }
 
     /** Returns a snapshot of the statistics. Call on the shard's thread. */
-    public SyncStatistics statistics() {
-        return counters.snapshot(
-                source.serving(),
-                running.size(),
-                scheduler.isRunning() ? 1 : 0,
-                rebuilds.running(),
-                cachedDigests.knownSlots(),
-                scheduler.longestUnsyncedMillis());
+    public Counters<SyncCounter> statistics() {
+        return counters.snapshot()
+                .with(SyncCounter.SERVING, source.serving())
+                .with(SyncCounter.CATCH_UPS, running.size())
+                .with(SyncCounter.ROUNDS, scheduler.isRunning() ? 1 : 0)
+                .with(SyncCounter.REBUILDS, rebuilds.running())
+                .with(SyncCounter.KNOWN_SLOTS, cachedDigests.knownSlots())
+                .with(SyncCounter.LONGEST_UNSYNCED_MILLIS, scheduler.longestUnsyncedMillis());
     }
 }

@@ -207,10 +207,10 @@ class BootstrapTaskTest {
         assertThat(caughtUp.bytesReceived()).isBetween(copy, copy + copy / 10);
         assertThat(caughtUp.entriesReceived()).isEqualTo(800);
         assertThat(caughtUp.keysRepaired()).isEqualTo(800);
-        assertThat(sync.shard(D).statistics().bytesReceived()).isEqualTo(caughtUp.bytesReceived());
-        assertThat(sync.shard(A).statistics().bytesSent()
-                        + sync.shard(B).statistics().bytesSent()
-                        + sync.shard(C).statistics().bytesSent())
+        assertThat(sync.shard(D).statistics().get(SyncCounter.BYTES_RECEIVED)).isEqualTo(caughtUp.bytesReceived());
+        assertThat(sync.shard(A).statistics().get(SyncCounter.BYTES_SENT)
+                        + sync.shard(B).statistics().get(SyncCounter.BYTES_SENT)
+                        + sync.shard(C).statistics().get(SyncCounter.BYTES_SENT))
                 .isEqualTo(caughtUp.bytesReceived());
     }
 
@@ -327,12 +327,12 @@ class BootstrapTaskTest {
         while (all.stream().anyMatch(one -> one.outcome == null)) {
             sync.world.run(Duration.ofMillis(100));
             double seconds = (sync.world.nowNanos() - begun) / 1e9;
-            assertThat(sync.shard(D).statistics().bytesReceived())
+            assertThat(sync.shard(D).statistics().get(SyncCounter.BYTES_RECEIVED))
                     .isLessThanOrEqualTo((long) (bytesPerSecond * seconds) + SETTINGS.pageBytes());
         }
 
         double seconds = (sync.world.nowNanos() - begun) / 1e9;
-        long bytes = sync.shard(D).statistics().bytesReceived();
+        long bytes = sync.shard(D).statistics().get(SyncCounter.BYTES_RECEIVED);
         assertThat(bytes).isGreaterThan(300_000);
         // The throughput is also close to the limit.
         assertThat(bytes / seconds).isGreaterThan(bytesPerSecond * 0.8);
@@ -501,7 +501,7 @@ class BootstrapTaskTest {
         sync.world.run(Duration.ofMillis(500));
         assertThat(running.outcome).isNull();
         assertThat(sync.askedForNewerRing).contains(C);
-        assertThat(sync.shard(C).statistics().serving()).isEqualTo(1);
+        assertThat(sync.shard(C).statistics().get(SyncCounter.SERVING)).isEqualTo(1);
 
         sync.adoptAll(D_JOINS);
 
@@ -539,7 +539,7 @@ class BootstrapTaskTest {
         sync.adopt(D, Rings.start(D_JOINS, new RingChange.Abort(D)));
 
         assertThat(sync.failureOf(running)).contains("changed owners");
-        assertThat(sync.shard(D).statistics().catchUps()).isZero();
+        assertThat(sync.shard(D).statistics().get(SyncCounter.CATCH_UPS)).isZero();
     }
 
     @Test
@@ -605,7 +605,7 @@ class BootstrapTaskTest {
         Running running = sync.startCatchUp(D, partition);
         // Wait until the request has been retried and further pages have arrived.
         sync.await(() -> pages.get() == 4, Duration.ofSeconds(10));
-        long received = sync.shard(D).statistics().entriesReceived();
+        long received = sync.shard(D).statistics().get(SyncCounter.ENTRIES_RECEIVED);
 
         sync.release(late.get(0));
         sync.release(late.get(0));
@@ -758,7 +758,7 @@ class BootstrapTaskTest {
             assertThat(running.outcomes).isEqualTo(hasEnded ? 1 : 0);
             assertThat(sync.sent(D, C, SyncRequest.class)).hasSize(sent);
             assertThat(sync.calls(D).size()).isZero();
-            assertThat(sync.shard(D).statistics().catchUps()).isZero();
+            assertThat(sync.shard(D).statistics().get(SyncCounter.CATCH_UPS)).isZero();
             assertThat(sync.world.violations()).isEmpty();
         }
     }

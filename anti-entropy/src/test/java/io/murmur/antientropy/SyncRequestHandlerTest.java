@@ -461,7 +461,7 @@ class SyncRequestHandlerTest {
             sent.clear();
             send(request);
             assertThat(sent).isEmpty();
-            assertThat(shard.statistics().serving()).isEqualTo(1);
+            assertThat(shard.statistics().get(SyncCounter.SERVING)).isEqualTo(1);
 
             storage.stored.put(key(partition, 1), live(1, 1));
             storage.unsettled.removeFirst().run();
@@ -505,10 +505,10 @@ class SyncRequestHandlerTest {
         send(longer);
         assertThat(sent).isEmpty();
         assertThat(newerAt).containsExactly(D, D);
-        assertThat(shard.statistics().serving()).isEqualTo(2);
+        assertThat(shard.statistics().get(SyncCounter.SERVING)).isEqualTo(2);
 
         nanos += 1_000;
-        assertThat(shard.statistics().serving()).isEqualTo(1);
+        assertThat(shard.statistics().get(SyncCounter.SERVING)).isEqualTo(1);
         shard.ringChanged();
         assertThat(sent).isEmpty();
         ring = D_JOINS;
@@ -516,7 +516,7 @@ class SyncRequestHandlerTest {
         runTasks();
 
         assertThat(sent).hasSize(1).first().extracting(Message::id).isEqualTo(longer.id());
-        assertThat(shard.statistics().serving()).isZero();
+        assertThat(shard.statistics().get(SyncCounter.SERVING)).isZero();
     }
 
     @Test
@@ -545,7 +545,7 @@ class SyncRequestHandlerTest {
         }
         storage.isSettled = true;
         expectReply(page(null, 1_000), SyncReply.Entries.class);
-        assertThat(shard.statistics().serving()).isZero();
+        assertThat(shard.statistics().get(SyncCounter.SERVING)).isZero();
     }
 
     @Test
@@ -559,8 +559,8 @@ class SyncRequestHandlerTest {
         send(new SyncRequest.SlotDigests(++lastId, ring.ownershipEpoch(partition), nanos, partition, 1));
 
         assertThat(sent).isEmpty();
-        assertThat(shard.statistics().serving()).isZero();
-        assertThat(shard.statistics().requestsExpired()).isEqualTo(2);
+        assertThat(shard.statistics().get(SyncCounter.SERVING)).isZero();
+        assertThat(shard.statistics().get(SyncCounter.REQUESTS_EXPIRED)).isEqualTo(2);
     }
 
     @Test
@@ -606,7 +606,7 @@ class SyncRequestHandlerTest {
         storage.fault = Storage.StorageFault.OVERLOADED;
         assertRejected(slotDigests(ring.ownershipEpoch(partition)), Failure.Overloaded.class);
         assertRejected(slotVersions(firstSlot, null), Failure.Overloaded.class);
-        assertThat(shard.statistics().serving()).isZero();
+        assertThat(shard.statistics().get(SyncCounter.SERVING)).isZero();
     }
 
     @Test

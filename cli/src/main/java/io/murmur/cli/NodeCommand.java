@@ -9,6 +9,7 @@ import io.murmur.node.config.ConfigurationReader;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.memory.HeapSizer;
 import io.murmur.node.memory.MappedFileReleaser;
+import io.murmur.storage.runtime.StoreCounter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -107,7 +108,7 @@ final class NodeCommand extends Subcommand {
             err().println("murmur node: " + e.getMessage());
             return 2;
         }
-        MappedFileReleaser.start(node.store().counters()::deletedTables);
+        MappedFileReleaser.start(() -> node.store().counters().get(StoreCounter.DELETED_TABLES));
         CountDownLatch stop = new CountDownLatch(1);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> close(node), "shutdown"));
         if (stopWithParent) {

@@ -1,6 +1,7 @@
 package io.murmur.handoff;
 
 import io.murmur.cluster.Backoff;
+import io.murmur.model.Counters;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -14,7 +15,8 @@ record HintContext(
         HintSettings settings,
         HintWindow window,
         Backoff backoff,
-        HintCounters counters,
+        Counters<HintCounter> counters,
+        Counters<DropReason> drops,
         HintUsage usage,
         PartitionsToRepair toRepair,
         AtomicLong lastFileNumber) {
@@ -26,7 +28,8 @@ record HintContext(
                 settings,
                 new HintWindow(settings.window().toMillis()),
                 new Backoff(delivery.minBackoff(), delivery.maxBackoff(), environment.random()),
-                new HintCounters(),
+                new Counters<>(HintCounter.class),
+                new Counters<>(DropReason.class),
                 new HintUsage(),
                 toRepair,
                 new AtomicLong());
@@ -42,7 +45,7 @@ record HintContext(
 
     /** Counts a dropped hint and marks its partition for repair. */
     void recordDrop(int partition, DropReason reason) {
-        counters.dropped(reason);
+        drops.increment(reason);
         toRepair.add(partition);
     }
 }

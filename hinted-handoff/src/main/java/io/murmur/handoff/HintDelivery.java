@@ -273,7 +273,7 @@ final class HintDelivery {
                 onReply(current, hint, cell, reply);
             }
         });
-        context.counters().requestSent();
+        context.counters().increment(HintCounter.IN_FLIGHT);
         long deadline = current.sentAtNanos
                 + context.settings().delivery().requestTimeout().toNanos();
         current.sent.put(id, hint);
@@ -287,14 +287,14 @@ final class HintDelivery {
 
     private void onReply(Batch hintBatch, Hint hint, Cell cell, PeerReply reply) {
         hintBatch.sent.remove(reply.id());
-        context.counters().requestsEnded(1);
+        context.counters().add(HintCounter.IN_FLIGHT, -1);
         DeliveryResult result = HintDecisions.classify(reply, hintBatch.ring.epoch());
         if (result != DeliveryResult.DELIVERED) {
-            context.counters().recordRejection();
+            context.counters().increment(HintCounter.REJECTIONS);
         }
         switch (result) {
             case DELIVERED -> {
-                context.counters().recordDelivered();
+                context.counters().increment(HintCounter.DELIVERED);
                 delivered++;
                 failures = 0;
                 hintBatch.acknowledged++;
@@ -351,7 +351,7 @@ final class HintDelivery {
         hintBatch.wasOverloaded = true;
         for (Hint hint : unanswered.reversed()) {
             // The hint may have arrived, but delivery is idempotent.
-            context.counters().recordTimeout();
+            context.counters().increment(HintCounter.TIMEOUTS);
             queue.requeue(hint, true);
         }
         unanswered.forEach(hint -> countDown(hintBatch));
@@ -359,7 +359,7 @@ final class HintDelivery {
 
     private void closeAll(Batch hintBatch) {
         hintBatch.sent.keySet().forEach(context.environment().calls()::close);
-        context.counters().requestsEnded(hintBatch.sent.size());
+        context.counters().add(HintCounter.IN_FLIGHT, -hintBatch.sent.size());
         hintBatch.sent.clear();
     }
 
@@ -437,7 +437,7 @@ final class HintDelivery {
                 return;
             }
             if (areAllStored) {
-                context.counters().recordRedirected();
+                context.counters().increment(HintCounter.REDIRECTED);
                 queue.remove(hint);
             } else {
                 defer(hintBatch, hint);

@@ -168,7 +168,7 @@ final class HintLog {
             if (comparisons.get(i) == Comparison.AMBIGUOUS) {
                 drop(append, DropReason.AMBIGUOUS);
             } else {
-                context.counters().recordStored();
+                context.counters().increment(HintCounter.STORED);
                 append.callback().accept(true);
             }
         }
@@ -220,7 +220,7 @@ final class HintLog {
     }
 
     private void updateDiskFull(boolean isFull, String reason) {
-        if (context.counters().updateDiskFull(isFull)) {
+        if (context.usage().updateDiskFull(isFull)) {
             String self = context.environment().self().abbreviated();
             if (isFull) {
                 LOG.warn("{}: dropping new hints until the disk has free space: {}", self, reason);

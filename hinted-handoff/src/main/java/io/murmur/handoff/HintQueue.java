@@ -1,5 +1,6 @@
 package io.murmur.handoff;
 
+import io.murmur.model.Counters;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
 import java.util.HashMap;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class HintQueue {
 
     private final HintUsage usage;
-    private final HintCounters counters;
+    private final Counters<HintCounter> counters;
     private final Consumer<HintSegment> onReleased;
     private final Consumer<Hint> onDiscarded;
     private final LinkedHashMap<Key, Hint> waiting = new LinkedHashMap<>();
@@ -38,7 +39,11 @@ final class HintQueue {
      * @param onReleased called with the segment of each released hint
      * @param onDiscarded called for a hint that this process will not deliver, although no queued hint supersedes it
      */
-    HintQueue(HintUsage usage, HintCounters counters, Consumer<HintSegment> onReleased, Consumer<Hint> onDiscarded) {
+    HintQueue(
+            HintUsage usage,
+            Counters<HintCounter> counters,
+            Consumer<HintSegment> onReleased,
+            Consumer<Hint> onDiscarded) {
         this.usage = usage;
         this.counters = counters;
         this.onReleased = onReleased;
@@ -87,7 +92,7 @@ final class HintQueue {
         retain(hint);
         minEpoch = Math.min(minEpoch, hint.epoch());
         if (comparison != Comparison.NEWER) {
-            counters.recordSuperseded();
+            counters.increment(HintCounter.SUPERSEDED);
             if (comparison == Comparison.AMBIGUOUS) {
                 onDiscarded.accept(hint);
             }
@@ -153,7 +158,7 @@ final class HintQueue {
     }
 
     private void supersede(Hint previous, Hint replacement) {
-        counters.recordSuperseded();
+        counters.increment(HintCounter.SUPERSEDED);
         reportIfNotCovered(previous, replacement);
         release(previous);
     }

@@ -3,6 +3,7 @@ package io.murmur.handoff;
 import io.murmur.cluster.Hints;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.Cell;
+import io.murmur.model.Counters;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -70,7 +71,7 @@ public final class HintShard implements Hints {
 
             @Override
             public void damaged(NodeId target) {
-                context.counters().recordDamagedFile();
+                context.counters().increment(HintCounter.DAMAGED_FILES);
                 markAllForRepair(target);
             }
         };
@@ -217,17 +218,13 @@ public final class HintShard implements Hints {
 
     /** Returns a snapshot of the statistics. */
     public HintStatistics statistics() {
-        long held = 0;
-        long heldBytes = 0;
+        Counters<HintCounter> counters = context.counters().copy();
         for (TargetHints hints : targets.values()) {
-            held += hints.log().queue().size();
-            heldBytes += hints.log().queue().bytes();
+            counters.add(HintCounter.QUEUED, hints.log().queue().size());
+            counters.add(HintCounter.QUEUED_BYTES, hints.log().queue().bytes());
         }
-        return context.counters()
-                .snapshot(
-                        held,
-                        heldBytes,
-                        context.usage().diskBytes(),
-                        context.toRepair().partitions().size());
+        counters.add(HintCounter.DISK_BYTES, context.usage().diskBytes());
+        counters.add(HintCounter.PARTITIONS_TO_REPAIR, context.toRepair().partitions().size());
+        return new HintStatistics(counters, context.drops().copy());
     }
 }

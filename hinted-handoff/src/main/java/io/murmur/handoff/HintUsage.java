@@ -12,6 +12,7 @@ final class HintUsage {
     private long indexBytes;
     /** Bytes waiting to be written. */
     private long pendingBytes;
+    private boolean diskIsFull;
 
     /**
      * Returns the limit that a new hint would exceed, or null if it fits.
@@ -61,5 +62,12 @@ final class HintUsage {
 
     long diskBytes() {
         return diskBytes;
+    }
+
+    /** Records whether the last write found the disk full, and returns whether that is a change. */
+    boolean updateDiskFull(boolean isFull) {
+        boolean hasChanged = diskIsFull != isFull;
+        diskIsFull = isFull;
+        return hasChanged;
     }
 }

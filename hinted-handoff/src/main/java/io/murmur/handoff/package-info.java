@@ -13,7 +13,7 @@
  *   <li>{@link HintWindow}, {@link HintSendRate}, {@link HintTokenBucket} and {@link HintUsage} limit the age,
  *       send rate, admission rate and size of hints.
  *   <li>{@link PartitionsToRepair} tracks partitions with dropped hints, and {@link DropReason} lists the causes.
- *   <li>{@link HintStatistics}, {@link HintedNode} and {@link HintCounters} provide metrics.
+ *   <li>{@link HintStatistics}, {@link HintedNode} and {@link HintCounter} provide metrics.
  * </ul>
  */
 @NullMarked

@@ -43,7 +43,7 @@ class HintShardTest {
         cluster.awaitEmptyQueue();
 
         assertThat(cluster.cellsOn(Rings.D)).containsOnly(entry(Rings.key(1), cell));
-        assertThat(cluster.shard().statistics().delivered()).isEqualTo(1);
+        assertThat(cluster.shard().statistics().get(HintCounter.DELIVERED)).isEqualTo(1);
         assertThat(cluster.repairRequests).isEmpty();
     }
 
@@ -76,7 +76,7 @@ class HintShardTest {
 
         assertThat(cluster.cellsOn(Rings.D)).hasSize(100);
         assertThat(cluster.files()).isEmpty();
-        assertThat(cluster.shard().statistics().diskBytes()).isZero();
+        assertThat(cluster.shard().statistics().get(HintCounter.DISK_BYTES)).isZero();
         assertThat(cluster.shard().targets()).isEmpty();
     }
 
@@ -139,7 +139,7 @@ class HintShardTest {
 
         cluster.calls().receive(Rings.C, new PeerReply.WriteReply(id, 1, null));
 
-        assertThat(cluster.shard().statistics().queued()).isEqualTo(1);
+        assertThat(cluster.shard().statistics().get(HintCounter.QUEUED)).isEqualTo(1);
     }
 
     @Test
@@ -152,7 +152,7 @@ class HintShardTest {
         assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), second)).isTrue();
         assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), first)).isTrue();
         assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), third)).isTrue();
-        assertThat(cluster.shard().statistics().queued()).isEqualTo(1);
+        assertThat(cluster.shard().statistics().get(HintCounter.QUEUED)).isEqualTo(1);
         cluster.world.start(Rings.D);
         cluster.awaitEmptyQueue();
 
@@ -221,7 +221,7 @@ class HintShardTest {
 
         cluster.world.crash(Rings.A);
         cluster.world.start(Rings.A);
-        assertThat(cluster.shard().statistics().queued()).isEqualTo(60);
+        assertThat(cluster.shard().statistics().get(HintCounter.QUEUED)).isEqualTo(60);
         cluster.world.start(Rings.D);
         cluster.awaitEmptyQueue();
 
@@ -244,7 +244,7 @@ class HintShardTest {
             if (one.isStored != null) {
                 acks++;
                 assertThat(one.isStored).isTrue();
-                assertThat(cluster.shard().statistics().queued()).isGreaterThanOrEqualTo(acks);
+                assertThat(cluster.shard().statistics().get(HintCounter.QUEUED)).isGreaterThanOrEqualTo(acks);
             }
         }
 
@@ -282,7 +282,7 @@ class HintShardTest {
         cluster.await(() -> cluster.world.isUp(Rings.A));
 
         assertThat(acks.times).isZero();
-        assertThat(cluster.shard().statistics().queued()).isGreaterThanOrEqualTo(1);
+        assertThat(cluster.shard().statistics().get(HintCounter.QUEUED)).isGreaterThanOrEqualTo(1);
     }
 
     @Test
@@ -413,7 +413,7 @@ class HintShardTest {
         cluster.world.run(Duration.ofSeconds(30));
 
         assertThat(cluster.arrived).hasSizeLessThanOrEqualTo(arrived + HintWorld.DELIVERY.maxBatchHints());
-        assertThat(cluster.shard().statistics().queued()).isGreaterThan(50);
+        assertThat(cluster.shard().statistics().get(HintCounter.QUEUED)).isGreaterThan(50);
     }
 
     @Test
@@ -424,12 +424,12 @@ class HintShardTest {
 
         cluster.settings = with(2, 4, HintWorld.BOUNDS);
         cluster.world.start(Rings.A);
-        assertThat(cluster.shard().statistics().queued()).isZero();
+        assertThat(cluster.shard().statistics().get(HintCounter.QUEUED)).isZero();
         cluster.world.kill(Rings.A);
         cluster.settings = with(3, 4, HintWorld.BOUNDS);
         cluster.world.start(Rings.A);
         storeMany(Rings.D, 30, 10);
-        assertThat(cluster.shard().statistics().queued()).isEqualTo(40);
+        assertThat(cluster.shard().statistics().get(HintCounter.QUEUED)).isEqualTo(40);
         cluster.world.start(Rings.D);
         cluster.awaitEmptyQueue();
 
@@ -454,7 +454,7 @@ class HintShardTest {
         cluster.world.run(Duration.ofSeconds(5));
 
         assertThat(cluster.files()).hasSize(1);
-        assertThat(cluster.shard().statistics().queued()).isEqualTo(1);
+        assertThat(cluster.shard().statistics().get(HintCounter.QUEUED)).isEqualTo(1);
     }
 
     // ---- retries
@@ -465,8 +465,8 @@ class HintShardTest {
         assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), cluster.newCell()))
                 .isTrue();
 
-        cluster.await(() -> cluster.shard().statistics().timeouts() >= 3);
-        assertThat(cluster.shard().statistics().queued()).isEqualTo(1);
+        cluster.await(() -> cluster.shard().statistics().get(HintCounter.TIMEOUTS) >= 3);
+        assertThat(cluster.shard().statistics().get(HintCounter.QUEUED)).isEqualTo(1);
         cluster.behaviour(Rings.D, HintWorld.Behaviour.ACCEPT);
         cluster.awaitEmptyQueue();
 
@@ -484,7 +484,7 @@ class HintShardTest {
         cluster.awaitEmptyQueue();
 
         assertThat(cluster.cellsOn(Rings.D)).hasSize(50);
-        assertThat(cluster.shard().statistics().rejections()).isGreaterThan(50);
+        assertThat(cluster.shard().statistics().get(HintCounter.REJECTIONS)).isGreaterThan(50);
         assertThat(cluster.repairRequests).isEmpty();
     }
 
@@ -498,7 +498,7 @@ class HintShardTest {
         cluster.world.run(Duration.ofMinutes(1));
 
         assertThat(cluster.arrivedAt(Rings.D).size()).isLessThan(30 * HintWorld.DELIVERY.maxBatchHints());
-        assertThat(cluster.shard().statistics().queued()).isEqualTo(50);
+        assertThat(cluster.shard().statistics().get(HintCounter.QUEUED)).isEqualTo(50);
         assertThat(cluster.targets().get(Rings.D)).matches(target -> target.bytesPerSecond() == 16 << 10);
     }
 
@@ -531,7 +531,7 @@ class HintShardTest {
         cluster.behaviour(Rings.D, write -> rejected.contains(write.key()) ? failed : null);
 
         cluster.world.start(Rings.D);
-        cluster.await(() -> cluster.shard().statistics().queued() == rejected.size());
+        cluster.await(() -> cluster.shard().statistics().get(HintCounter.QUEUED) == rejected.size());
         cluster.world.run(Duration.ofMinutes(1));
         cluster.behaviour(Rings.D, HintWorld.Behaviour.ACCEPT);
         cluster.awaitEmptyQueue();
@@ -571,7 +571,7 @@ class HintShardTest {
         cluster.world.run(Duration.ofMillis(300));
 
         assertThat(cluster.shard().statistics().dropped(DropReason.EXPIRED)).isEqualTo(5_000);
-        assertThat(cluster.shard().statistics().queued()).isZero();
+        assertThat(cluster.shard().statistics().get(HintCounter.QUEUED)).isZero();
     }
 
     @Test
@@ -603,7 +603,7 @@ class HintShardTest {
             cluster.world.run(Duration.ofMillis(900));
         }
 
-        cluster.await(() -> cluster.shard().statistics().queued() == 0);
+        cluster.await(() -> cluster.shard().statistics().get(HintCounter.QUEUED) == 0);
 
         assertThat(cluster.arrived)
                 .hasSizeGreaterThan(100)
@@ -661,7 +661,7 @@ class HintShardTest {
         assertThat(cluster.repairRequests).doesNotHaveDuplicates();
         assertThat(cluster.shard().partitionsToRepair()).isEqualTo(partitionsOf(rejected));
         assertThat(new HashSet<>(cluster.repairRequests)).isEqualTo(partitionsOf(rejected));
-        assertThat(cluster.shard().statistics().diskBytes()).isLessThanOrEqualTo(10_000);
+        assertThat(cluster.shard().statistics().get(HintCounter.DISK_BYTES)).isLessThanOrEqualTo(10_000);
         assertThat(cluster.shard().statistics().dropped(DropReason.TARGET_IS_FULL))
                 .isEqualTo(rejected.size());
         assertThat(cluster.storeAndWait(Rings.C, Rings.key(1), cluster.newCell()))
@@ -680,7 +680,7 @@ class HintShardTest {
         }
 
         assertThat(cluster.shard().statistics().dropped(DropReason.ALL_IS_FULL)).isPositive();
-        assertThat(cluster.shard().statistics().diskBytes()).isBetween(14_000L, 15_000L);
+        assertThat(cluster.shard().statistics().get(HintCounter.DISK_BYTES)).isBetween(14_000L, 15_000L);
     }
 
     @Test
@@ -699,7 +699,7 @@ class HintShardTest {
             cluster.storeAndWait(Rings.D, Rings.key(i), cluster.newCell());
         }
 
-        assertThat(cluster.shard().statistics().queued()).isLessThan(30);
+        assertThat(cluster.shard().statistics().get(HintCounter.QUEUED)).isLessThan(30);
         assertThat(cluster.shard().statistics().dropped(DropReason.ALL_IS_FULL)).isGreaterThan(50);
     }
 
@@ -799,7 +799,7 @@ class HintShardTest {
         cluster.disk().setFull(false);
         cluster.world.crash(Rings.A);
         cluster.world.start(Rings.A);
-        assertThat(cluster.shard().statistics().damagedFiles()).isZero();
+        assertThat(cluster.shard().statistics().get(HintCounter.DAMAGED_FILES)).isZero();
         cluster.world.start(Rings.D);
         cluster.awaitEmptyQueue();
 
@@ -819,7 +819,7 @@ class HintShardTest {
         cluster.world.run(Duration.ofSeconds(1));
 
         assertThat(cluster.files()).isEmpty();
-        assertThat(cluster.shard().statistics().diskBytes()).isZero();
+        assertThat(cluster.shard().statistics().get(HintCounter.DISK_BYTES)).isZero();
     }
 
     @Test
@@ -836,10 +836,10 @@ class HintShardTest {
 
             one.world.start(Rings.A);
             one.world.start(Rings.D);
-            one.await(() -> one.shard().statistics().queued() == 0);
+            one.await(() -> one.shard().statistics().get(HintCounter.QUEUED) == 0);
 
             assertThat(one.cellsOn(Rings.D)).as("bit at " + position).hasSizeGreaterThanOrEqualTo(9);
-            assertThat(one.shard().statistics().damagedFiles()).isEqualTo(1);
+            assertThat(one.shard().statistics().get(HintCounter.DAMAGED_FILES)).isEqualTo(1);
             assertThat(one.repairRequests).hasSize(Rings.PARTITIONS);
         }
     }
@@ -953,7 +953,7 @@ class HintShardTest {
 
         cluster.await(() -> cluster.askedForNewerRing.contains(Rings.D));
         cluster.world.run(Duration.ofSeconds(30));
-        assertThat(cluster.shard().statistics().queued()).isEqualTo(1);
+        assertThat(cluster.shard().statistics().get(HintCounter.QUEUED)).isEqualTo(1);
         cluster.adopt(Rings.A, Rings.WITHOUT_D);
         cluster.awaitEmptyQueue();
 
@@ -1021,7 +1021,7 @@ class HintShardTest {
         assertThat(status.hints()).isEqualTo(4);
         assertThat(status.isAlive()).isFalse();
         assertThat(status.oldestMillis()).isEqualTo(oldest.version().wallMillis());
-        assertThat(status.bytes()).isEqualTo(cluster.shard().statistics().queuedBytes());
+        assertThat(status.bytes()).isEqualTo(cluster.shard().statistics().get(HintCounter.QUEUED_BYTES));
     }
 
     // ---- helpers

@@ -321,6 +321,6 @@ final class HintWorld {
     }
 
     void awaitEmptyQueue() {
-        await(() -> shard().statistics().queued() == 0);
+        await(() -> shard().statistics().get(HintCounter.QUEUED) == 0);
     }
 }

@@ -152,7 +152,7 @@ class RandomizedHintsTest {
             }
             cluster.await(
                     () -> cluster.world.isUp(Rings.A)
-                            && cluster.shard().statistics().queued() == 0
+                            && cluster.shard().statistics().get(HintCounter.QUEUED) == 0
                             && cluster.files().isEmpty(),
                     Duration.ofMinutes(5));
         }
@@ -182,7 +182,7 @@ class RandomizedHintsTest {
                         .isLessThan(arrived.write().cell().version().wallMillis() + HintWorld.WINDOW.toMillis());
             }
             totals.crashes += crashes;
-            totals.redirected += cluster.shard().statistics().redirected();
+            totals.redirected += cluster.shard().statistics().get(HintCounter.REDIRECTED);
         }
 
         /** Returns whether the hint reached its target, or all of the key's new replicas. */

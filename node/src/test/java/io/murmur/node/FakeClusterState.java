@@ -1,6 +1,6 @@
 package io.murmur.node;
 
-import io.murmur.antientropy.SyncStatistics;
+import io.murmur.antientropy.SyncCounter;
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointDigest;
 import io.murmur.cluster.message.EndpointLoad;
@@ -9,9 +9,12 @@ import io.murmur.cluster.message.EndpointStatus;
 import io.murmur.engine.ClusterView;
 import io.murmur.gossip.EndpointView;
 import io.murmur.gossip.LivenessState;
+import io.murmur.handoff.DropReason;
+import io.murmur.handoff.HintCounter;
 import io.murmur.handoff.HintStatistics;
 import io.murmur.handoff.HintedNode;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.Counters;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.ClusterVersion;
@@ -110,13 +113,10 @@ final class FakeClusterState {
                 .map(entry ->
                         new EndpointView(state(member(entry.getKey())), entry.getValue(), phi, (long) (phi * 1000)))
                 .toList();
-        HintStatistics none = new HintStatistics(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, Map.of(), 0, 0);
+        HintStatistics none = new HintStatistics(new Counters<>(HintCounter.class), new Counters<>(DropReason.class));
         DashboardFeed.ShardSample shard = new DashboardFeed.ShardSample(
                 Optional.of(new RepairJson.HintsOfShard(none, List.of(hinted), Set.of())),
-                new RepairJson.SyncOfShard(
-                        0,
-                        new SyncStatistics(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0),
-                        OptionalInt.empty()));
+                new RepairJson.SyncOfShard(0, new Counters<>(SyncCounter.class), OptionalInt.empty()));
         return new DashboardFeed.Snapshot(
                 NOW,
                 new ClusterView(ring, endpoints, Duration.ofMinutes(1), null, null),

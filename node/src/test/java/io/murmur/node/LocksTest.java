@@ -3,7 +3,6 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.fixtures.Await;
 import io.murmur.client.Cache;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.Codec;
@@ -15,6 +14,8 @@ import io.murmur.client.LeasedSemaphore;
 import io.murmur.client.LockOptions;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.RateLimiter;
+import io.murmur.fixtures.Await;
+import io.murmur.quorum.common.QuorumCounter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -213,7 +214,7 @@ class LocksTest {
         return CLUSTER.get().nodes().stream()
                 .flatMap(node -> node.engine().shards().stream())
                 .map(shard -> CompletableFuture.supplyAsync(
-                        () -> shard.quorum().statistics().changes(), shard.loop()))
+                        () -> shard.quorum().statistics().get(QuorumCounter.CHANGES), shard.loop()))
                 .mapToLong(CompletableFuture::join)
                 .sum();
     }

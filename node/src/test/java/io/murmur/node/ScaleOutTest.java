@@ -2,10 +2,11 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.fixtures.Await;
 import io.murmur.client.Cache;
 import io.murmur.client.MurmurClient;
+import io.murmur.fixtures.Await;
 import io.murmur.model.ring.RingChange;
+import io.murmur.storage.runtime.StoreCounter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -45,7 +46,7 @@ class ScaleOutTest {
                         TIMEOUT,
                         () -> former.engine().cleanup().freedBytes() > 0);
                 assertThat(former.store().counters().tableBytes()).isLessThan(KEYS * VALUE_BYTES * 3L / 4);
-                assertThat(former.store().counters().deletedTables()).isPositive();
+                assertThat(former.store().counters().get(StoreCounter.DELETED_TABLES)).isPositive();
                 Await.until("a collection unmaps the deleted files", () -> {
                     System.gc();
                     return !isDeletedFileMapped();

@@ -2,9 +2,10 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.fixtures.Await;
 import io.murmur.client.MurmurClient;
 import io.murmur.engine.EngineShard;
+import io.murmur.fixtures.Await;
+import io.murmur.handoff.HintCounter;
 import io.murmur.handoff.HintShard;
 import io.murmur.model.Consistency;
 import io.murmur.protocol.ClientReply;
@@ -156,7 +157,7 @@ class StalledConnectionsTest {
                             HintShard hints = local.hints().hintStore();
                             return hints == null
                                     ? Integer.MIN_VALUE
-                                    : hints.statistics().queued();
+                                    : hints.statistics().get(HintCounter.QUEUED);
                         })
                         .join())
                 .sum();

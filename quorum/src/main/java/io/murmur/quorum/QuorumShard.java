@@ -11,6 +11,7 @@ import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
+import io.murmur.model.Counters;
 import io.murmur.model.HybridClock;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -27,10 +28,9 @@ import io.murmur.quorum.call.ClockGate;
 import io.murmur.quorum.call.PendingOperation;
 import io.murmur.quorum.call.RequestRouter;
 import io.murmur.quorum.call.TraceRecorder;
-import io.murmur.quorum.common.QuorumCounters;
+import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumSettings;
-import io.murmur.quorum.common.QuorumStatistics;
 import io.murmur.quorum.paxos.CasCoordinator;
 import io.murmur.quorum.paxos.TransactionLock;
 import io.murmur.quorum.plan.ReplicaPlan;
@@ -81,7 +81,7 @@ public final class QuorumShard {
             QuorumEnvironment environment, QuorumSettings settings, long greatestTimestamp, long greatestPromise) {
         this.environment = environment;
         this.settings = settings;
-        QuorumCounters counters = new QuorumCounters();
+        Counters<QuorumCounter> counters = new Counters<>(QuorumCounter.class);
         HybridClock hybridClock = new HybridClock(environment.self(), environment.clock(), settings.maxClockDrift());
         hybridClock.observe(new Version(greatestTimestamp, environment.self()));
         this.replica = new Replica(environment, settings, hybridClock, counters, greatestTimestamp, greatestPromise);
@@ -389,8 +389,8 @@ public final class QuorumShard {
     }
 
     /** Returns a snapshot of the counters. */
-    public QuorumStatistics statistics() {
-        return context.counters().snapshot(context.pendingCalls());
+    public Counters<QuorumCounter> statistics() {
+        return context.counters().with(QuorumCounter.PENDING, context.pendingCalls());
     }
 
     // ---- for cache policies such as eviction and expiry

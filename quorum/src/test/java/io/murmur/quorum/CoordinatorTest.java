@@ -15,6 +15,7 @@ import io.murmur.cluster.message.PeerRequest.ReadDigest;
 import io.murmur.cluster.message.PeerRequest.Write;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
+import io.murmur.model.Counters;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
@@ -27,7 +28,7 @@ import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.ClientRequest.PutEntry;
 import io.murmur.protocol.Failure;
-import io.murmur.quorum.common.QuorumStatistics;
+import io.murmur.quorum.common.QuorumCounter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -152,7 +153,7 @@ class CoordinatorTest {
         Failure.Overloaded failure = busy.failure(Failure.Overloaded.class);
         assertThat(failure.effect()).isEqualTo(Failure.Effect.NONE);
         assertThat(busy.sent).hasSize(sent);
-        assertThat(busy.shard.statistics().overloaded()).isEqualTo(1);
+        assertThat(busy.shard.statistics().get(QuorumCounter.OVERLOADED)).isEqualTo(1);
         busy.replies.clear();
         busy.respond(SECOND, busy.lastTo(SECOND, ReadDigest.class), null);
         busy.replies.clear();
@@ -166,7 +167,7 @@ class CoordinatorTest {
         bench.put("value", Consistency.ALL);
         bench.get(Consistency.ALL);
         assertThat(bench.shard.pendingCalls()).isEqualTo(3);
-        assertThat(bench.shard.statistics().pending()).isEqualTo(3);
+        assertThat(bench.shard.statistics().get(QuorumCounter.PENDING)).isEqualTo(3);
 
         bench.respond(SECOND, bench.lastTo(SECOND, ReadDigest.class), null);
         bench.advance(Duration.ofSeconds(1));
@@ -317,11 +318,11 @@ class CoordinatorTest {
         bench.get(Consistency.ALL);
         bench.advance(Duration.ofSeconds(1));
 
-        QuorumStatistics counts = bench.shard.statistics();
-        assertThat(counts.writes()).isEqualTo(1);
-        assertThat(counts.writesFailed()).isEqualTo(1);
-        assertThat(counts.reads()).isEqualTo(1);
-        assertThat(counts.readsFailed()).isEqualTo(2);
+        Counters<QuorumCounter> counts = bench.shard.statistics();
+        assertThat(counts.get(QuorumCounter.WRITES)).isEqualTo(1);
+        assertThat(counts.get(QuorumCounter.WRITES_FAILED)).isEqualTo(1);
+        assertThat(counts.get(QuorumCounter.READS)).isEqualTo(1);
+        assertThat(counts.get(QuorumCounter.READS_FAILED)).isEqualTo(2);
     }
 
     /** Concurrent reads of one key each need their own replies. */

@@ -18,9 +18,9 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.Message;
+import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumSettings;
-import io.murmur.quorum.common.QuorumStatistics;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -32,7 +32,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.function.Consumer;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -265,9 +264,9 @@ public abstract class FaultyNodes {
         }
     }
 
-    public long sum(ToLongFunction<QuorumStatistics> count) {
+    public long sum(QuorumCounter counter) {
         return nodes.values().stream()
-                .mapToLong(node -> count.applyAsLong(node.shard.statistics()))
+                .mapToLong(node -> node.shard.statistics().get(counter))
                 .sum();
     }
 }

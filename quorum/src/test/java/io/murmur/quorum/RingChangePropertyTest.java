@@ -2,7 +2,7 @@ package io.murmur.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.quorum.common.QuorumStatistics;
+import io.murmur.quorum.common.QuorumCounter;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
@@ -50,9 +50,9 @@ class RingChangePropertyTest {
         for (long seed = 0; seed < 100; seed++) {
             RingChangeSimulation moving = new RingChangeSimulation(seed, false);
             moving.run(600);
-            reroutes += moving.sum(QuorumStatistics::reroutes);
-            parked += moving.sum(QuorumStatistics::parkedRequests);
-            rejected += moving.sum(QuorumStatistics::replicaRejections);
+            reroutes += moving.sum(QuorumCounter.REROUTES);
+            parked += moving.sum(QuorumCounter.PARKED_REQUESTS);
+            rejected += moving.sum(QuorumCounter.REPLICA_REJECTIONS);
             completed += moving.completed;
             changed += moving.changed;
             transactions += moving.transactions;

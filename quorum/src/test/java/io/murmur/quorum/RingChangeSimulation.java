@@ -30,9 +30,9 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Message;
+import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumSettings;
-import io.murmur.quorum.common.QuorumStatistics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -44,7 +44,6 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -568,9 +567,9 @@ final class RingChangeSimulation {
         return writeLevel + " and " + readLevel + " of " + cache.replicas() + " among " + latest;
     }
 
-    long sum(ToLongFunction<QuorumStatistics> count) {
+    long sum(QuorumCounter counter) {
         return nodes.values().stream()
-                .mapToLong(node -> count.applyAsLong(node.shard.statistics()))
+                .mapToLong(node -> node.shard.statistics().get(counter))
                 .sum();
     }
 }

@@ -23,6 +23,7 @@ import io.murmur.protocol.ClientReply.Value;
 import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
+import io.murmur.quorum.common.QuorumCounter;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -124,7 +125,7 @@ class RingChangeTest {
         bench.respond(THIRD, null);
         bench.respond(FOURTH, null);
         assertThat(bench.result(Value.class).responses()).isEqualTo(3);
-        assertThat(bench.shard.statistics().hedges()).isEqualTo(2);
+        assertThat(bench.shard.statistics().get(QuorumCounter.HEDGES)).isEqualTo(2);
     }
 
     @Test
@@ -262,8 +263,8 @@ class RingChangeTest {
         assertThat(again.cell()).isEqualTo(written);
         moving.acknowledge(SECOND);
         assertThat(moving.result(Written.class).version()).isEqualTo(written.version());
-        assertThat(moving.shard.statistics().reroutes()).isEqualTo(1);
-        assertThat(moving.shard.statistics().restamps()).isZero();
+        assertThat(moving.shard.statistics().get(QuorumCounter.REROUTES)).isEqualTo(1);
+        assertThat(moving.shard.statistics().get(QuorumCounter.RESTAMPS)).isZero();
         assertNoPendingWork(moving);
     }
 

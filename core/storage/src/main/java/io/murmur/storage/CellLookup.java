@@ -10,6 +10,7 @@ import io.murmur.storage.cell.PackedCells;
 import io.murmur.storage.log.LogBatch;
 import io.murmur.storage.memtable.Memtables;
 import io.murmur.storage.rowcache.RowCache;
+import io.murmur.storage.runtime.StoreCounter;
 import io.murmur.storage.runtime.StoreCounters;
 import io.murmur.storage.slot.SlotMetadata;
 import io.murmur.storage.sstable.SsTable;
@@ -151,7 +152,7 @@ final class CellLookup {
         if (cell == null) {
             return ReadOutcome.Found.NOTHING;
         }
-        counters.recordMemtableHit();
+        counters.increment(StoreCounter.MEMTABLE_HITS);
         cacheAsPromoted(key, cell);
         return new ReadOutcome.Found(cell);
     }
@@ -167,7 +168,7 @@ final class CellLookup {
     void readSsTables(Key key, @Nullable Cell inMemory, Consumer<ReadOutcome> callback) {
         long flushesBefore = memtables.flushCount();
         long lostBefore = reads.lostTables();
-        counters.recordSsTableRead();
+        counters.increment(StoreCounter.SSTABLE_READS);
         reads.submit(
                 live -> new ReadOutcome.Found(live.get(key, minTimestamp(inMemory))),
                 inTables -> {

@@ -1,5 +1,6 @@
 package io.murmur.storage;
 
+import io.murmur.storage.runtime.StoreCounter;
 import io.murmur.storage.runtime.StoreCounters;
 import io.murmur.storage.runtime.StoreThreads;
 import java.time.Duration;
@@ -36,9 +37,9 @@ final class IdleFlush {
     }
 
     private void awaitIdle() {
-        long writes = counters.writes();
+        long writes = counters.get(StoreCounter.WRITES);
         threads.timers().after(IDLE_TIME, () -> {
-            if (counters.writes() == writes) {
+            if (counters.get(StoreCounter.WRITES) == writes) {
                 flush();
             } else {
                 awaitIdle();

@@ -23,6 +23,7 @@ import io.murmur.storage.log.LogBatch;
 import io.murmur.storage.log.ShardLog;
 import io.murmur.storage.memtable.Memtables;
 import io.murmur.storage.runtime.BackgroundJobs;
+import io.murmur.storage.runtime.StoreCounter;
 import io.murmur.storage.runtime.StoreCounters;
 import io.murmur.storage.runtime.StoreThreads;
 import io.murmur.storage.slot.SlotMetadata;
@@ -193,7 +194,7 @@ final class ShardStore implements Storage {
         }
         Cell cell = cells.cached(key);
         if (cell != null) {
-            counters.recordRowCacheHit();
+            counters.increment(StoreCounter.ROW_CACHE_HITS);
             callback.accept(visibility.found(key, cell));
         } else {
             cells.find(key, outcome -> callback.accept(visibleOutcome(key, outcome)));
@@ -211,7 +212,7 @@ final class ShardStore implements Storage {
             ReadOutcome.Found stored = cells.findInMemtables(key);
             return stored != null && visibleOutcome(key, stored) instanceof ReadOutcome.Found found ? found : null;
         }
-        counters.recordRowCacheHit();
+        counters.increment(StoreCounter.ROW_CACHE_HITS);
         return visibility.found(key, cell);
     }
 
@@ -282,7 +283,7 @@ final class ShardStore implements Storage {
             reject(callback, StorageFault.OVERLOADED, reads.backlog());
             return false;
         }
-        counters.recordWrite();
+        counters.increment(StoreCounter.WRITES);
         return true;
     }
 
@@ -345,7 +346,7 @@ final class ShardStore implements Storage {
     }
 
     private void reject(Consumer<WriteOutcome> callback, StorageFault fault, String detail) {
-        counters.recordRejectedWrite();
+        counters.increment(StoreCounter.REJECTED_WRITES);
         callback.accept(new WriteOutcome.Refused(fault, detail));
     }
 

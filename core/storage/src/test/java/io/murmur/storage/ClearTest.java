@@ -14,6 +14,7 @@ import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.storage.runtime.StoreCounter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -191,7 +192,7 @@ class ClearTest {
 
         // The smallest SSTable takes 1 MiB.
         assertThat(bench.store.counters().tableBytes()).isLessThan(before / 2);
-        assertThat(bench.store.counters().purged()).isGreaterThan(300);
+        assertThat(bench.store.counters().get(StoreCounter.PURGED)).isGreaterThan(300);
         assertThat(bench.scanAll()).hasSize(2);
     }
 

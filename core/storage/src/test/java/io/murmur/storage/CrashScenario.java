@@ -15,6 +15,7 @@ import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.simulation.SimulatedCrash;
 import io.murmur.simulation.SimulatedDisk;
+import io.murmur.storage.runtime.StoreCounter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -113,7 +114,7 @@ final class CrashScenario {
     /** Simulates a power failure or a process kill. */
     private void crash() {
         if (store != null) {
-            compactions += (int) store.counters().compactions();
+            compactions += (int) store.counters().get(StoreCounter.COMPACTIONS);
         }
         store = null;
         if (random.nextInt(3) == 0) {

@@ -10,6 +10,7 @@ import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Durability;
 import io.murmur.storage.log.LogOffsets;
+import io.murmur.storage.runtime.StoreCounter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -136,7 +137,7 @@ class FaultTest {
         bench.threads.runUntilIdle();
 
         assertThat(bench.write(key(1), live(60_000, 100))).isInstanceOf(WriteOutcome.Stored.class);
-        assertThat(bench.store.counters().flushes()).isPositive();
+        assertThat(bench.store.counters().get(StoreCounter.FLUSHES)).isPositive();
     }
 
     // ---- failed sync
@@ -251,7 +252,7 @@ class FaultTest {
         scrub();
 
         assertThat(bench.store.damage()).hasSize(1);
-        assertThat(bench.store.counters().tablesScrubbed()).isEqualTo(tables.size() - 1);
+        assertThat(bench.store.counters().get(StoreCounter.TABLES_SCRUBBED)).isEqualTo(tables.size() - 1);
         assertThat(IntStream.range(0, 100).mapToObj(number -> bench.read(key(number))))
                 .as("the keys in that table's range of slots")
                 .anySatisfy(outcome -> assertThat(faultOf(outcome)).isEqualTo(StorageFault.DAMAGED));
@@ -358,7 +359,7 @@ class FaultTest {
         }
 
         assertThat(bench.files("log", ".log")).hasSizeLessThan(12);
-        assertThat(bench.store.counters().compactions()).isPositive();
+        assertThat(bench.store.counters().get(StoreCounter.COMPACTIONS)).isPositive();
         assertThat(bench.files("tables", ".mapdb")).hasSizeLessThan(8);
     }
 }

@@ -15,6 +15,7 @@ import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.storage.runtime.StoreCounter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -98,7 +99,7 @@ class FileStoreTest {
                 assertThat(outcome).isEqualTo(new ReadOutcome.Found(cells.cell(number)));
             }
 
-            assertThat(bench.store().counters().sstableReads()).isGreaterThan(1_000);
+            assertThat(bench.store().counters().get(StoreCounter.SSTABLE_READS)).isGreaterThan(1_000);
             assertThat(bench.store().counters().memtableBytes()).isLessThan(2 << 20);
         }
     }

@@ -12,6 +12,7 @@ import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.storage.runtime.StoreCounter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -86,7 +87,7 @@ class GarbageTest {
         idle(10);
 
         assertThat(bench.store.counters().tableBytes()).isEqualTo(MIN_TABLE_BYTES);
-        assertThat(bench.store.counters().compactions()).isOne();
+        assertThat(bench.store.counters().get(StoreCounter.COMPACTIONS)).isOne();
         bench.powerCut();
         assertThat(digests()).isEqualTo(before);
     }
@@ -120,14 +121,14 @@ class GarbageTest {
             bench.write(key(i), new Cell.Tombstone(nextVersion()));
         }
         idle(10);
-        long flushes = bench.store.counters().flushes();
+        long flushes = bench.store.counters().get(StoreCounter.FLUSHES);
         for (int i = LARGE_KEYS / 2; i < LARGE_KEYS; i++) {
             bench.write(key(i), new Cell.Live(nextVersion(), Cell.NEVER, TypedValue.string(LARGE)));
         }
         idle(10);
 
-        assertThat(bench.store.counters().compactions()).isZero();
-        assertThat(bench.store.counters().flushes()).isEqualTo(flushes);
+        assertThat(bench.store.counters().get(StoreCounter.COMPACTIONS)).isZero();
+        assertThat(bench.store.counters().get(StoreCounter.FLUSHES)).isEqualTo(flushes);
     }
 
     @Test
@@ -137,7 +138,7 @@ class GarbageTest {
         bench.store.setExpiryCutoff(() -> EXPIRY + 1);
         bench.faults.fill("tables");
         idle(1);
-        assertThat(bench.store.counters().compactions()).isZero();
+        assertThat(bench.store.counters().get(StoreCounter.COMPACTIONS)).isZero();
         bench.faults.fill(null);
         idle(1);
 

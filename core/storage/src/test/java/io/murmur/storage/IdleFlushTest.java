@@ -7,6 +7,7 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.storage.runtime.StoreCounter;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
@@ -17,14 +18,14 @@ class IdleFlushTest {
         SeededStore bench = new SeededStore(StoreSettings.of(1, slot -> 0));
         write(bench, "small", 100);
         advance(bench, 5);
-        assertThat(bench.store.counters().flushes()).isZero();
+        assertThat(bench.store.counters().get(StoreCounter.FLUSHES)).isZero();
 
         write(bench, "large", (int) IdleFlush.MIN_BYTES);
         for (int i = 0; i < 5; i++) {
             advance(bench, 1);
             write(bench, "more-" + i, 100);
         }
-        assertThat(bench.store.counters().flushes()).isZero();
+        assertThat(bench.store.counters().get(StoreCounter.FLUSHES)).isZero();
 
         advance(bench, 5);
         assertThat(bench.store.counters().memtableBytes()).isZero();

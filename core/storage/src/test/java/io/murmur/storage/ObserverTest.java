@@ -12,6 +12,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
+import io.murmur.storage.runtime.StoreCounter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -157,11 +158,11 @@ class ObserverTest {
         assertThat(mirror.cells).hasSizeGreaterThan(100);
         assertThat(raised).isGreaterThan(5);
         assertThat(mirror.ranges).isGreaterThan(5);
-        assertThat(bench.store.counters().purged()).isPositive();
+        assertThat(bench.store.counters().get(StoreCounter.PURGED)).isPositive();
         assertThat(mirror.changes).isGreaterThan(500);
         assertThat(mirror.overwrites).isGreaterThan(50);
-        assertThat(bench.store.counters().flushes()).isGreaterThan(10);
-        assertThat(bench.store.counters().compactions()).isPositive();
+        assertThat(bench.store.counters().get(StoreCounter.FLUSHES)).isGreaterThan(10);
+        assertThat(bench.store.counters().get(StoreCounter.COMPACTIONS)).isPositive();
     }
 
     /** Returns a time that usually grows with the operation number, but is sometimes older. */
@@ -190,14 +191,14 @@ class ObserverTest {
         bench.write(key(2), live(50, 5_000));
         bench.threads.runUntilIdle();
         assertThat(bench.files("tables", ".mapdb")).hasSize(2);
-        long skipsBefore = bench.store.counters().bloomSkips();
+        long skipsBefore = bench.store.counters().get(StoreCounter.BLOOM_SKIPS);
 
         // The cell is not newer than the SSTables, so their filters are needed for both the observer and the outcome.
         bench.write(key(3), live(5, 10));
-        assertThat(bench.store.counters().bloomSkips() - skipsBefore).isEqualTo(2);
+        assertThat(bench.store.counters().get(StoreCounter.BLOOM_SKIPS) - skipsBefore).isEqualTo(2);
 
         // The value is too large for the row cache.
         bench.read(key(1));
-        assertThat(bench.store.counters().bloomSkips() - skipsBefore).isEqualTo(2 + 1);
+        assertThat(bench.store.counters().get(StoreCounter.BLOOM_SKIPS) - skipsBefore).isEqualTo(2 + 1);
     }
 }

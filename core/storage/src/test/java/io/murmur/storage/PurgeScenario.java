@@ -16,6 +16,7 @@ import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.simulation.SimulatedCrash;
 import io.murmur.simulation.SimulatedDisk;
+import io.murmur.storage.runtime.StoreCounter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -84,7 +85,7 @@ final class PurgeScenario {
         for (int run = 0; run < RUNS; run++) {
             open();
             runOperations(200 + random.nextInt(600));
-            purged += (int) opened().counters().purged();
+            purged += (int) opened().counters().get(StoreCounter.PURGED);
             crash();
         }
         open();

@@ -17,6 +17,7 @@ import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.storage.runtime.StoreCounter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -362,7 +363,7 @@ class PurgeTest {
         bench.purge();
         bench.purge();
 
-        assertThat(bench.store.counters().purged()).isGreaterThan(KEYS / 2);
+        assertThat(bench.store.counters().get(StoreCounter.PURGED)).isGreaterThan(KEYS / 2);
         for (int run = 0; run < 2; run++) {
             assertThat(bench.scanAll()).hasSize(KEYS / 3);
             for (int i = 0; i < KEYS; i++) {
@@ -403,7 +404,7 @@ class PurgeTest {
             for (int step = 0; step < steps; step++) {
                 bench.threads.step();
             }
-            purged += bench.store.counters().purged();
+            purged += bench.store.counters().get(StoreCounter.PURGED);
             bench.powerCut();
 
             for (int i = 0; i < 12; i++) {
@@ -437,7 +438,7 @@ class PurgeTest {
         bench.raise(20);
         bench.purge();
 
-        assertThat(bench.store.counters().purged()).isEqualTo(KEYS);
+        assertThat(bench.store.counters().get(StoreCounter.PURGED)).isEqualTo(KEYS);
         assertThat(bench.files("tables", ".mapdb")).isEmpty();
         assertThat(bench.scanAll()).isEmpty();
     }
@@ -469,19 +470,19 @@ class PurgeTest {
             bench.faults.fill("tables/");
             advance(Duration.ofSeconds(10));
             bench.faults.fill(null);
-            long flushes = bench.store.counters().flushes();
-            long purged = bench.store.counters().purged();
+            long flushes = bench.store.counters().get(StoreCounter.FLUSHES);
+            long purged = bench.store.counters().get(StoreCounter.PURGED);
             advance(Duration.ofSeconds(10));
             // Count the runs in which the flush succeeded but the compaction failed.
-            failed += flushes == bench.store.counters().flushes() && purged == 0 ? 1 : 0;
+            failed += flushes == bench.store.counters().get(StoreCounter.FLUSHES) && purged == 0 ? 1 : 0;
 
-            flushes = bench.store.counters().flushes();
-            for (int i = 0; flushes == bench.store.counters().flushes(); i++) {
+            flushes = bench.store.counters().get(StoreCounter.FLUSHES);
+            for (int i = 0; flushes == bench.store.counters().get(StoreCounter.FLUSHES); i++) {
                 bench.write(key(1000 + i), live(30));
                 bench.threads.runUntilIdle();
             }
 
-            assertThat(bench.store.counters().purged()).as("%d steps", steps).isEqualTo(15);
+            assertThat(bench.store.counters().get(StoreCounter.PURGED)).as("%d steps", steps).isEqualTo(15);
         }
         assertThat(failed).isPositive();
     }
@@ -514,11 +515,11 @@ class PurgeTest {
             fault.accept(bench.faults, true);
             bench.purge();
             advance(Duration.ofSeconds(10));
-            assertThat(bench.store.counters().purged()).isZero();
+            assertThat(bench.store.counters().get(StoreCounter.PURGED)).isZero();
 
             fault.accept(bench.faults, false);
             advance(Duration.ofSeconds(10));
-            assertThat(bench.store.counters().purged()).isEqualTo(KEYS);
+            assertThat(bench.store.counters().get(StoreCounter.PURGED)).isEqualTo(KEYS);
             assertThat(bench.files("tables", ".mapdb")).isEmpty();
         }
     }

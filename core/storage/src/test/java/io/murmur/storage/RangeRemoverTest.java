@@ -8,6 +8,7 @@ import io.murmur.model.CacheRange;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
+import io.murmur.storage.runtime.StoreCounter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -127,7 +128,7 @@ class RangeRemoverTest {
             bench.threads.runUntilIdle();
         }
 
-        assertThat(bench.store.counters().tablesScrubbed()).isZero();
+        assertThat(bench.store.counters().get(StoreCounter.TABLES_SCRUBBED)).isZero();
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.murmur.node.control;
 import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.engine.EngineShard;
 import io.murmur.engine.Latencies;
+import io.murmur.handoff.HintCounter;
 import io.murmur.handoff.HintShard;
 import io.murmur.model.Clock;
 import io.murmur.storage.ReplicaStore;
@@ -35,7 +36,7 @@ public final class LoadMeter {
             HintShard hints = shard.hints().hintStore();
             return new ShardLoad(
                     shard.latencies().snapshot(),
-                    hints == null ? 0 : hints.statistics().queued());
+                    hints == null ? 0 : hints.statistics().get(HintCounter.QUEUED));
         }
     }
 

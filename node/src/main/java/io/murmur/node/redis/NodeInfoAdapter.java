@@ -9,6 +9,7 @@ import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.config.Release;
 import io.murmur.redis.backend.CacheCounts;
 import io.murmur.redis.backend.NodeInfo;
+import io.murmur.storage.runtime.StoreCounter;
 import io.murmur.storage.runtime.StoreCounters;
 import java.util.HashMap;
 import java.util.Map;
@@ -57,12 +58,12 @@ public record NodeInfoAdapter(
     @Override
     public long memoryHits() {
         StoreCounters stored = engine.store().counters();
-        return stored.rowCacheHits() + stored.memtableHits();
+        return stored.get(StoreCounter.ROW_CACHE_HITS) + stored.get(StoreCounter.MEMTABLE_HITS);
     }
 
     @Override
     public long memoryMisses() {
-        return engine.store().counters().sstableReads();
+        return engine.store().counters().get(StoreCounter.SSTABLE_READS);
     }
 
     @Override

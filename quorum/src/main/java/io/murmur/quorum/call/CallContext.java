@@ -4,6 +4,7 @@ import io.murmur.cluster.Timers;
 import io.murmur.cluster.message.PeerCalls;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
+import io.murmur.model.Counters;
 import io.murmur.model.HybridClock;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
@@ -11,7 +12,7 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Trace;
 import io.murmur.quorum.call.TraceRecorder.Caller;
-import io.murmur.quorum.common.QuorumCounters;
+import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumSettings;
 import io.murmur.quorum.plan.ReplicaPlan;
@@ -29,7 +30,7 @@ public final class CallContext {
     private final QuorumSettings settings;
     private final HybridClock hybridClock;
     private final Replica replica;
-    private final QuorumCounters counters;
+    private final Counters<QuorumCounter> counters;
     private final PeerCalls calls;
     private final ReplicaPlans plans;
     private final ReplicaRequests requests;
@@ -53,7 +54,7 @@ public final class CallContext {
             QuorumSettings settings,
             HybridClock hybridClock,
             Replica replica,
-            QuorumCounters counters,
+            Counters<QuorumCounter> counters,
             RequestRouter router) {
         this.environment = environment;
         this.settings = settings;
@@ -87,7 +88,7 @@ public final class CallContext {
         return replica;
     }
 
-    public QuorumCounters counters() {
+    public Counters<QuorumCounter> counters() {
         return counters;
     }
 
@@ -187,7 +188,7 @@ public final class CallContext {
 
     /** Counts a completed read, and notifies the access listener. */
     public void countRead(Key key, boolean isFound) {
-        counters.countRead();
+        counters.increment(QuorumCounter.READS);
         accessListener.onRead(key, isFound);
     }
 
@@ -213,7 +214,7 @@ public final class CallContext {
     void requestEnded(TraceRecorder call) {
         requestEnded();
         if (slowCalls.isSlow(call.elapsedNanos())) {
-            counters.countSlowCall();
+            counters.increment(QuorumCounter.SLOW_CALLS);
         }
     }
 }

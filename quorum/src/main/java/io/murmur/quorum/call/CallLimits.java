@@ -3,6 +3,7 @@ package io.murmur.quorum.call;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit.Eviction;
 import io.murmur.model.Cell;
+import io.murmur.model.Counters;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
 import io.murmur.model.SystemCache;
@@ -10,7 +11,7 @@ import io.murmur.model.TypedValue;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
-import io.murmur.quorum.common.QuorumCounters;
+import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.common.QuorumSettings;
 import java.time.Duration;
@@ -24,12 +25,12 @@ public final class CallLimits {
     private static final long MAX_TTL_MILLIS = CacheSettings.MAX_TIME_TO_LIVE.toMillis();
 
     private final QuorumSettings settings;
-    private final QuorumCounters counters;
+    private final Counters<QuorumCounter> counters;
 
     /** Caches that exceed their size limit and cannot evict enough. */
     private final Set<String> fullCaches = ConcurrentHashMap.newKeySet();
 
-    CallLimits(QuorumSettings settings, QuorumCounters counters) {
+    CallLimits(QuorumSettings settings, Counters<QuorumCounter> counters) {
         this.settings = settings;
         this.counters = counters;
     }
@@ -182,7 +183,7 @@ public final class CallLimits {
                     + settings.limits().maxKeyBytes() + " are allowed (limits.max-key-bytes)");
         }
         if (pendingRequests >= settings.maxPending()) {
-            counters.countOverload();
+            counters.increment(QuorumCounter.OVERLOADED);
             return new Failure.Overloaded(pendingRequests + " requests are pending at the coordinator");
         }
         return null;

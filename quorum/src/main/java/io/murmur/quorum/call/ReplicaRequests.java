@@ -2,9 +2,10 @@ package io.murmur.quorum.call;
 
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
+import io.murmur.model.Counters;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.Trace.Reason;
-import io.murmur.quorum.common.QuorumCounters;
+import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.replica.Replica;
@@ -18,14 +19,14 @@ public final class ReplicaRequests {
 
     private final QuorumEnvironment environment;
     private final Replica replica;
-    private final QuorumCounters counters;
+    private final Counters<QuorumCounter> counters;
 
     /**
      * Creates the request sender of one shard.
      *
      * @param replica the local replica, which is called without the network
      */
-    ReplicaRequests(QuorumEnvironment environment, Replica replica, QuorumCounters counters) {
+    ReplicaRequests(QuorumEnvironment environment, Replica replica, Counters<QuorumCounter> counters) {
         this.environment = environment;
         this.replica = replica;
         this.counters = counters;
@@ -66,9 +67,9 @@ public final class ReplicaRequests {
         trace.recordHintRequest(environment.self(), target);
         environment.hints().store(target, trace.key(), cell, isStored -> {
             if (isStored) {
-                counters.countStoredHint();
+                counters.increment(QuorumCounter.HINTS_STORED);
             } else {
-                counters.countRejectedHint();
+                counters.increment(QuorumCounter.HINTS_REJECTED);
             }
             trace.recordHintResult(target, isStored);
             callback.accept(isStored);
@@ -89,7 +90,7 @@ public final class ReplicaRequests {
     public void repair(TraceRecorder trace, ReplicaPlan plan, int stale, PeerRequest.Write write, Reason reason) {
         for (int index = 0; index < plan.size(); index++) {
             if ((stale & (1 << index)) != 0) {
-                counters.countRepair();
+                counters.increment(QuorumCounter.REPAIRS);
                 send(trace, plan, index, write, reason);
             }
         }

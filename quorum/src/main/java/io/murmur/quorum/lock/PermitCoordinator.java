@@ -22,6 +22,7 @@ import io.murmur.protocol.lock.Permits;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.call.TraceRecorder.Caller;
+import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.paxos.CasCall;
 import io.murmur.quorum.paxos.CasCoordinator;
 import io.murmur.quorum.plan.ReplicaPlan;
@@ -156,7 +157,7 @@ public final class PermitCoordinator {
 
         @Override
         public void onSuccess(PermitOutcome outcome, @Nullable Version version, int holders, int required) {
-            context.counters().countChange();
+            context.counters().increment(QuorumCounter.CHANGES);
             outcome.readyClaims().forEach(claim -> endPoll(new Waiter(trace.key(), claim)));
             trace.setReplicaCount(holders);
             trace.end(outcome.toReply(trace.key()));
@@ -164,7 +165,7 @@ public final class PermitCoordinator {
 
         @Override
         public void onFailure(Failure failure) {
-            context.counters().countFailedChange();
+            context.counters().increment(QuorumCounter.CHANGES_FAILED);
             trace.end(new ClientReply.Failed(failure));
         }
     }

@@ -4,6 +4,7 @@ import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
+import io.murmur.model.Counters;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
@@ -17,7 +18,7 @@ import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.SlowCalls;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.call.TraceRecorder.Caller;
-import io.murmur.quorum.common.QuorumCounters;
+import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.plan.ReplicaPlan;
 import java.util.ArrayList;
@@ -123,14 +124,14 @@ public final class CasCoordinator {
                             @Nullable Version version,
                             int holders,
                             int required) {
-                        context.counters().countChange();
+                        context.counters().increment(QuorumCounter.CHANGES);
                         trace.setReplicaCount(holders);
                         trace.end(result.result(version));
                     }
 
                     @Override
                     public void onFailure(Failure failure) {
-                        context.counters().countFailedChange();
+                        context.counters().increment(QuorumCounter.CHANGES_FAILED);
                         trace.end(new Failed(failure));
                     }
                 },
@@ -168,11 +169,11 @@ public final class CasCoordinator {
             proposers.computeIfAbsent(trace.key(), key -> new ArrayList<>(1)).add(first);
             first.start();
         } else if (existing.isFull() && !call.isUrgent()) {
-            context.counters().countOverload();
+            context.counters().increment(QuorumCounter.OVERLOADED);
             call.fail(new Failure.Overloaded(
                     CasQueue.MAX_OPERATIONS + " atomic operations are already queued for this key"));
         } else {
-            context.counters().countCombinedChange();
+            context.counters().increment(QuorumCounter.CHANGES_COMBINED);
             existing.add(call);
         }
     }
@@ -240,18 +241,18 @@ public final class CasCoordinator {
         }
 
         /** Returns a callback that stores the outcome and ends the trace. */
-        CasCall.Callback<R> newCallback(TraceRecorder trace, QuorumCounters counters) {
+        CasCall.Callback<R> newCallback(TraceRecorder trace, Counters<QuorumCounter> counters) {
             return new CasCall.Callback<>() {
                 @Override
                 public void onSuccess(R result, @Nullable Version version, int holders, int required) {
-                    counters.countChange();
+                    counters.increment(QuorumCounter.CHANGES);
                     outcome = new CasOutcome.Done<>(result, version, holders);
                     trace.end(new ClientReply.Value(null, version, holders));
                 }
 
                 @Override
                 public void onFailure(Failure failure) {
-                    counters.countFailedChange();
+                    counters.increment(QuorumCounter.CHANGES_FAILED);
                     outcome = new CasOutcome.Failed<>(failure);
                     trace.end(new ClientReply.Failed(failure));
                 }

@@ -20,6 +20,7 @@ import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.PendingOperation;
 import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.quorum.call.TraceRecorder;
+import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.paxos.CasCall.Applied;
 import io.murmur.quorum.plan.ReplicaPlan;
@@ -219,7 +220,7 @@ final class CasProposer implements PendingOperation {
         queue.markDelayedAsRetries();
         ReplicaPlan plan = round.plan();
         if (context.plans().isOutdated(plan)) {
-            context.counters().countReroute();
+            context.counters().increment(QuorumCounter.REROUTES);
             plan = context.plans().plan(key, plan.replicas());
         }
         queue.onRoundStart();
@@ -454,7 +455,7 @@ final class CasProposer implements PendingOperation {
             return;
         }
         context.hybridClock().observe(version);
-        context.counters().countChangeConflict();
+        context.counters().increment(QuorumCounter.CHANGE_CONFLICTS);
         pause(timer.nextBackoffNanos(round.startedNanos(), deadlineNanos), () -> {
             trace.startNextAttempt(Reason.CONFLICT, round.plan());
             start();
@@ -624,7 +625,7 @@ final class CasProposer implements PendingOperation {
         }
         doubts.clear();
         if (accepted.isInOneTrip()) {
-            context.counters().countChangeInOneTrip();
+            context.counters().increment(QuorumCounter.CHANGES_IN_ONE_TRIP);
         }
         boolean hadConflict = timer.recordSuccess();
         // After a conditional accept, the next operation can take the fast path again.

@@ -9,6 +9,7 @@ import io.murmur.protocol.Failure.Effect;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.CallTimes;
+import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.replica.CasAcceptor;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -79,7 +80,7 @@ final class CasQueue {
     /** Fails an operation, and counts it if its outcome is unknown. */
     void fail(CasCall<?> call, Failure failure) {
         if (!call.isCompleted() && failure.effect() == Effect.UNKNOWN) {
-            context.counters().countUnknownChange();
+            context.counters().increment(QuorumCounter.CHANGES_UNKNOWN);
         }
         call.fail(failure);
     }

@@ -8,6 +8,7 @@ import io.murmur.protocol.Trace.Action;
 import io.murmur.protocol.Trace.Reason;
 import io.murmur.quorum.call.PendingOperation;
 import io.murmur.quorum.call.TraceRecorder;
+import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumSettings;
 import io.murmur.quorum.plan.ReplicaPlan;
 import org.jspecify.annotations.Nullable;
@@ -134,7 +135,7 @@ final class BackgroundReadRepair implements PendingOperation {
     private void repair(int stale, Cell cell) {
         holders |= stale;
         if (call.isSampled()) {
-            call.context().counters().countBackgroundRepairs(Integer.bitCount(stale));
+            call.context().counters().add(QuorumCounter.BACKGROUND_REPAIRS, Integer.bitCount(stale));
         }
         call.repair(stale, call.context().calls().nextId(), cell, Reason.DISAGREEMENT);
     }

@@ -3,6 +3,7 @@ package io.murmur.quorum.read;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.protocol.Trace.Reason;
 import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.plan.ReplicaPlan;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -92,7 +93,7 @@ final class HedgedRead {
         if (isAnyReplicaStalled()) {
             read.requestCells(spares, Reason.REPLACEMENT);
         } else if (limiter.tryAcquire(Integer.bitCount(spares))) {
-            context.counters().countHedges(Integer.bitCount(spares));
+            context.counters().add(QuorumCounter.HEDGES, Integer.bitCount(spares));
             read.requestCells(spares, Reason.HEDGE);
         }
         if (!isCancelled && read.spareReplicas() != 0) {

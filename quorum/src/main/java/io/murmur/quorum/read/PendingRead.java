@@ -11,6 +11,7 @@ import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.CallTimes;
 import io.murmur.quorum.call.PendingOperation;
 import io.murmur.quorum.call.TraceRecorder;
+import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.paxos.CasCall;
 import io.murmur.quorum.plan.QuorumRule;
@@ -321,7 +322,7 @@ final class PendingRead implements PendingOperation, HedgedRead.Read {
 
     private void reroute() {
         close();
-        context.counters().countReroute();
+        context.counters().increment(QuorumCounter.REROUTES);
         new PendingRead(call.nextAttempt(Reason.RING_CHANGE)).start();
     }
 
@@ -347,7 +348,7 @@ final class PendingRead implements PendingOperation, HedgedRead.Read {
         }
         if (!hasMismatch) {
             hasMismatch = true;
-            context.counters().countDigestMismatch();
+            context.counters().increment(QuorumCounter.DIGEST_MISMATCHES);
         }
         if (rule.isMetBy(equal | older, plan) && newest != null) {
             close();

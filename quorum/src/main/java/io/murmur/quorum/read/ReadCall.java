@@ -14,6 +14,7 @@ import io.murmur.protocol.Trace.Reason;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.quorum.call.TraceRecorder;
+import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.paxos.CasCall;
 import io.murmur.quorum.paxos.TransactionLock;
@@ -287,7 +288,7 @@ final class ReadCall {
 
     /** Fails the read. The failure reports no effect, even if a repair was written. */
     void fail(Failure failure) {
-        context.counters().countFailedRead();
+        context.counters().increment(QuorumCounter.READS_FAILED);
         trace.end(new Failed(QuorumFailures.withoutEffect(failure)));
     }
 }

@@ -13,6 +13,7 @@ import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.CallTimes;
 import io.murmur.quorum.call.PendingOperation;
 import io.murmur.quorum.call.TraceRecorder;
+import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.plan.ResponseTracker;
@@ -119,7 +120,7 @@ final class ReadRepair implements PendingOperation {
 
     void join(DigestMismatch mismatch) {
         if (Cell.compare(mismatch.cell(), merged) <= 0) {
-            context.counters().countSharedRepair();
+            context.counters().increment(QuorumCounter.REPAIRS_SHARED);
             addRead(mismatch);
             return;
         }
@@ -237,7 +238,7 @@ final class ReadRepair implements PendingOperation {
     }
 
     private static void reroute(ReadCall call) {
-        call.context().counters().countReroute();
+        call.context().counters().increment(QuorumCounter.REROUTES);
         new PendingRead(call.nextAttempt(Reason.RING_CHANGE)).start();
     }
 

@@ -5,8 +5,9 @@ import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
+import io.murmur.model.Counters;
 import io.murmur.model.NodeId;
-import io.murmur.quorum.common.QuorumCounters;
+import io.murmur.quorum.common.QuorumCounter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -29,12 +30,12 @@ final class ParkedRequests {
     private record ParkedRequest(Waiting waiting, Timer deadline) {}
 
     private final Timers timers;
-    private final QuorumCounters counters;
+    private final Counters<QuorumCounter> counters;
     private final Map<Long, ParkedRequest> entries = new LinkedHashMap<>();
     private long lastTicket;
     private long bytes;
 
-    ParkedRequests(Timers timers, QuorumCounters counters) {
+    ParkedRequests(Timers timers, Counters<QuorumCounter> counters) {
         this.timers = timers;
         this.counters = counters;
     }
@@ -50,7 +51,7 @@ final class ParkedRequests {
         if (entries.size() >= MAX_REQUESTS || bytes + size > MAX_BYTES) {
             return false;
         }
-        counters.countParkedRequest();
+        counters.increment(QuorumCounter.PARKED_REQUESTS);
         long ticket = ++lastTicket;
         Timer deadline = timers.after(Duration.ofNanos(remainingNanos), () -> expire(ticket));
         entries.put(ticket, new ParkedRequest(waiting, deadline));
@@ -62,7 +63,7 @@ final class ParkedRequests {
         ParkedRequest expired = entries.remove(ticket);
         if (expired != null) {
             bytes -= bytes(expired.waiting().request());
-            counters.countExpiredRequest();
+            counters.increment(QuorumCounter.EXPIRED_REQUESTS);
         }
     }
 

@@ -14,6 +14,7 @@ import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
+import io.murmur.model.Counters;
 import io.murmur.model.Digest;
 import io.murmur.model.Durability;
 import io.murmur.model.HybridClock;
@@ -26,7 +27,7 @@ import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.Transition;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
-import io.murmur.quorum.common.QuorumCounters;
+import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.common.QuorumSettings;
@@ -64,7 +65,7 @@ public final class Replica {
     private final PromiseBound promiseBound;
     private final RecentWrites recentWrites;
     private final QuorumSettings settings;
-    private final QuorumCounters counters;
+    private final Counters<QuorumCounter> counters;
 
     /**
      * Creates the replica of one shard.
@@ -76,7 +77,7 @@ public final class Replica {
             QuorumEnvironment environment,
             QuorumSettings settings,
             HybridClock hybridClock,
-            QuorumCounters counters,
+            Counters<QuorumCounter> counters,
             long greatestTimestamp,
             long greatestPromise) {
         this.self = environment.self();
@@ -107,7 +108,7 @@ public final class Replica {
     void handle(NodeId from, PeerRequest request, long arrivedNanos, Consumer<PeerReply> reply) {
         long remainingNanos = request.deadlineNanos() - arrivedNanos;
         if (remainingNanos <= 0) {
-            counters.countExpiredRequest();
+            counters.increment(QuorumCounter.EXPIRED_REQUESTS);
             return;
         }
         // Read the ring once, and pass an admitted write to the storage before returning. When a later task on this
@@ -130,7 +131,7 @@ public final class Replica {
         }
         if (isOfNewerRing || decisionPause.delays(request)) {
             if (!parked.park(new ParkedRequests.Waiting(from, request, reply), remainingNanos)) {
-                counters.countReplicaRejection();
+                counters.increment(QuorumCounter.REPLICA_REJECTIONS);
                 Failure full = new Failure.Overloaded("too many requests are waiting for "
                         + (isOfNewerRing ? "ring epoch " + request.epoch() : "a backup"));
                 reply.accept(new PeerReply.Refused(request.id(), currentRing.epoch(), full));
@@ -139,7 +140,7 @@ public final class Replica {
         }
         Failure rejection = rejection(request, currentRing, partitionEpoch, cache);
         if (rejection != null || cache == null) {
-            counters.countReplicaRejection();
+            counters.increment(QuorumCounter.REPLICA_REJECTIONS);
             Failure reason = rejection != null
                     ? rejection
                     : QuorumFailures.unknownCache(request.key().cache());
@@ -277,7 +278,7 @@ public final class Replica {
         acceptor.recordArrival(key, prepare.ballot());
         Version conflicting = acceptor.prepare(key, prepare.ballot(), prepare.id());
         if (conflicting != null) {
-            counters.countRejectedBallot();
+            counters.increment(QuorumCounter.BALLOTS_REJECTED);
             reply.accept(new PeerReply.BallotRejected(prepare.id(), epoch, conflicting));
             return;
         }
@@ -413,7 +414,7 @@ public final class Replica {
     private void rejectProposal(PeerRequest.Accept accept, long epoch, Version conflicting, Consumer<PeerReply> reply) {
         boolean isDuplicate = acceptor.wasAccepted(accept.key(), accept.cell().version());
         acceptor.link(accept.key(), accept.links(), null);
-        counters.countRejectedBallot();
+        counters.increment(QuorumCounter.BALLOTS_REJECTED);
         if (!isDuplicate) {
             reply.accept(new PeerReply.BallotRejected(accept.id(), epoch, conflicting));
         }
@@ -599,10 +600,10 @@ public final class Replica {
 
     private PeerReply hintReply(long id, long epoch, boolean isStored) {
         if (isStored) {
-            counters.countStoredHint();
+            counters.increment(QuorumCounter.HINTS_STORED);
             return new PeerReply.HintStored(id, epoch);
         }
-        counters.countRejectedHint();
+        counters.increment(QuorumCounter.HINTS_REJECTED);
         return new PeerReply.Refused(id, epoch, new Failure.Overloaded("a fallback node could not store the hint"));
     }
 

@@ -12,6 +12,7 @@ import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.paxos.TransactionLock;
 import io.murmur.quorum.transaction.TransactionSteps.LockResult;
 import java.time.Duration;
@@ -130,7 +131,7 @@ final class Lane {
 
     void add(TransactionCall<?> call) {
         if (waiting.size() >= TransactionCall.MAX_QUEUED) {
-            context.counters().countOverload();
+            context.counters().increment(QuorumCounter.OVERLOADED);
             call.fail(new Failure.Overloaded(
                     TransactionCall.MAX_QUEUED + " transactions are already queued for these keys"));
             return;

@@ -12,6 +12,7 @@ import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.paxos.TransactionLock;
 import io.murmur.quorum.transaction.TransactionSteps.LockResult;
 import java.util.ArrayDeque;
@@ -134,7 +135,7 @@ public final class TransactionCoordinator {
         }
         SlotState slotState = slotState(keys.getFirst(), level);
         if (slotState.waiting.size() >= TransactionCall.MAX_QUEUED) {
-            context.counters().countOverload();
+            context.counters().increment(QuorumCounter.OVERLOADED);
             callback.accept(new CasOutcome.Failed<>(new Failure.Overloaded(
                     TransactionCall.MAX_QUEUED + " transactions are already queued for this slot")));
             return;

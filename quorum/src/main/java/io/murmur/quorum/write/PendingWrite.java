@@ -22,6 +22,7 @@ import io.murmur.quorum.call.CallTimes;
 import io.murmur.quorum.call.LateAcknowledgements;
 import io.murmur.quorum.call.PendingOperation;
 import io.murmur.quorum.call.TraceRecorder;
+import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.plan.FallbackNodes;
 import io.murmur.quorum.plan.QuorumRule;
@@ -270,8 +271,8 @@ final class PendingWrite implements PendingOperation {
         int required = round.responses.required();
         Invariants.check(
                 acknowledged >= required, "a write succeeded with %s of %s acknowledgements", acknowledged, required);
-        context.counters().countWrite();
-        context.counters().countHintedAcks(hintedAcks);
+        context.counters().increment(QuorumCounter.WRITES);
+        context.counters().add(QuorumCounter.HINTED_ACKS, hintedAcks);
         end(new Written(round.cell.version(), acknowledged, required, hintedAcks));
     }
 
@@ -316,7 +317,7 @@ final class PendingWrite implements PendingOperation {
             end(new Failed(round.timeout()));
             return;
         }
-        context.counters().countRestamp();
+        context.counters().increment(QuorumCounter.RESTAMPS);
         context.hybridClock().observe(higher);
         Version version = context.hybridClock().stamp();
         Invariants.check(version.isAfter(higher), "the clock issued %s after it had observed %s", version, higher);
@@ -341,7 +342,7 @@ final class PendingWrite implements PendingOperation {
     }
 
     private void reroute() {
-        context.counters().countReroute();
+        context.counters().increment(QuorumCounter.REROUTES);
         ReplicaPlan currentPlan = context.plans().plan(trace.key(), round.plan.replicas());
         // The round limit stops writes from superseding each other forever. Ring changes are finite, so reset it.
         rounds = 0;
@@ -446,7 +447,7 @@ final class PendingWrite implements PendingOperation {
             deadline.cancel();
         }
         if (result instanceof Failed) {
-            context.counters().countFailedWrite();
+            context.counters().increment(QuorumCounter.WRITES_FAILED);
         }
         round.finish(isExpired);
         trace.end(result);

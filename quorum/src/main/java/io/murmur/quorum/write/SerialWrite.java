@@ -2,6 +2,7 @@ package io.murmur.quorum.write;
 
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.Cell;
+import io.murmur.model.Counters;
 import io.murmur.model.Key;
 import io.murmur.model.TagRecord;
 import io.murmur.model.Version;
@@ -9,7 +10,7 @@ import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.call.TraceRecorder;
-import io.murmur.quorum.common.QuorumCounters;
+import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.paxos.CasCall;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param defaultVersion the version to report if nothing was written, because a delete found no cell
  */
-record SerialWrite(QuorumCounters counters, TraceRecorder trace, Version defaultVersion)
+record SerialWrite(Counters<QuorumCounter> counters, TraceRecorder trace, Version defaultVersion)
         implements CasCall.Callback<Boolean> {
 
     /**
@@ -63,13 +64,13 @@ record SerialWrite(QuorumCounters counters, TraceRecorder trace, Version default
 
     @Override
     public void onSuccess(Boolean result, @Nullable Version version, int holders, int required) {
-        counters.countWrite();
+        counters.increment(QuorumCounter.WRITES);
         trace.end(new Written(version == null ? defaultVersion : version, holders, required, 0));
     }
 
     @Override
     public void onFailure(Failure failure) {
-        counters.countFailedWrite();
+        counters.increment(QuorumCounter.WRITES_FAILED);
         trace.end(new Failed(failure));
     }
 }

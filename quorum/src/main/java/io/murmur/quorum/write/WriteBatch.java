@@ -15,6 +15,7 @@ import io.murmur.quorum.call.BatchMasks;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.LateAcknowledgements;
 import io.murmur.quorum.call.TraceRecorder;
+import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.plan.QuorumRule;
 import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.replica.Replica;
@@ -239,7 +240,7 @@ final class WriteBatch implements PeerCalls.ReplyHandler {
         QuorumRule rule = plan.rule(write.call.level());
         if (rule.isMetBy(write.holders, plan)) {
             completed |= bit;
-            context.counters().countWrite();
+            context.counters().increment(QuorumCounter.WRITES);
             context.requestEnded();
             Written written = new Written(
                     write.request.cell().version(),

@@ -22,6 +22,7 @@ import io.murmur.protocol.Trace;
 import io.murmur.protocol.Trace.RequestOutcome;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ShardTestBench;
+import io.murmur.quorum.common.QuorumCounter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -306,7 +307,7 @@ class TraceTest {
                         "3 WRITE, LEVEL 1, 0 to 80, HELD",
                         "1 WRITE, LEVEL 1, 0 to 0, HELD");
         assertThat(slow.get(0).micros()).isEqualTo(60_000);
-        assertThat(bench.shard.statistics().slowCalls()).isEqualTo(1);
+        assertThat(bench.shard.statistics().get(QuorumCounter.SLOW_CALLS)).isEqualTo(1);
     }
 
     @Test
@@ -316,7 +317,7 @@ class TraceTest {
         bench.acknowledge(SECOND);
 
         assertThat(bench.shard.slowTraces()).isEmpty();
-        assertThat(bench.shard.statistics().slowCalls()).isZero();
+        assertThat(bench.shard.statistics().get(QuorumCounter.SLOW_CALLS)).isZero();
     }
 
     @Test
@@ -332,7 +333,7 @@ class TraceTest {
                 .containsExactlyElementsOf(IntStream.range(0, 100)
                         .mapToObj(back -> WALL_MILLIS + 129 - back)
                         .toList());
-        assertThat(all.shard.statistics().slowCalls()).isEqualTo(130);
+        assertThat(all.shard.statistics().get(QuorumCounter.SLOW_CALLS)).isEqualTo(130);
     }
 
     @Test
@@ -457,6 +458,6 @@ class TraceTest {
         }
 
         assertThat(bench.shard.slowTraces()).extracting(Trace::key).containsExactly(keys.get(1));
-        assertThat(bench.shard.statistics().slowCalls()).isEqualTo(3);
+        assertThat(bench.shard.statistics().get(QuorumCounter.SLOW_CALLS)).isEqualTo(3);
     }
 }

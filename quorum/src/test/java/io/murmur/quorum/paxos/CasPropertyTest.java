@@ -2,7 +2,7 @@ package io.murmur.quorum.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.quorum.common.QuorumStatistics;
+import io.murmur.quorum.common.QuorumCounter;
 import org.junit.jupiter.api.Test;
 
 /** Checks that atomic operations are linearizable under random schedules of messages, fsyncs and crashes. */
@@ -34,9 +34,9 @@ class CasPropertyTest {
         for (int seed = 0; seed < seeds(); seed++) {
             RegisterWorkload register = run(seed, 0, 0, false);
             assertThat(register.calls).as("seed %d", seed).allMatch(RegisterWorkload.Call::isDone);
-            combined += register.sum(QuorumStatistics::changesCombined);
-            conflicts += register.sum(QuorumStatistics::changeConflicts);
-            oneTrips += register.sum(QuorumStatistics::changesInOneTrip);
+            combined += register.sum(QuorumCounter.CHANGES_COMBINED);
+            conflicts += register.sum(QuorumCounter.CHANGE_CONFLICTS);
+            oneTrips += register.sum(QuorumCounter.CHANGES_IN_ONE_TRIP);
         }
         assertThat(combined).isPositive();
         assertThat(conflicts).isPositive();
@@ -63,8 +63,8 @@ class CasPropertyTest {
         long unknown = 0;
         for (int seed = 0; seed < seeds(); seed++) {
             RegisterWorkload register = run(seed, 0.1, 0.3, seed % 2 == 0);
-            restamps += register.sum(QuorumStatistics::restamps);
-            unknown += register.sum(QuorumStatistics::changesUnknown);
+            restamps += register.sum(QuorumCounter.RESTAMPS);
+            unknown += register.sum(QuorumCounter.CHANGES_UNKNOWN);
         }
         assertThat(restamps).isPositive();
         assertThat(unknown).isPositive();
@@ -87,8 +87,8 @@ class CasPropertyTest {
             } catch (AssertionError e) {
                 throw new AssertionError("seed " + seed, e);
             }
-            shared += register.sum(QuorumStatistics::repairsShared);
-            repairs += register.sum(QuorumStatistics::repairs);
+            shared += register.sum(QuorumCounter.REPAIRS_SHARED);
+            repairs += register.sum(QuorumCounter.REPAIRS);
         }
         assertThat(shared).isPositive();
         assertThat(repairs).isGreaterThan(shared);

@@ -35,6 +35,7 @@ import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ShardTestBench;
+import io.murmur.quorum.common.QuorumCounter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -140,7 +141,7 @@ class CasProposerTest {
         assertThat(done(0).result()).isEqualTo("x");
         assertThat(done(0).version()).isEqualTo(prepare(SECOND).ballot());
         assertThat(text((Cell.Live) bench.storage.held.get(KEY))).isEqualTo("xb");
-        assertThat(bench.shard.statistics().changes()).isEqualTo(1);
+        assertThat(bench.shard.statistics().get(QuorumCounter.CHANGES)).isEqualTo(1);
         assertThat(bench.shard.pendingCalls()).isZero();
     }
 
@@ -261,7 +262,7 @@ class CasProposerTest {
 
         assertThat(done(2).result()).isEqualTo("ab");
         assertThat(bench.sentTo(SECOND, Prepare.class)).hasSize(prepares);
-        assertThat(bench.shard.statistics().changesInOneTrip()).isEqualTo(1);
+        assertThat(bench.shard.statistics().get(QuorumCounter.CHANGES_IN_ONE_TRIP)).isEqualTo(1);
     }
 
     @Test
@@ -418,7 +419,7 @@ class CasProposerTest {
         assertThat(List.of(done(0).result(), done(1).result(), done(2).result()))
                 .containsExactly("", "a", "ab");
         assertThat(bench.sentTo(SECOND, Accept.class)).hasSize(1);
-        assertThat(bench.shard.statistics().changesCombined()).isEqualTo(2);
+        assertThat(bench.shard.statistics().get(QuorumCounter.CHANGES_COMBINED)).isEqualTo(2);
     }
 
     @Test
@@ -442,7 +443,7 @@ class CasProposerTest {
         promise(SECOND, null);
         accepts(SECOND);
         assertThat(done(0).result()).isEmpty();
-        assertThat(bench.shard.statistics().changeConflicts()).isEqualTo(1);
+        assertThat(bench.shard.statistics().get(QuorumCounter.CHANGE_CONFLICTS)).isEqualTo(1);
     }
 
     @Test
@@ -462,7 +463,7 @@ class CasProposerTest {
         bench.advance(Duration.ofSeconds(2));
 
         assertThat(failure().effect()).isEqualTo(Effect.UNKNOWN);
-        assertThat(bench.shard.statistics().changesUnknown()).isEqualTo(1);
+        assertThat(bench.shard.statistics().get(QuorumCounter.CHANGES_UNKNOWN)).isEqualTo(1);
     }
 
     @Test

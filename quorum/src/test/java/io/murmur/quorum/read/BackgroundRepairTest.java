@@ -16,6 +16,7 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ShardTestBench;
+import io.murmur.quorum.common.QuorumCounter;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -46,7 +47,7 @@ class BackgroundRepairTest {
         bench.respond(THIRD, NEW);
         assertThat(bench.lastTo(SECOND, Write.class).cell()).isEqualTo(NEW);
         assertThat(bench.sentTo(THIRD, Write.class)).isEmpty();
-        assertThat(bench.shard.statistics().backgroundRepairs()).isEqualTo(1);
+        assertThat(bench.shard.statistics().get(QuorumCounter.BACKGROUND_REPAIRS)).isEqualTo(1);
         assertNoPendingWork();
     }
 
@@ -75,7 +76,7 @@ class BackgroundRepairTest {
         assertThat(bench.storage.held.get(KEY)).isEqualTo(NEW);
         assertThat(bench.lastTo(SECOND, Write.class).cell()).isEqualTo(NEW);
         assertThat(bench.sentTo(THIRD, Write.class)).isEmpty();
-        assertThat(bench.shard.statistics().backgroundRepairs()).isEqualTo(2);
+        assertThat(bench.shard.statistics().get(QuorumCounter.BACKGROUND_REPAIRS)).isEqualTo(2);
         assertNoPendingWork();
     }
 
@@ -159,7 +160,7 @@ class BackgroundRepairTest {
 
         assertThat(some.replies).hasSize(2_000).allMatch(reply -> reply instanceof ClientReply.One);
         assertThat(sampled).isBetween(150, 250);
-        assertThat(sampling(0).shard.statistics().backgroundRepairs()).isZero();
+        assertThat(sampling(0).shard.statistics().get(QuorumCounter.BACKGROUND_REPAIRS)).isZero();
         ShardTestBench none = sampling(0);
         none.get(Consistency.ONE);
         assertThat(none.sent).isEqualTo(List.of());

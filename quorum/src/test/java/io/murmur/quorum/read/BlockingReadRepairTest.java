@@ -21,6 +21,7 @@ import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ShardTestBench;
+import io.murmur.quorum.common.QuorumCounter;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -42,7 +43,7 @@ class BlockingReadRepairTest {
 
         assertThat(bench.replies).isEmpty();
         assertThat(bench.sentTo(SECOND, Read.class)).hasSize(1);
-        assertThat(bench.shard.statistics().digestMismatches()).isEqualTo(1);
+        assertThat(bench.shard.statistics().get(QuorumCounter.DIGEST_MISMATCHES)).isEqualTo(1);
     }
 
     @Test
@@ -59,7 +60,7 @@ class BlockingReadRepairTest {
 
         assertThat(bench.storage.held.get(KEY)).isEqualTo(NEWER);
         assertThat(bench.result()).isEqualTo(new Value(NEWER, NEWER.version(), 2));
-        assertThat(bench.shard.statistics().repairs()).isEqualTo(1);
+        assertThat(bench.shard.statistics().get(QuorumCounter.REPAIRS)).isEqualTo(1);
     }
 
     @Test
@@ -89,7 +90,7 @@ class BlockingReadRepairTest {
         assertThat(bench.replies).isEmpty();
         bench.acknowledge(THIRD);
         assertThat(bench.result(Value.class).responses()).isEqualTo(3);
-        assertThat(bench.shard.statistics().digestMismatches()).isEqualTo(1);
+        assertThat(bench.shard.statistics().get(QuorumCounter.DIGEST_MISMATCHES)).isEqualTo(1);
     }
 
     /** The digest's checksum distinguishes cells with the same version, but only their bytes order them. */

@@ -16,6 +16,7 @@ import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ShardTestBench;
+import io.murmur.quorum.common.QuorumCounter;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -35,7 +36,7 @@ class HedgedReadTest {
         bench.advance(Duration.ofMillis(1));
 
         assertThat(bench.sentTo(THIRD, Read.class)).hasSize(1);
-        assertThat(bench.shard.statistics().hedges()).isEqualTo(1);
+        assertThat(bench.shard.statistics().get(QuorumCounter.HEDGES)).isEqualTo(1);
         bench.respond(THIRD, null);
         assertThat(bench.replies).hasSize(1);
     }
@@ -54,7 +55,7 @@ class HedgedReadTest {
         bench.advance(Duration.ofMillis(2));
 
         assertThat(bench.sent).as("the digest request and its hedge").hasSize(2);
-        assertThat(bench.shard.statistics().hedges()).isEqualTo(1);
+        assertThat(bench.shard.statistics().get(QuorumCounter.HEDGES)).isEqualTo(1);
     }
 
     @Test
@@ -86,7 +87,7 @@ class HedgedReadTest {
         wide.advance(Duration.ofMillis(400));
 
         assertThat(wide.sent).extracting(ShardTestBench.Sent::to).containsOnly(SECOND);
-        assertThat(wide.shard.statistics().hedges()).isZero();
+        assertThat(wide.shard.statistics().get(QuorumCounter.HEDGES)).isZero();
     }
 
     @Test
@@ -102,18 +103,18 @@ class HedgedReadTest {
             bench.advance(Duration.ofMillis(500));
         }
 
-        assertThat(bench.shard.statistics().hedges())
+        assertThat(bench.shard.statistics().get(QuorumCounter.HEDGES))
                 .as("the burst plus 5 percent of 60 reads")
                 .isBetween(10L, 13L);
     }
 
     @Test
     void hedgesOnceTokenBecomesAvailable() {
-        for (int i = 0; i < 60 && bench.shard.statistics().hedges() == i; i++) {
+        for (int i = 0; i < 60 && bench.shard.statistics().get(QuorumCounter.HEDGES) == i; i++) {
             bench.get(Consistency.QUORUM);
             bench.advance(LONGER_THAN_UNKNOWN_P99);
         }
-        long hedges = bench.shard.statistics().hedges();
+        long hedges = bench.shard.statistics().get(QuorumCounter.HEDGES);
         bench.sent.clear();
 
         for (int i = 0; i < 60; i++) {
@@ -121,7 +122,7 @@ class HedgedReadTest {
         }
         bench.advance(Duration.ofMillis(20));
 
-        assertThat(bench.shard.statistics().hedges()).isGreaterThan(hedges);
+        assertThat(bench.shard.statistics().get(QuorumCounter.HEDGES)).isGreaterThan(hedges);
         assertThat(bench.sent).isNotEmpty();
     }
 

@@ -22,6 +22,7 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Trace;
 import io.murmur.quorum.ShardTestBench;
+import io.murmur.quorum.common.QuorumCounter;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -63,7 +64,7 @@ class ReadBatchTest {
         compared(request, 0b111, 0);
 
         assertThat(bench.replies).hasSize(3);
-        assertThat(bench.shard.statistics().reads()).isEqualTo(3);
+        assertThat(bench.shard.statistics().get(QuorumCounter.READS)).isEqualTo(3);
         assertThat(bench.shard.pendingCalls()).isZero();
         assertThat(bench.calls.size()).isZero();
     }
@@ -112,7 +113,7 @@ class ReadBatchTest {
         bench.respond(THIRD, HELD);
 
         assertThat(bench.value()).isEqualTo("held");
-        assertThat(bench.shard.statistics().hedges()).isEqualTo(1);
+        assertThat(bench.shard.statistics().get(QuorumCounter.HEDGES)).isEqualTo(1);
         bench.advance(Duration.ofSeconds(1));
         assertThat(bench.calls.size()).as("pending requests after the deadline").isZero();
     }

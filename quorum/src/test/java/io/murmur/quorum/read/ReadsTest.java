@@ -22,6 +22,7 @@ import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ShardTestBench;
+import io.murmur.quorum.common.QuorumCounter;
 import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -72,7 +73,7 @@ class ReadsTest {
         assertThat(bench.storage.reads).isZero();
         assertThat(bench.sent).isEmpty();
         assertThat(bench.shard.pendingCalls()).isZero();
-        assertThat(bench.shard.statistics().reads()).isEqualTo(1);
+        assertThat(bench.shard.statistics().get(QuorumCounter.READS)).isEqualTo(1);
     }
 
     @Test
@@ -109,7 +110,7 @@ class ReadsTest {
         bench.respond(THIRD, null);
 
         assertThat(bench.result()).isEqualTo(new Value(null, null, 3));
-        assertThat(bench.shard.statistics().digestMismatches()).isZero();
+        assertThat(bench.shard.statistics().get(QuorumCounter.DIGEST_MISMATCHES)).isZero();
     }
 
     @Test

@@ -22,6 +22,7 @@ import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ShardTestBench;
+import io.murmur.quorum.common.QuorumCounter;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +72,7 @@ class SharedRepairTest {
     }
 
     private long shared() {
-        return bench.shard.statistics().repairsShared();
+        return bench.shard.statistics().get(QuorumCounter.REPAIRS_SHARED);
     }
 
     @AfterEach
@@ -93,7 +94,7 @@ class SharedRepairTest {
         bench.acknowledge(SECOND);
         assertThat(List.of(1, 2, 3)).allSatisfy(read -> assertThat(result(read)).isEqualTo(value(NEWER)));
         assertThat(shared()).isEqualTo(2);
-        assertThat(bench.shard.statistics().repairs()).isEqualTo(1);
+        assertThat(bench.shard.statistics().get(QuorumCounter.REPAIRS)).isEqualTo(1);
     }
 
     @Test

@@ -19,6 +19,7 @@ import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ShardTestBench;
+import io.murmur.quorum.common.QuorumCounter;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a fallback node handles a coordinator's hint request. */
@@ -46,7 +47,7 @@ class FallbackNodeTest {
         bench.hints.catchUp();
         assertThat(reply()).isEqualTo(new HintStored(256, 1));
         assertThat(bench.storage.writes).isZero();
-        assertThat(bench.shard.statistics().hintsStored()).isEqualTo(1);
+        assertThat(bench.shard.statistics().get(QuorumCounter.HINTS_STORED)).isEqualTo(1);
     }
 
     @Test
@@ -56,7 +57,7 @@ class FallbackNodeTest {
         sendHint(THIRD, CELL, 1);
 
         assertThat(((Refused) reply()).failure()).isInstanceOf(Failure.Overloaded.class);
-        assertThat(bench.shard.statistics().hintsRejected()).isEqualTo(1);
+        assertThat(bench.shard.statistics().get(QuorumCounter.HINTS_REJECTED)).isEqualTo(1);
     }
 
     @Test
@@ -109,7 +110,7 @@ class FallbackNodeTest {
 
         assertThat(bench.sent).isEmpty();
         assertThat(bench.hints.requested).isEmpty();
-        assertThat(bench.shard.statistics().expiredRequests()).isEqualTo(1);
+        assertThat(bench.shard.statistics().get(QuorumCounter.EXPIRED_REQUESTS)).isEqualTo(1);
     }
 
     private void sendHint(NodeId target, Cell cell, long epoch) {

@@ -26,6 +26,7 @@ import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ShardTestBench;
+import io.murmur.quorum.common.QuorumCounter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -115,7 +116,7 @@ class ReplicaTest {
 
         assertThat(bench.sent).isEmpty();
         assertThat(bench.storage.writes + bench.storage.reads).isZero();
-        assertThat(bench.shard.statistics().expiredRequests()).isEqualTo(2);
+        assertThat(bench.shard.statistics().get(QuorumCounter.EXPIRED_REQUESTS)).isEqualTo(2);
     }
 
     @Test
@@ -126,7 +127,7 @@ class ReplicaTest {
 
         assertThat(reply()).isEqualTo(new Refused(256, 7, new Failure.StaleRing(7, Effect.NONE)));
         assertThat(bench.storage.writes).isZero();
-        assertThat(bench.shard.statistics().replicaRejections()).isEqualTo(1);
+        assertThat(bench.shard.statistics().get(QuorumCounter.REPLICA_REJECTIONS)).isEqualTo(1);
     }
 
     /** The request's quorum need not intersect current quorums, even though this node is a replica in both rings. */
@@ -170,7 +171,7 @@ class ReplicaTest {
         assertThat(bench.askedForRing).containsExactly(SECOND);
         assertThat(bench.sent).isEmpty();
         assertThat(bench.storage.writes).isZero();
-        assertThat(bench.shard.statistics().parkedRequests()).isEqualTo(1);
+        assertThat(bench.shard.statistics().get(QuorumCounter.PARKED_REQUESTS)).isEqualTo(1);
 
         bench.adopt(Layouts.atEpoch(2, bench.ring));
 
@@ -206,7 +207,7 @@ class ReplicaTest {
         bench.receive(SECOND, new Read(256, 2, bench.nanos() + 1_000_000, KEY));
         bench.receive(SECOND, new Read(512, 2, bench.nanos() + 3_000_000, KEY));
         bench.advance(Duration.ofMillis(1));
-        assertThat(bench.shard.statistics().expiredRequests()).isEqualTo(1);
+        assertThat(bench.shard.statistics().get(QuorumCounter.EXPIRED_REQUESTS)).isEqualTo(1);
 
         bench.adopt(Layouts.atEpoch(2, bench.ring));
 

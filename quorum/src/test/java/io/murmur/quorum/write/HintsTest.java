@@ -17,6 +17,7 @@ import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ShardTestBench;
+import io.murmur.quorum.common.QuorumCounter;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -42,7 +43,7 @@ class HintsTest {
         ShardTestBench.Hinted hinted = bench.hints.requested.get(0);
         assertThat(hinted.key()).isEqualTo(KEY);
         assertThat(hinted.cell()).isEqualTo(bench.lastTo(SECOND, Write.class).cell());
-        assertThat(bench.shard.statistics().hintsStored()).isEqualTo(1);
+        assertThat(bench.shard.statistics().get(QuorumCounter.HINTS_STORED)).isEqualTo(1);
     }
 
     @Test
@@ -276,7 +277,7 @@ class HintsTest {
 
         bench.failure(Failure.StorageFailed.class);
         assertThat(bench.hints.owners()).containsExactly(SECOND, THIRD);
-        assertThat(bench.shard.statistics().hintedAcks()).isZero();
+        assertThat(bench.shard.statistics().get(QuorumCounter.HINTED_ACKS)).isZero();
     }
 
     @Test
@@ -286,8 +287,8 @@ class HintsTest {
         bench.put("value", Consistency.ONE);
 
         assertThat(bench.hints.owners()).containsExactly(THIRD);
-        assertThat(bench.shard.statistics().hintsRejected()).isEqualTo(1);
-        assertThat(bench.shard.statistics().hintsStored()).isZero();
+        assertThat(bench.shard.statistics().get(QuorumCounter.HINTS_REJECTED)).isEqualTo(1);
+        assertThat(bench.shard.statistics().get(QuorumCounter.HINTS_STORED)).isZero();
     }
 
     // Level ANY.
@@ -327,7 +328,7 @@ class HintsTest {
         isolated.put("value", Consistency.ANY);
 
         assertThat(isolated.failure(Failure.Timeout.class)).isEqualTo(new Failure.Timeout(0, 1, Effect.UNKNOWN));
-        assertThat(isolated.shard.statistics().hintsRejected()).isEqualTo(3);
+        assertThat(isolated.shard.statistics().get(QuorumCounter.HINTS_REJECTED)).isEqualTo(3);
     }
 
     @Test
@@ -336,7 +337,7 @@ class HintsTest {
 
         assertThat(bench.result(Written.class).acknowledged()).isEqualTo(1);
         assertThat(bench.hints.requested).isEmpty();
-        assertThat(bench.shard.statistics().hintedAcks()).isZero();
+        assertThat(bench.shard.statistics().get(QuorumCounter.HINTED_ACKS)).isZero();
     }
 
     @Test
@@ -352,7 +353,7 @@ class HintsTest {
         assertThat(bench.hints.owners()).containsExactly(SECOND);
         bench.advance(Duration.ofSeconds(1));
         assertThat(bench.hints.owners()).containsExactly(SECOND, THIRD);
-        assertThat(bench.shard.statistics().hintedAcks()).isEqualTo(1);
+        assertThat(bench.shard.statistics().get(QuorumCounter.HINTED_ACKS)).isEqualTo(1);
     }
 
     @Test

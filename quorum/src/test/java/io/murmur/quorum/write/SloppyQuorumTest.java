@@ -21,6 +21,7 @@ import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ShardTestBench;
+import io.murmur.quorum.common.QuorumCounter;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -56,7 +57,7 @@ class SloppyQuorumTest {
         assertThat(written.acknowledged()).isEqualTo(2);
         assertThat(written.required()).isEqualTo(2);
         assertThat(written.hintedAcks()).isEqualTo(1);
-        assertThat(bench.shard.statistics().hintedAcks()).isEqualTo(1);
+        assertThat(bench.shard.statistics().get(QuorumCounter.HINTED_ACKS)).isEqualTo(1);
     }
 
     @Test

@@ -20,6 +20,7 @@ import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ShardTestBench;
+import io.murmur.quorum.common.QuorumCounter;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -178,7 +179,7 @@ class WritesTest {
         assertThat(bench.replies).as("acks of the previous round do not count").isEmpty();
         bench.acknowledge(THIRD);
         assertThat(bench.result(Written.class).version()).isEqualTo(again.cell().version());
-        assertThat(bench.shard.statistics().restamps()).isEqualTo(1);
+        assertThat(bench.shard.statistics().get(QuorumCounter.RESTAMPS)).isEqualTo(1);
     }
 
     @Test

@@ -55,6 +55,7 @@ import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
 import io.murmur.quorum.call.RequestRouter;
+import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumSettings;
 import io.murmur.quorum.read.CountCall;
 import io.murmur.quorum.read.CountOutcome;
@@ -606,7 +607,7 @@ final class MurmurProcess implements SimulatedProcess {
         return Map.of(
                 "reads that joined a repair",
                 engine.shards().stream()
-                        .mapToLong(shard -> shard.quorum().statistics().repairsShared())
+                        .mapToLong(shard -> shard.quorum().statistics().get(QuorumCounter.REPAIRS_SHARED))
                         .sum(),
                 "processes that removed unowned data",
                 Math.min(1, engine.cleanup().freedBytes()),

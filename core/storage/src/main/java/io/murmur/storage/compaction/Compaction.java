@@ -2,6 +2,7 @@ package io.murmur.storage.compaction;
 
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.KeyHash;
+import io.murmur.storage.runtime.StoreCounter;
 import io.murmur.storage.runtime.StoreCounters;
 import io.murmur.storage.sstable.MergingIterator;
 import io.murmur.storage.sstable.SsTable;
@@ -157,7 +158,7 @@ final class Compaction {
             purge.onWritten(output);
             purge.recordOverlap(output, overlapping, retainedTombstones);
         }
-        counters.recordPurged(purged);
+        counters.add(StoreCounter.PURGED, purged);
         inputs.forEach(SsTable::release);
     }
 

@@ -1,6 +1,7 @@
 package io.murmur.storage.compaction;
 
 import io.murmur.storage.runtime.BackgroundJobs;
+import io.murmur.storage.runtime.StoreCounter;
 import io.murmur.storage.runtime.StoreCounters;
 import io.murmur.storage.sstable.DamageHandler;
 import io.murmur.storage.sstable.DamagedTableException;
@@ -174,7 +175,7 @@ public final class CompactionStrategy {
         try {
             tables.replace(cleared, null);
             purge.onRemoved(cleared);
-            cleared.forEach(table -> counters.recordPurged(table.stats().entries()));
+            cleared.forEach(table -> counters.add(StoreCounter.PURGED, table.stats().entries()));
         } catch (IOException e) {
             LOG.warn("could not delete cleared SSTables; retrying after the next flush: {}", e.toString());
         }
@@ -188,7 +189,7 @@ public final class CompactionStrategy {
             } else if (compaction.step()) {
                 background.execute(() -> step(compaction));
             } else {
-                counters.recordCompaction();
+                counters.increment(StoreCounter.COMPACTIONS);
                 finish();
                 startIfNeeded();
             }

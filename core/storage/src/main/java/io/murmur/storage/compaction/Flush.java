@@ -4,6 +4,7 @@ import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.storage.memtable.Memtable;
 import io.murmur.storage.memtable.Memtables;
 import io.murmur.storage.runtime.BackgroundJobs;
+import io.murmur.storage.runtime.StoreCounter;
 import io.murmur.storage.runtime.StoreCounters;
 import io.murmur.storage.runtime.StoreThreads;
 import io.murmur.storage.sstable.SsTable;
@@ -99,7 +100,7 @@ public final class Flush {
     private void finish(Memtable table, @Nullable IOException failure, Runnable onFlushed) {
         running = false;
         if (failure == null) {
-            counters.recordFlush();
+            counters.increment(StoreCounter.FLUSHES);
             memtables.drop(table);
             onFlushed.run();
             notifyWaiters();
@@ -127,7 +128,7 @@ public final class Flush {
         }
         try {
             tables.replace(List.of(), write(oldest));
-            counters.recordFlush();
+            counters.increment(StoreCounter.FLUSHES);
             memtables.drop(oldest);
         } catch (IOException e) {
             LOG.warn("memtable flush failed during startup; retrying later: {}", e.toString());

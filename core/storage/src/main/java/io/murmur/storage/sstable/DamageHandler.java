@@ -1,6 +1,7 @@
 package io.murmur.storage.sstable;
 
 import io.murmur.storage.runtime.BackgroundJobs;
+import io.murmur.storage.runtime.StoreCounter;
 import io.murmur.storage.runtime.StoreCounters;
 import io.murmur.storage.runtime.StoreThreads;
 import io.murmur.storage.slot.SlotMetadata;
@@ -57,7 +58,7 @@ public final class DamageHandler {
     public void report(long number, String message) {
         for (SsTable table : tables.tables()) {
             if (table.number() == number && isFirstReport(number)) {
-                counters.recordDamagedTable();
+                counters.increment(StoreCounter.SSTABLE_FAULTS);
                 LOG.error("{}", message);
                 slotMetadata.markDamagedByLiveSsTable(
                         table.stats().firstSlot(), table.stats().lastSlot(), message);

@@ -2,6 +2,7 @@ package io.murmur.storage.sstable;
 
 import io.murmur.cluster.Disk;
 import io.murmur.storage.runtime.BackgroundJobs;
+import io.murmur.storage.runtime.StoreCounter;
 import io.murmur.storage.runtime.StoreCounters;
 import io.murmur.storage.runtime.StoreThreads;
 import java.io.IOException;
@@ -103,7 +104,7 @@ public final class Scrub {
             if (!sum.matches(table.stats())) {
                 throw new IOException("wrong checksum or length");
             }
-            counters.recordTableScrubbed();
+            counters.increment(StoreCounter.TABLES_SCRUBBED);
         } catch (IOException e) {
             damageHandler.report(table.number(), "SSTable " + table.number() + " is damaged: " + e.getMessage());
         }

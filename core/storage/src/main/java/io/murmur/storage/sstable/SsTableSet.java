@@ -8,6 +8,7 @@ import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
 import io.murmur.model.Slots;
 import io.murmur.storage.file.Quarantine;
+import io.murmur.storage.runtime.StoreCounter;
 import io.murmur.storage.runtime.StoreCounters;
 import io.murmur.storage.slot.SlotMetadata;
 import java.io.IOException;
@@ -78,7 +79,7 @@ public final class SsTableSet {
                 }
                 damaged.add(number);
                 recordLoss(disk, slotMetadata, number, "SSTable " + number + " cannot be used: " + e.getMessage());
-                counters.recordDamagedTable();
+                counters.increment(StoreCounter.SSTABLE_FAULTS);
             }
         }
         if (!damaged.isEmpty()) {
@@ -117,7 +118,7 @@ public final class SsTableSet {
 
     /** Returns the SSTables that may contain a cell of the key with at least the given timestamp. Does not block. */
     public List<SsTable> candidates(Key key, long minTimestamp) {
-        return candidates(key, minTimestamp, counters::recordBloomSkip);
+        return candidates(key, minTimestamp, () -> counters.increment(StoreCounter.BLOOM_SKIPS));
     }
 
     /** Prefetches the Bloom filter blocks of these keys into the CPU cache. The result has no meaning. */
@@ -301,7 +302,7 @@ public final class SsTableSet {
     public void discard(SsTable table) throws IOException {
         table.release();
         SsTable.delete(disk, table.number());
-        counters.recordDeletedTable();
+        counters.increment(StoreCounter.DELETED_TABLES);
     }
 
     /** Durably removes a damaged SSTable and quarantines its files. A failure leaves the set unchanged. */

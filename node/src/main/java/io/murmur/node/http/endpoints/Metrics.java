@@ -1,7 +1,8 @@
 package io.murmur.node.http.endpoints;
 
+import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
-import io.murmur.antientropy.SyncStatistics;
+import io.murmur.antientropy.SyncCounter;
 import io.murmur.cache.eviction.CacheUsage;
 import io.murmur.cluster.Rebuild;
 import io.murmur.datatypes.page.PageCounter;
@@ -12,9 +13,11 @@ import io.murmur.engine.EngineShard;
 import io.murmur.engine.Latencies;
 import io.murmur.gossip.EndpointView;
 import io.murmur.handoff.DropReason;
+import io.murmur.handoff.HintCounter;
 import io.murmur.handoff.HintShard;
 import io.murmur.handoff.HintStatistics;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.Counters;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
@@ -24,10 +27,11 @@ import io.murmur.node.control.Health;
 import io.murmur.node.http.HttpEndpointGroup;
 import io.murmur.node.http.Response;
 import io.murmur.node.http.Routes;
-import io.murmur.quorum.common.QuorumStatistics;
+import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.server.RespServer;
 import io.murmur.storage.runtime.DurationHistogram;
+import io.murmur.storage.runtime.StoreCounter;
 import io.murmur.storage.runtime.StoreCounters;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
@@ -40,7 +44,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
-import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -58,9 +61,9 @@ final class Metrics implements HttpEndpointGroup {
 
     /** One shard's counters. {@code hints} is null until the hints have been loaded from disk. */
     private record Sample(
-            QuorumStatistics quorum,
+            Counters<QuorumCounter> quorum,
             Latencies latencies,
-            SyncStatistics sync,
+            Counters<SyncCounter> sync,
             @Nullable HintStatistics hints,
             int damagedSlots,
             Map<String, CacheUsage> caches) {}
@@ -281,191 +284,186 @@ final class Metrics implements HttpEndpointGroup {
     }
 
     private static void quorum(Scrape scrape, List<Sample> samples) {
-        Series<QuorumStatistics> series = new Series<>(
-                scrape, new Sums<>(samples.stream().map(Sample::quorum).toList()));
-        series.counter("murmur_reads_total", "Keys read.", QuorumStatistics::reads);
-        series.counter("murmur_writes_total", "Keys written.", QuorumStatistics::writes);
-        series.counter("murmur_reads_failed_total", "Keys whose read failed.", QuorumStatistics::readsFailed);
-        series.counter("murmur_writes_failed_total", "Keys whose write failed.", QuorumStatistics::writesFailed);
+        Series<QuorumCounter> series = new Series<>(
+                scrape, Counters.sum(QuorumCounter.class, Lists.transform(samples, Sample::quorum)));
+        series.counter("murmur_reads_total", "Keys read.", QuorumCounter.READS);
+        series.counter("murmur_writes_total", "Keys written.", QuorumCounter.WRITES);
+        series.counter("murmur_reads_failed_total", "Keys whose read failed.", QuorumCounter.READS_FAILED);
+        series.counter("murmur_writes_failed_total", "Keys whose write failed.", QuorumCounter.WRITES_FAILED);
         series.counter(
                 "murmur_digest_mismatches_total",
                 "Reads whose replicas disagreed.",
-                QuorumStatistics::digestMismatches);
+                QuorumCounter.DIGEST_MISMATCHES);
         series.counter(
                 "murmur_slow_requests_total",
                 "Keys read or written that took slow-request-threshold or longer.",
-                QuorumStatistics::slowCalls);
-        series.counter("murmur_read_repairs_total", "Read repairs sent to stale replicas.", QuorumStatistics::repairs);
+                QuorumCounter.SLOW_CALLS);
+        series.counter("murmur_read_repairs_total", "Read repairs sent to stale replicas.", QuorumCounter.REPAIRS);
         series.counter(
                 "murmur_shared_repairs_total",
                 "Reads that waited for another read's repair.",
-                QuorumStatistics::repairsShared);
-        series.counter(
-                "murmur_hedged_reads_total", "Hedged reads sent to additional replicas.", QuorumStatistics::hedges);
+                QuorumCounter.REPAIRS_SHARED);
+        series.counter("murmur_hedged_reads_total", "Hedged reads sent to additional replicas.", QuorumCounter.HEDGES);
         series.counter(
                 "murmur_background_repairs_total",
                 "Background read repairs sent after a read at ONE.",
-                QuorumStatistics::backgroundRepairs);
+                QuorumCounter.BACKGROUND_REPAIRS);
         series.counter(
-                "murmur_hints_stored_total", "Hints stored for unreachable replicas.", QuorumStatistics::hintsStored);
+                "murmur_hints_stored_total", "Hints stored for unreachable replicas.", QuorumCounter.HINTS_STORED);
         series.counter(
                 "murmur_hints_refused_total",
                 "Hints that could not be stored; anti-entropy repairs these writes.",
-                QuorumStatistics::hintsRejected);
+                QuorumCounter.HINTS_REJECTED);
         series.counter(
                 "murmur_fallback_acknowledgements_total",
                 "Hints that counted towards a write's consistency level.",
-                QuorumStatistics::hintedAcks);
+                QuorumCounter.HINTED_ACKS);
         series.counter(
                 "murmur_restamped_writes_total",
                 "Writes retried with a new version because a replica had a higher one.",
-                QuorumStatistics::restamps);
-        series.counter("murmur_changes_total", "Completed atomic operations.", QuorumStatistics::changes);
-        series.counter("murmur_changes_failed_total", "Failed atomic operations.", QuorumStatistics::changesFailed);
+                QuorumCounter.RESTAMPS);
+        series.counter("murmur_changes_total", "Completed atomic operations.", QuorumCounter.CHANGES);
+        series.counter("murmur_changes_failed_total", "Failed atomic operations.", QuorumCounter.CHANGES_FAILED);
         series.counter(
                 "murmur_changes_unknown_total",
                 "Atomic operations with an unknown outcome.",
-                QuorumStatistics::changesUnknown);
+                QuorumCounter.CHANGES_UNKNOWN);
         series.counter(
                 "murmur_change_conflicts_total",
                 "Paxos proposals preempted by a competing proposal.",
-                QuorumStatistics::changeConflicts);
+                QuorumCounter.CHANGE_CONFLICTS);
         series.counter(
                 "murmur_changes_combined_total",
                 "Atomic operations batched with others on the same key.",
-                QuorumStatistics::changesCombined);
+                QuorumCounter.CHANGES_COMBINED);
         series.counter(
                 "murmur_changes_in_one_trip_total",
                 "Paxos proposals that needed only one round trip.",
-                QuorumStatistics::changesInOneTrip);
+                QuorumCounter.CHANGES_IN_ONE_TRIP);
         series.counter(
                 "murmur_rejected_ballots_total",
                 "Paxos ballots and proposals rejected by the local replica.",
-                QuorumStatistics::ballotsRejected);
-        series.counter(
-                "murmur_rerouted_calls_total", "Requests rerouted after a ring change.", QuorumStatistics::reroutes);
+                QuorumCounter.BALLOTS_REJECTED);
+        series.counter("murmur_rerouted_calls_total", "Requests rerouted after a ring change.", QuorumCounter.REROUTES);
         series.counter(
                 "murmur_parked_requests_total",
                 "Requests that waited for a newer ring, or for the snapshots of a backup.",
-                QuorumStatistics::parkedRequests);
+                QuorumCounter.PARKED_REQUESTS);
         series.counter(
                 "murmur_replica_refusals_total",
                 "Coordinator requests rejected by the local replica.",
-                QuorumStatistics::replicaRejections);
+                QuorumCounter.REPLICA_REJECTIONS);
         series.counter(
                 "murmur_expired_requests_total",
                 "Requests dropped because their deadline had passed.",
-                QuorumStatistics::expiredRequests);
+                QuorumCounter.EXPIRED_REQUESTS);
         series.counter(
                 "murmur_overloaded_total",
                 "Requests rejected because the node was overloaded.",
-                QuorumStatistics::overloaded);
-        series.gauge("murmur_pending_calls", "Requests in flight.", QuorumStatistics::pending);
+                QuorumCounter.OVERLOADED);
+        series.gauge("murmur_pending_calls", "Requests in flight.", QuorumCounter.PENDING);
     }
 
     private static void hints(Scrape scrape, List<Sample> samples) {
-        Sums<HintStatistics> sums = new Sums<>(
-                samples.stream().map(Sample::hints).filter(Objects::nonNull).toList());
-        Series<HintStatistics> series = new Series<>(scrape, sums);
-        series.gauge("murmur_hints_held", "Hints awaiting delivery.", HintStatistics::queued);
-        series.gauge("murmur_hints_held_bytes", "Size of the hints awaiting delivery.", HintStatistics::queuedBytes);
-        series.gauge("murmur_hints_disk_bytes", "Size of the hint files on disk.", HintStatistics::diskBytes);
-        series.gauge("murmur_hints_in_flight", "Hints sent but not yet acknowledged.", HintStatistics::inFlight);
+        List<HintStatistics> shards = samples.stream().map(Sample::hints).filter(Objects::nonNull).toList();
+        Series<HintCounter> series = new Series<>(
+                scrape, Counters.sum(HintCounter.class, Lists.transform(shards, HintStatistics::counters)));
+        series.gauge("murmur_hints_held", "Hints awaiting delivery.", HintCounter.QUEUED);
+        series.gauge("murmur_hints_held_bytes", "Size of the hints awaiting delivery.", HintCounter.QUEUED_BYTES);
+        series.gauge("murmur_hints_disk_bytes", "Size of the hint files on disk.", HintCounter.DISK_BYTES);
+        series.gauge("murmur_hints_in_flight", "Hints sent but not yet acknowledged.", HintCounter.IN_FLIGHT);
         series.gauge(
                 "murmur_hints_owed_partitions",
                 "Partitions that need anti-entropy repair because hints were dropped.",
-                HintStatistics::partitionsToRepair);
-        series.counter(
-                "murmur_hints_delivered_total", "Hints delivered to their target node.", HintStatistics::delivered);
+                HintCounter.PARTITIONS_TO_REPAIR);
+        series.counter("murmur_hints_delivered_total", "Hints delivered to their target node.", HintCounter.DELIVERED);
         series.counter(
                 "murmur_hints_redirected_total",
                 "Hints redirected to a key's new replicas.",
-                HintStatistics::redirected);
+                HintCounter.REDIRECTED);
         series.counter(
                 "murmur_hints_superseded_total",
                 "Hints replaced by a newer hint for the same key.",
-                HintStatistics::superseded);
+                HintCounter.SUPERSEDED);
         series.counter(
                 "murmur_hints_delivery_refusals_total",
                 "Hint deliveries rejected by the target node.",
-                HintStatistics::rejections);
-        series.counter(
-                "murmur_hints_delivery_timeouts_total", "Hint deliveries that timed out.", HintStatistics::timeouts);
-        series.counter(
-                "murmur_hints_damaged_files_total", "Damaged hint files detected.", HintStatistics::damagedFiles);
+                HintCounter.REJECTIONS);
+        series.counter("murmur_hints_delivery_timeouts_total", "Hint deliveries that timed out.", HintCounter.TIMEOUTS);
+        series.counter("murmur_hints_damaged_files_total", "Damaged hint files detected.", HintCounter.DAMAGED_FILES);
         scrape.counter(
                 "murmur_hints_dropped_total",
                 "Hints dropped before delivery, by reason; anti-entropy repairs these writes.",
                 "reason",
                 Maps.uniqueIndex(List.of(DropReason.values()), RepairJson::label),
-                why -> sums.of(one -> one.dropped(why)));
+                Counters.sum(DropReason.class, Lists.transform(shards, HintStatistics::drops))::get);
     }
 
     private static void sync(Scrape scrape, List<Sample> samples) {
-        Series<SyncStatistics> series = new Series<>(
-                scrape, new Sums<>(samples.stream().map(Sample::sync).toList()));
+        Series<SyncCounter> series = new Series<>(
+                scrape, Counters.sum(SyncCounter.class, Lists.transform(samples, Sample::sync)));
         series.counter(
                 "murmur_sync_received_bytes_total",
                 "Bytes pulled from other nodes for repair or bootstrap.",
-                SyncStatistics::bytesReceived);
+                SyncCounter.BYTES_RECEIVED);
         series.counter(
                 "murmur_sync_sent_bytes_total",
                 "Bytes served to other nodes for repair or bootstrap.",
-                SyncStatistics::bytesSent);
+                SyncCounter.BYTES_SENT);
         series.counter(
                 "murmur_sync_received_entries_total",
                 "Entries pulled from other nodes for repair or bootstrap.",
-                SyncStatistics::entriesReceived);
+                SyncCounter.ENTRIES_RECEIVED);
         series.counter(
                 "murmur_sync_sent_entries_total",
                 "Entries served to other nodes for repair or bootstrap.",
-                SyncStatistics::entriesSent);
+                SyncCounter.ENTRIES_SENT);
         series.counter(
                 "murmur_sync_repaired_keys_total",
                 "Received entries that were missing or stale locally.",
-                SyncStatistics::keysRepaired);
+                SyncCounter.KEYS_REPAIRED);
         series.gauge(
-                "murmur_sync_partitions", "Partitions being bootstrapped from other nodes.", SyncStatistics::catchUps);
-        series.gauge("murmur_sync_rounds", "Anti-entropy rounds in progress.", SyncStatistics::rounds);
-        series.gauge("murmur_sync_rebuilds", "Damaged partitions being rebuilt.", SyncStatistics::rebuilds);
-        series.gauge("murmur_sync_known_slots", "Slots whose digest is kept in memory.", SyncStatistics::knownSlots);
+                "murmur_sync_partitions", "Partitions being bootstrapped from other nodes.", SyncCounter.CATCH_UPS);
+        series.gauge("murmur_sync_rounds", "Anti-entropy rounds in progress.", SyncCounter.ROUNDS);
+        series.gauge("murmur_sync_rebuilds", "Damaged partitions being rebuilt.", SyncCounter.REBUILDS);
+        series.gauge("murmur_sync_known_slots", "Slots whose digest is kept in memory.", SyncCounter.KNOWN_SLOTS);
         series.counter(
                 "murmur_sync_completed_partitions_total",
                 "Partition repairs coordinated by this node that compared all replicas.",
-                SyncStatistics::partitionsCompleted);
+                SyncCounter.PARTITIONS_COMPLETED);
         series.counter(
                 "murmur_sync_incomplete_partitions_total",
                 "Partition repairs coordinated by this node that missed a replica.",
-                SyncStatistics::partitionsIncomplete);
+                SyncCounter.PARTITIONS_INCOMPLETE);
         series.counter(
                 "murmur_sync_differing_partitions_total",
                 "Partition repairs coordinated by this node that found differences.",
-                SyncStatistics::partitionsDiffering);
+                SyncCounter.PARTITIONS_DIFFERING);
         series.counter(
                 "murmur_sync_round_repaired_keys_total",
                 "Entries repaired by anti-entropy rounds that this node coordinated.",
-                SyncStatistics::keysRepairedByRounds);
+                SyncCounter.KEYS_REPAIRED_BY_ROUNDS);
         series.counter(
                 "murmur_sync_pushed_entries_total",
                 "Entries pushed to other replicas by repair.",
-                SyncStatistics::entriesPushed);
+                SyncCounter.ENTRIES_PUSHED);
         series.counter(
                 "murmur_sync_pushed_bytes_total",
                 "Bytes pushed to other replicas by repair.",
-                SyncStatistics::bytesPushed);
+                SyncCounter.BYTES_PUSHED);
         series.counter(
                 "murmur_sync_taken_entries_total",
                 "Entries pushed to this node by other replicas.",
-                SyncStatistics::pushedEntriesReceived);
+                SyncCounter.PUSHED_ENTRIES_RECEIVED);
         series.counter(
                 "murmur_sync_buried_keys_total",
                 "Stale entries deleted because the other replicas had already purged them.",
-                SyncStatistics::staleKeysDeleted);
+                SyncCounter.STALE_KEYS_DELETED);
         scrape.gauge(
                 "murmur_sync_oldest_unsynced_seconds",
                 "Longest time since any local partition was last fully repaired.",
                 samples.stream()
-                                .mapToLong(sample -> sample.sync().longestUnsyncedMillis())
+                                .mapToLong(sample -> sample.sync().get(SyncCounter.LONGEST_UNSYNCED_MILLIS))
                                 .max()
                                 .orElse(0)
                         / 1e3);
@@ -530,14 +528,14 @@ final class Metrics implements HttpEndpointGroup {
     }
 
     /** Adds metrics whose values are summed over all shards. */
-    private record Series<T>(Scrape scrape, Sums<T> sums) {
+    private record Series<E extends Enum<E>>(Scrape scrape, Counters<E> sums) {
 
-        void counter(String name, String help, ToLongFunction<T> value) {
-            scrape.counter(name, help, sums.of(value));
+        void counter(String name, String help, E counter) {
+            scrape.counter(name, help, sums.get(counter));
         }
 
-        void gauge(String name, String help, ToLongFunction<T> value) {
-            scrape.gauge(name, help, sums.of(value));
+        void gauge(String name, String help, E counter) {
+            scrape.gauge(name, help, sums.get(counter));
         }
     }
 
@@ -572,11 +570,16 @@ final class Metrics implements HttpEndpointGroup {
     }
 
     private static void store(Scrape scrape, StoreCounters store) {
-        scrape.counter("murmur_store_writes_total", "Writes to local storage.", store.writes());
+        scrape.counter("murmur_store_writes_total", "Writes to local storage.", store.get(StoreCounter.WRITES));
         scrape.counter(
-                "murmur_store_refused_writes_total", "Writes rejected by local storage.", store.rejectedWrites());
-        scrape.counter("murmur_log_groups_total", "Group commits written to the commit log.", store.logGroups());
-        scrape.counter("murmur_log_bytes_total", "Bytes written to the commit log.", store.logBytes());
+                "murmur_store_refused_writes_total",
+                "Writes rejected by local storage.",
+                store.get(StoreCounter.REJECTED_WRITES));
+        scrape.counter(
+                "murmur_log_groups_total",
+                "Group commits written to the commit log.",
+                store.get(StoreCounter.LOG_GROUPS));
+        scrape.counter("murmur_log_bytes_total", "Bytes written to the commit log.", store.get(StoreCounter.LOG_BYTES));
         scrape.histogram(
                 "murmur_log_sync_duration_seconds",
                 "Commit log fsync latency.",
@@ -586,18 +589,28 @@ final class Metrics implements HttpEndpointGroup {
                         store.logSyncs().buckets(),
                         store.logSyncs().sumNanos())));
         scrape.gauge("murmur_log_segments", "Commit log segments.", store.logSegments());
-        scrape.counter("murmur_row_cache_hits_total", "Reads served from the row cache.", store.rowCacheHits());
-        scrape.counter("murmur_memtable_hits_total", "Reads served from memtables.", store.memtableHits());
-        scrape.counter("murmur_sstable_reads_total", "Reads that accessed SSTables.", store.sstableReads());
-        scrape.counter("murmur_bloom_skips_total", "SSTable lookups avoided by a Bloom filter.", store.bloomSkips());
-        scrape.counter("murmur_flushes_total", "Memtables flushed to SSTables.", store.flushes());
-        scrape.counter("murmur_compactions_total", "SSTable compactions.", store.compactions());
+        scrape.counter(
+                "murmur_row_cache_hits_total",
+                "Reads served from the row cache.",
+                store.get(StoreCounter.ROW_CACHE_HITS));
+        scrape.counter(
+                "murmur_memtable_hits_total", "Reads served from memtables.", store.get(StoreCounter.MEMTABLE_HITS));
+        scrape.counter(
+                "murmur_sstable_reads_total", "Reads that accessed SSTables.", store.get(StoreCounter.SSTABLE_READS));
+        scrape.counter(
+                "murmur_bloom_skips_total",
+                "SSTable lookups avoided by a Bloom filter.",
+                store.get(StoreCounter.BLOOM_SKIPS));
+        scrape.counter("murmur_flushes_total", "Memtables flushed to SSTables.", store.get(StoreCounter.FLUSHES));
+        scrape.counter("murmur_compactions_total", "SSTable compactions.", store.get(StoreCounter.COMPACTIONS));
         scrape.counter(
                 "murmur_store_purged_cells_total",
                 "Tombstones and expired entries purged by compaction.",
-                store.purged());
+                store.get(StoreCounter.PURGED));
         scrape.counter(
-                "murmur_sstable_faults_total", "Damaged SSTables and failed SSTable reads.", store.sstableFaults());
+                "murmur_sstable_faults_total",
+                "Damaged SSTables and failed SSTable reads.",
+                store.get(StoreCounter.SSTABLE_FAULTS));
         scrape.gauge("murmur_memtable_bytes", "Bytes in memtables.", store.memtableBytes());
         scrape.gauge("murmur_sstables", "Number of SSTables.", store.tables());
         scrape.gauge("murmur_sstable_bytes", "Total size of all SSTables.", store.tableBytes());

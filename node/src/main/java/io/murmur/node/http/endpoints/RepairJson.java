@@ -3,19 +3,22 @@ package io.murmur.node.http.endpoints;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Lists;
+import io.murmur.antientropy.SyncCounter;
 import io.murmur.antientropy.SyncShard;
-import io.murmur.antientropy.SyncStatistics;
 import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.cluster.Rebuild;
 import io.murmur.engine.EngineShard;
 import io.murmur.engine.ReplicaInspector;
 import io.murmur.gossip.EndpointView;
 import io.murmur.handoff.DropReason;
+import io.murmur.handoff.HintCounter;
 import io.murmur.handoff.HintShard;
 import io.murmur.handoff.HintStatistics;
 import io.murmur.handoff.HintedNode;
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
+import io.murmur.model.Counters;
 import io.murmur.model.Digest;
 import io.murmur.model.ExpiredStub;
 import io.murmur.model.Key;
@@ -100,23 +103,24 @@ public final class RepairJson {
         }
         json.put("node", name);
         json.put("shardsNotReadBack", notRead);
-        Sums<HintStatistics> sums = new Sums<>(counts);
-        json.put("hints", sums.of(HintStatistics::queued));
-        json.put("bytes", sums.of(HintStatistics::queuedBytes));
-        json.put("diskBytes", sums.of(HintStatistics::diskBytes));
-        json.put("inFlight", sums.of(HintStatistics::inFlight));
+        Counters<HintCounter> sums = Counters.sum(HintCounter.class, Lists.transform(counts, HintStatistics::counters));
+        Counters<DropReason> drops = Counters.sum(DropReason.class, Lists.transform(counts, HintStatistics::drops));
+        json.put("hints", sums.get(HintCounter.QUEUED));
+        json.put("bytes", sums.get(HintCounter.QUEUED_BYTES));
+        json.put("diskBytes", sums.get(HintCounter.DISK_BYTES));
+        json.put("inFlight", sums.get(HintCounter.IN_FLIGHT));
         ArrayNode targets = json.putArray("targets");
         byTarget.forEach((target, parts) -> target(targets.addObject(), ring, target, parts));
         ObjectNode since = json.putObject("sinceStart");
-        since.put("kept", sums.of(HintStatistics::stored));
-        since.put("delivered", sums.of(HintStatistics::delivered));
-        since.put("redirected", sums.of(HintStatistics::redirected));
-        since.put("superseded", sums.of(HintStatistics::superseded));
-        since.put("refusals", sums.of(HintStatistics::rejections));
-        since.put("timeouts", sums.of(HintStatistics::timeouts));
+        since.put("kept", sums.get(HintCounter.STORED));
+        since.put("delivered", sums.get(HintCounter.DELIVERED));
+        since.put("redirected", sums.get(HintCounter.REDIRECTED));
+        since.put("superseded", sums.get(HintCounter.SUPERSEDED));
+        since.put("refusals", sums.get(HintCounter.REJECTIONS));
+        since.put("timeouts", sums.get(HintCounter.TIMEOUTS));
         ObjectNode dropped = since.putObject("dropped");
         for (DropReason reason : DropReason.values()) {
-            dropped.put(label(reason), sums.of(one -> one.dropped(reason)));
+            dropped.put(label(reason), drops.get(reason));
         }
         needingRepair.forEach(json.putArray("owedPartitions")::add);
         return json;
@@ -125,11 +129,10 @@ public final class RepairJson {
     private void target(ObjectNode line, @Nullable Ring ring, NodeId target, List<HintedNode> parts) {
         line.put("name", Ring.nameOf(ring, target));
         line.put("id", target.toString());
-        Sums<HintedNode> sums = new Sums<>(parts);
         line.put("alive", parts.stream().allMatch(HintedNode::isAlive));
-        line.put("hints", sums.of(HintedNode::hints));
-        line.put("bytes", sums.of(HintedNode::bytes));
-        line.put("inFlight", sums.of(HintedNode::inFlight));
+        line.put("hints", parts.stream().mapToLong(HintedNode::hints).sum());
+        line.put("bytes", parts.stream().mapToLong(HintedNode::bytes).sum());
+        line.put("inFlight", parts.stream().mapToLong(HintedNode::inFlight).sum());
         OptionalLong oldest = OptionalLong.empty();
         for (HintedNode part : parts) {
             Long millis = part.oldestMillis();
@@ -142,7 +145,7 @@ public final class RepairJson {
             line.put("oldestAgeSeconds", Math.max(0, clock.wallMillis() - oldest.getAsLong()) / 1e3);
         }
         line.put("delivering", parts.stream().anyMatch(HintedNode::isBeingDelivered));
-        line.put("bytesPerSecond", sums.of(HintedNode::bytesPerSecond));
+        line.put("bytesPerSecond", parts.stream().mapToLong(HintedNode::bytesPerSecond).sum());
     }
 
     // ---- anti-entropy
@@ -152,7 +155,7 @@ public final class RepairJson {
      *
      * @param oldest the least recently repaired partition, or empty if none is owned
      */
-    public record SyncOfShard(int shard, SyncStatistics counts, OptionalInt oldest) {
+    public record SyncOfShard(int shard, Counters<SyncCounter> counts, OptionalInt oldest) {
 
         /** Samples a shard. Must run on the shard's event loop. */
         public static SyncOfShard of(EngineShard shard) {
@@ -175,41 +178,40 @@ public final class RepairJson {
     }
 
     private static void describe(ObjectNode line, List<SyncOfShard> shards) {
-        Sums<SyncStatistics> sums =
-                new Sums<>(shards.stream().map(SyncOfShard::counts).toList());
+        Counters<SyncCounter> sums = Counters.sum(SyncCounter.class, Lists.transform(shards, SyncOfShard::counts));
         SyncOfShard oldest = null;
         for (SyncOfShard shard : shards) {
             if (shard.oldest().isPresent()
                     && (oldest == null
-                            || shard.counts().longestUnsyncedMillis()
-                                    > oldest.counts().longestUnsyncedMillis())) {
+                            || shard.counts().get(SyncCounter.LONGEST_UNSYNCED_MILLIS)
+                                    > oldest.counts().get(SyncCounter.LONGEST_UNSYNCED_MILLIS))) {
                 oldest = shard;
             }
         }
         if (oldest != null) {
             ObjectNode unsynced = line.putObject("oldestUnsynced");
             unsynced.put("partition", oldest.oldest().orElseThrow());
-            unsynced.put("ageSeconds", oldest.counts().longestUnsyncedMillis() / 1e3);
+            unsynced.put("ageSeconds", oldest.counts().get(SyncCounter.LONGEST_UNSYNCED_MILLIS) / 1e3);
         }
-        line.put("roundsUnderWay", sums.of(SyncStatistics::rounds));
-        line.put("rebuilds", sums.of(SyncStatistics::rebuilds));
-        line.put("catchUps", sums.of(SyncStatistics::catchUps));
-        line.put("serving", sums.of(SyncStatistics::serving));
-        line.put("knownSlots", sums.of(SyncStatistics::knownSlots));
+        line.put("roundsUnderWay", sums.get(SyncCounter.ROUNDS));
+        line.put("rebuilds", sums.get(SyncCounter.REBUILDS));
+        line.put("catchUps", sums.get(SyncCounter.CATCH_UPS));
+        line.put("serving", sums.get(SyncCounter.SERVING));
+        line.put("knownSlots", sums.get(SyncCounter.KNOWN_SLOTS));
         ObjectNode since = line.putObject("sinceStart");
-        since.put("partitionsCompleted", sums.of(SyncStatistics::partitionsCompleted));
-        since.put("partitionsIncomplete", sums.of(SyncStatistics::partitionsIncomplete));
-        since.put("partitionsDiffering", sums.of(SyncStatistics::partitionsDiffering));
-        since.put("keysRepairedByRounds", sums.of(SyncStatistics::keysRepairedByRounds));
-        since.put("keysRepairedHere", sums.of(SyncStatistics::keysRepaired));
-        since.put("entriesReceived", sums.of(SyncStatistics::entriesReceived));
-        since.put("entriesSent", sums.of(SyncStatistics::entriesSent));
-        since.put("entriesPushed", sums.of(SyncStatistics::entriesPushed));
-        since.put("entriesTaken", sums.of(SyncStatistics::pushedEntriesReceived));
-        since.put("keysBuried", sums.of(SyncStatistics::staleKeysDeleted));
-        since.put("bytesReceived", sums.of(SyncStatistics::bytesReceived));
-        since.put("bytesSent", sums.of(SyncStatistics::bytesSent));
-        since.put("bytesPushed", sums.of(SyncStatistics::bytesPushed));
+        since.put("partitionsCompleted", sums.get(SyncCounter.PARTITIONS_COMPLETED));
+        since.put("partitionsIncomplete", sums.get(SyncCounter.PARTITIONS_INCOMPLETE));
+        since.put("partitionsDiffering", sums.get(SyncCounter.PARTITIONS_DIFFERING));
+        since.put("keysRepairedByRounds", sums.get(SyncCounter.KEYS_REPAIRED_BY_ROUNDS));
+        since.put("keysRepairedHere", sums.get(SyncCounter.KEYS_REPAIRED));
+        since.put("entriesReceived", sums.get(SyncCounter.ENTRIES_RECEIVED));
+        since.put("entriesSent", sums.get(SyncCounter.ENTRIES_SENT));
+        since.put("entriesPushed", sums.get(SyncCounter.ENTRIES_PUSHED));
+        since.put("entriesTaken", sums.get(SyncCounter.PUSHED_ENTRIES_RECEIVED));
+        since.put("keysBuried", sums.get(SyncCounter.STALE_KEYS_DELETED));
+        since.put("bytesReceived", sums.get(SyncCounter.BYTES_RECEIVED));
+        since.put("bytesSent", sums.get(SyncCounter.BYTES_SENT));
+        since.put("bytesPushed", sums.get(SyncCounter.BYTES_PUSHED));
     }
 
     // ---- a partition

@@ -9,6 +9,7 @@ import io.murmur.node.http.HttpEndpointGroup;
 import io.murmur.node.http.Response;
 import io.murmur.node.http.Routes;
 import io.murmur.protocol.Trace;
+import io.murmur.quorum.common.QuorumCounter;
 import java.util.Comparator;
 import java.util.List;
 
@@ -49,8 +50,7 @@ final class RequestEndpoints implements HttpEndpointGroup {
     /** One shard's recent slow requests, sampled on its event loop. */
     private record Slow(long sinceStart, List<Trace> latest) {
         static Slow of(EngineShard shard) {
-            return new Slow(
-                    shard.quorum().statistics().slowCalls(), shard.quorum().slowTraces());
+            return new Slow(shard.quorum().statistics().get(QuorumCounter.SLOW_CALLS), shard.quorum().slowTraces());
         }
     }
 

@@ -8,10 +8,12 @@ import io.murmur.engine.ReplicaInspector;
 import io.murmur.engine.ReplicaInspector.Copy;
 import io.murmur.engine.ReplicaInspector.Response;
 import io.murmur.handoff.DropReason;
+import io.murmur.handoff.HintCounter;
 import io.murmur.handoff.HintStatistics;
 import io.murmur.handoff.HintedNode;
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
+import io.murmur.model.Counters;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
@@ -126,7 +128,18 @@ class RepairJsonTest {
     }
 
     private static HintStatistics counts(long held, Map<DropReason, Long> lost) {
-        return new HintStatistics(held, held * 100, held * 200, held + 3, 1, 2, 0, 0, 0, 0, lost, 1, 0);
+        Counters<DropReason> drops = new Counters<>(DropReason.class);
+        lost.forEach(drops::add);
+        return new HintStatistics(
+                new Counters<>(HintCounter.class)
+                        .with(HintCounter.QUEUED, held)
+                        .with(HintCounter.QUEUED_BYTES, held * 100)
+                        .with(HintCounter.DISK_BYTES, held * 200)
+                        .with(HintCounter.STORED, held + 3)
+                        .with(HintCounter.SUPERSEDED, 1)
+                        .with(HintCounter.DELIVERED, 2)
+                        .with(HintCounter.IN_FLIGHT, 1),
+                drops);
     }
 
     private static HintedNode target(long hints, @Nullable Long oldest, boolean isBeingDelivered) {

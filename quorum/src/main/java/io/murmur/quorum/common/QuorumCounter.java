@@ -1,0 +1,57 @@
+package io.murmur.quorum.common;
+
+/** The statistics of a shard. All except {@link #PENDING} are cumulative since startup. */
+public enum QuorumCounter {
+    /** Successful gets, counted per key. */
+    READS,
+    /** Successful puts and deletes, counted per key. */
+    WRITES,
+    READS_FAILED,
+    WRITES_FAILED,
+    /** Reads whose replicas disagreed. */
+    DIGEST_MISMATCHES,
+    /** Read repair writes sent to stale replicas. */
+    REPAIRS,
+    /** Reads that joined a repair started by another read of the same key. */
+    REPAIRS_SHARED,
+    /** Hedged requests, sent because a replica was slow. */
+    HEDGES,
+    /** Writes that met a higher version and were resent with a new version. */
+    RESTAMPS,
+    /** Operations rerouted after a ring change. */
+    REROUTES,
+    /** Coordinator requests that this shard's replica rejected. */
+    REPLICA_REJECTIONS,
+    /** Requests dropped because their deadline had passed. */
+    EXPIRED_REQUESTS,
+    /** Coordinator requests that had to wait for a newer ring or for a backup's snapshots. */
+    PARKED_REQUESTS,
+    /** Requests rejected because too many were pending. */
+    OVERLOADED,
+    /** Hints stored durably on this node. */
+    HINTS_STORED,
+    /** Hints that could not be stored; anti-entropy repairs those writes. */
+    HINTS_REJECTED,
+    /** Hints that counted as acknowledgements, in sloppy quorums and at ANY. */
+    HINTED_ACKS,
+    /** Repair writes sent after a sampled read at ONE had completed. */
+    BACKGROUND_REPAIRS,
+    /** Requests that took at least {@link QuorumSettings#slowThreshold}, counted per key. */
+    SLOW_CALLS,
+    /** Successful atomic operations. */
+    CHANGES,
+    /** Failed atomic operations. */
+    CHANGES_FAILED,
+    /** Atomic operations and SERIAL requests that failed with an unknown outcome. */
+    CHANGES_UNKNOWN,
+    /** Paxos proposals that met a higher ballot or a newer cell. */
+    CHANGE_CONFLICTS,
+    /** Atomic operations queued behind others on the same key, to be applied as a batch. */
+    CHANGES_COMBINED,
+    /** Proposals that skipped the prepare phase because their ballot was already promised. */
+    CHANGES_IN_ONE_TRIP,
+    /** Paxos prepare and accept requests whose ballot this shard's replica rejected. */
+    BALLOTS_REJECTED,
+    /** Requests in flight. */
+    PENDING
+}
