@@ -2,6 +2,8 @@ package io.murmur.redis;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import com.google.common.collect.ImmutableListMultimap;
+import com.google.common.collect.Multimap;
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
@@ -15,6 +17,7 @@ import io.murmur.redis.backend.Backend;
 import io.murmur.redis.backend.ChangeBackend;
 import io.murmur.redis.backend.NodeInfo;
 import io.murmur.redis.backend.RedisTopology;
+import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.Commands;
 import io.murmur.redis.command.admin.AclCommands;
@@ -60,7 +63,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.SocketAddress;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -158,31 +160,36 @@ public final class RespPort implements RespServer.Host {
         node.caches().onChanged(this::cachesChanged);
     }
 
-    private List<CommandGroup> groups(Databases databases, @Nullable Security security) {
+    private Multimap<CommandFamily, CommandGroup> groups(Databases databases, @Nullable Security security) {
         Supplier<RespServer> port = () -> Objects.requireNonNull(server());
-        List<CommandGroup> groups = List.of(
-                new ConnectionCommands(node.caches(), databases, security, this::channels, this::statistics),
-                new ClientCommands(port::get),
-                new ServerCommands(node, port::get, this::statistics, backend.cluster()),
-                new MemoryCommands(keys, node, port::get),
-                new SlowLogCommands(this::statistics),
-                new LatencyCommands(this::statistics),
-                new MonitorCommand(this::statistics),
-                new HotKeysCommands(this::statistics),
-                new CommandIntrospection(this::commands),
-                new AclCommands(this::commands, this::statistics, this, security),
-                new ClusterCommands(topologySource, backend.data()::visitLocalKeys, security != null),
-                new SentinelCommands(this::sentinelTopology, node.clock()::unixMillis),
-                new PubSubCommands(this::channels, backend.pubSub()::capacity),
-                new MurmurCommands(node.caches()),
-                new WaitCommand(this::countReplicasWithVersion),
-                new TransactionCommands(keys),
-                scripts);
-        List<CommandGroup> all = new ArrayList<>(groups);
         KeyWaiters waiters = backend.data().waiters();
-        all.addAll(DataCommands.of(keys, databases, maxValueBytes(), waiters, this::accessCount, new Random()));
-        all.add(new StreamCommands(keys, waiters, maxValueBytes()));
-        return all;
+        return ImmutableListMultimap.<CommandFamily, CommandGroup>builder()
+                .putAll(
+                        CommandFamily.CONNECTION,
+                        new ConnectionCommands(node.caches(), databases, security, this::channels, this::statistics),
+                        new ClientCommands(port::get))
+                .putAll(
+                        CommandFamily.SERVER,
+                        new ServerCommands(node, port::get, this::statistics, backend.cluster()),
+                        new MemoryCommands(keys, node, port::get),
+                        new SlowLogCommands(this::statistics),
+                        new LatencyCommands(this::statistics),
+                        new MonitorCommand(this::statistics),
+                        new HotKeysCommands(this::statistics),
+                        new CommandIntrospection(this::commands),
+                        new AclCommands(this::commands, this::statistics, this, security))
+                .putAll(
+                        CommandFamily.CLUSTER,
+                        new ClusterCommands(topologySource, backend.data()::visitLocalKeys, security != null),
+                        new SentinelCommands(this::sentinelTopology, node.clock()::unixMillis))
+                .put(CommandFamily.CHANNEL, new PubSubCommands(this::channels, backend.pubSub()::capacity))
+                .put(CommandFamily.MURMUR, new MurmurCommands(node.caches()))
+                .put(CommandFamily.GENERIC, new WaitCommand(this::countReplicasWithVersion))
+                .put(CommandFamily.TRANSACTION, new TransactionCommands(keys))
+                .put(CommandFamily.SCRIPT, scripts)
+                .put(CommandFamily.STREAM, new StreamCommands(keys, waiters, maxValueBytes()))
+                .putAll(DataCommands.of(keys, databases, maxValueBytes(), waiters, this::accessCount, new Random()))
+                .build();
     }
 
     private long accessCount(byte[] key) {

@@ -4,9 +4,8 @@ import io.murmur.redis.session.Command;
 import java.util.List;
 
 /** Implements a set of related Redis commands. */
+@FunctionalInterface
 public interface CommandGroup {
-
-    CommandFamily family();
 
     List<Command> commands();
 }

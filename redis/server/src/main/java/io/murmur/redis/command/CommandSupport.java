@@ -5,7 +5,6 @@ import io.murmur.model.ring.Caches;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.CommandCall;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -37,14 +36,6 @@ public final class CommandSupport {
                     callback.accept(result);
                 }),
                 call.session().loop());
-    }
-
-    public static Reply.Array items(List<? extends Reply> items) {
-        return new Reply.Array(items);
-    }
-
-    public static Reply bulk(String text) {
-        return Reply.bulk(text);
     }
 
     public static Map.Entry<Reply, Reply> pair(String name, Reply value) {

@@ -1,12 +1,12 @@
 package io.murmur.redis.command;
 
+import com.google.common.collect.Multimap;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.session.Command;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -23,14 +23,12 @@ public final class Commands {
     private final @Nullable Command[] table;
 
     /**
-     * Registers the commands of all groups.
+     * Registers the commands of all groups, each under its family.
      *
      * @throws IllegalArgumentException if two commands have the same name
      */
-    public Commands(List<? extends CommandGroup> groups) {
-        for (CommandGroup group : groups) {
-            group.commands().forEach(command -> add(command, group.family()));
-        }
+    public Commands(Multimap<CommandFamily, CommandGroup> groups) {
+        groups.forEach((family, group) -> group.commands().forEach(command -> add(command, family)));
         this.table = new @Nullable Command[Integer.highestOneBit(byName.size() + 1) * 4];
         for (Command command : all()) {
             int index = hash(command.name().getBytes(StandardCharsets.US_ASCII)) & (table.length - 1);
@@ -109,7 +107,7 @@ public final class Commands {
      */
     public static void checkArity(Command command, CommandRequest request) {
         if (!command.acceptsArgumentCount(request.size())) {
-            throw new CommandException("ERR wrong number of arguments for '" + command.name() + "' command");
+            throw CommandException.arity(command.name());
         }
     }
 

@@ -347,7 +347,7 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
             afterReplies(session, currentOptions -> {
                 if (currentOptions.prefixes() == null && !isSuppressedByNoLoop(session, currentOptions, invalidation)) {
                     Reply key = new Reply.Bulk(invalidation.key().bytes());
-                    send(session, currentOptions, new Reply.Array(List.of(key)));
+                    send(session, currentOptions, Reply.array(key));
                 }
             });
         }

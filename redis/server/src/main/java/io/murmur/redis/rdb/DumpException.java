@@ -29,4 +29,11 @@ public sealed class DumpException extends IOException {
     static DumpException corrupt() {
         return new DumpException(BAD_FORMAT);
     }
+
+    /** Throws {@link #corrupt} unless the data is valid. */
+    static void check(boolean isValid) throws DumpException {
+        if (!isValid) {
+            throw corrupt();
+        }
+    }
 }

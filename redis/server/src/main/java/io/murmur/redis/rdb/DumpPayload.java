@@ -1,5 +1,7 @@
 package io.murmur.redis.rdb;
 
+import static io.murmur.redis.rdb.DumpException.check;
+
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 
@@ -39,9 +41,7 @@ public final class DumpPayload {
         ByteArrayInputStream in = new ByteArrayInputStream(payload, 0, end);
         try {
             RedisValue value = new ValueReader(new RdbReader(in, maxBytes)).read(in.read());
-            if (in.available() > 0) {
-                throw DumpException.corrupt();
-            }
+            check(in.available() == 0);
             return value;
         } catch (DumpException e) {
             throw e;

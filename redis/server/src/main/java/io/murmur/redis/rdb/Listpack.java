@@ -1,5 +1,7 @@
 package io.murmur.redis.rdb;
 
+import static io.murmur.redis.rdb.DumpException.check;
+
 /**
  * Decodes a listpack, the compact encoding for small collections in Redis 7 and Valkey. Each entry is a string or
  * integer followed by its length.
@@ -12,18 +14,14 @@ final class Listpack {
 
     static void read(byte[] listpack, ElementCollector into) throws DumpException {
         PackedBytes in = new PackedBytes(listpack);
-        if (in.readLength() != listpack.length) {
-            throw DumpException.corrupt();
-        }
+        check(in.readLength() == listpack.length);
         in.skip(Short.BYTES);
         for (int first = in.readByte(); first != END; first = in.readByte()) {
             int before = in.remaining() + 1;
             readEntry(in, first, into);
             in.skip(backlenBytes(before - in.remaining()));
         }
-        if (in.remaining() > 0) {
-            throw DumpException.corrupt();
-        }
+        check(in.remaining() == 0);
     }
 
     private static void readEntry(PackedBytes in, int first, ElementCollector into) throws DumpException {

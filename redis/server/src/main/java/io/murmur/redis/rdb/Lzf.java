@@ -1,5 +1,7 @@
 package io.murmur.redis.rdb;
 
+import static io.murmur.redis.rdb.DumpException.check;
+
 /** Decompresses LZF, which Redis uses for large strings in RDB data. */
 final class Lzf {
 
@@ -47,11 +49,5 @@ final class Lzf {
         }
         check(to == length);
         return out;
-    }
-
-    private static void check(boolean isValid) throws DumpException {
-        if (!isValid) {
-            throw DumpException.corrupt();
-        }
     }
 }

@@ -1,5 +1,7 @@
 package io.murmur.redis.rdb;
 
+import static io.murmur.redis.rdb.DumpException.check;
+
 import java.util.Arrays;
 
 /** A sequential, bounds-checked reader for the bytes of a compact encoding such as a listpack. */
@@ -44,9 +46,7 @@ final class PackedBytes {
     }
 
     void skip(long length) throws DumpException {
-        if (length > remaining()) {
-            throw DumpException.corrupt();
-        }
+        check(length <= remaining());
         next += (int) length;
     }
 }

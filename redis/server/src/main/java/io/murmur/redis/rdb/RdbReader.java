@@ -1,5 +1,6 @@
 package io.murmur.redis.rdb;
 
+import static io.murmur.redis.rdb.DumpException.check;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.EOFException;
@@ -45,9 +46,7 @@ final class RdbReader {
     /** Reads an unsigned byte. */
     int readByte() throws IOException {
         int next = in.read();
-        if (next < 0) {
-            throw DumpException.corrupt();
-        }
+        check(next >= 0);
         return next;
     }
 
@@ -59,9 +58,7 @@ final class RdbReader {
     /** Reads a non-negative length or count. */
     long readLength() throws IOException {
         int first = readByte();
-        if (first >>> 6 == ENCODED) {
-            throw DumpException.corrupt();
-        }
+        check(first >>> 6 != ENCODED);
         return length(first);
     }
 
@@ -77,9 +74,7 @@ final class RdbReader {
 
     private long length(int first) throws IOException {
         long length = anyLength(first);
-        if (length < 0) {
-            throw DumpException.corrupt();
-        }
+        check(length >= 0);
         return length;
     }
 
@@ -117,9 +112,7 @@ final class RdbReader {
             countBytes(length);
             return Lzf.decompress(bytes, (int) length);
         }
-        if (encoding > COMPRESSED) {
-            throw DumpException.corrupt();
-        }
+        check(encoding <= COMPRESSED);
         return Long.toString(readNumber(1 << encoding)).getBytes(US_ASCII);
     }
 
@@ -130,9 +123,7 @@ final class RdbReader {
             throw tooLarge();
         }
         byte[] bytes = in.readNBytes((int) length);
-        if (bytes.length < length) {
-            throw DumpException.corrupt();
-        }
+        check(bytes.length >= length);
         return bytes;
     }
 

@@ -1,5 +1,7 @@
 package io.murmur.redis.rdb;
 
+import static io.murmur.redis.rdb.DumpException.check;
+
 import io.murmur.datatypes.stream.GroupConsumer;
 import io.murmur.datatypes.stream.PendingEntry;
 import io.murmur.datatypes.stream.StreamEntry;
@@ -177,11 +179,5 @@ final class StreamReader {
     private static byte[] next(Iterator<byte[]> node) throws DumpException {
         check(node.hasNext());
         return node.next();
-    }
-
-    private static void check(boolean isValid) throws DumpException {
-        if (!isValid) {
-            throw DumpException.corrupt();
-        }
     }
 }

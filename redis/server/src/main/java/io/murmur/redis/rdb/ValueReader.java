@@ -1,5 +1,6 @@
 package io.murmur.redis.rdb;
 
+import static io.murmur.redis.rdb.DumpException.check;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.murmur.redis.rdb.RedisValue.Field;
@@ -208,9 +209,7 @@ final class ValueReader {
     // ---- hashes
 
     private static void checkMultiple(List<byte[]> flattened, int tupleSize) throws DumpException {
-        if (flattened.size() % tupleSize != 0) {
-            throw DumpException.corrupt();
-        }
+        check(flattened.size() % tupleSize == 0);
     }
 
     private static RedisValue hash(List<byte[]> flattened) throws DumpException {
@@ -279,9 +278,7 @@ final class ValueReader {
     }
 
     private static long time(long millis) throws DumpException {
-        if (millis < 0) {
-            throw DumpException.corrupt();
-        }
+        check(millis >= 0);
         return millis;
     }
 }

@@ -1,5 +1,7 @@
 package io.murmur.redis.rdb;
 
+import static io.murmur.redis.rdb.DumpException.check;
+
 /**
  * Decodes a ziplist, the compact encoding for small collections up to Redis 6.2. Each entry is a string or integer
  * preceded by the length of the previous entry.
@@ -15,18 +17,14 @@ final class Ziplist {
 
     static void read(byte[] ziplist, ElementCollector into) throws DumpException {
         PackedBytes in = new PackedBytes(ziplist);
-        if (in.readLength() != ziplist.length) {
-            throw DumpException.corrupt();
-        }
+        check(in.readLength() == ziplist.length);
         // Skip the tail offset and the entry count.
         in.skip(Integer.BYTES + Short.BYTES);
         for (int before = in.readByte(); before != END; before = in.readByte()) {
             in.skip(before == LONG ? Integer.BYTES : 0);
             readEntry(in, into);
         }
-        if (in.remaining() > 0) {
-            throw DumpException.corrupt();
-        }
+        check(in.remaining() == 0);
     }
 
     private static void readEntry(PackedBytes in, ElementCollector into) throws DumpException {
@@ -44,9 +42,7 @@ final class Ziplist {
                     case 0xFE -> into.add(in.readNumber(1));
                     default -> {
                         // The integers 0 to 12 are stored in the encoding byte itself.
-                        if (first <= 0xF0 || first > 0xFD) {
-                            throw DumpException.corrupt();
-                        }
+                        check(first > 0xF0 && first <= 0xFD);
                         into.add(first - 0xF1);
                     }
                 }

@@ -1,5 +1,7 @@
 package io.murmur.redis.rdb;
 
+import static io.murmur.redis.rdb.DumpException.check;
+
 /** Decodes a zipmap, the encoding for small hashes up to Redis 2.4, which has length-prefixed fields and values. */
 final class Zipmap {
 
@@ -21,15 +23,11 @@ final class Zipmap {
             into.add(in.readBytes(length));
             in.skip(unused);
         }
-        if (in.remaining() > 0) {
-            throw DumpException.corrupt();
-        }
+        check(in.remaining() == 0);
     }
 
     private static long length(PackedBytes in, int first) throws DumpException {
-        if (first == END) {
-            throw DumpException.corrupt();
-        }
+        check(first != END);
         return first == LONG ? in.readLength() : first;
     }
 }

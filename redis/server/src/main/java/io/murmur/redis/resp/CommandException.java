@@ -1,5 +1,7 @@
 package io.murmur.redis.resp;
 
+import java.util.Locale;
+
 /** Thrown to fail a command with an error reply. The message is the complete error text, including the code. */
 public final class CommandException extends RuntimeException {
 
@@ -17,6 +19,24 @@ public final class CommandException extends RuntimeException {
 
     public static CommandException syntax() {
         return new CommandException(SYNTAX);
+    }
+
+    /** Fails the command with {@code error} unless its arguments are valid. */
+    public static void check(boolean isValid, String error) {
+        if (!isValid) {
+            throw new CommandException(error);
+        }
+    }
+
+    /** Returns the error for a wrong number of arguments. */
+    public static CommandException arity(String command) {
+        return new CommandException("ERR wrong number of arguments for '" + command + "' command");
+    }
+
+    /** Returns the error for a subcommand with invalid arguments. */
+    public static CommandException subcommandSyntax(CommandRequest request) {
+        return new CommandException("ERR unknown subcommand or wrong number of arguments for '" + request.truncated(1)
+                + "'. Try " + request.name().toUpperCase(Locale.ROOT) + " HELP.");
     }
 
     /** Returns the error for a key that holds the wrong data type. */

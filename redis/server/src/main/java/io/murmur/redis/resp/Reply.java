@@ -1,8 +1,10 @@
 package io.murmur.redis.resp;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * A reply to a Redis command. Every type has both a RESP2 and a RESP3 encoding, so commands need not know the
@@ -119,6 +121,15 @@ public sealed interface Reply {
 
     static Reply bulk(String text) {
         return Bulk.of(text);
+    }
+
+    static Array array(Reply... items) {
+        return new Array(List.of(items));
+    }
+
+    /** Returns an array with one reply for each item. */
+    static <T> Array arrayOf(Collection<T> items, Function<? super T, ? extends Reply> toReply) {
+        return new Array(items.stream().map(toReply).toList());
     }
 
     static Reply error(String text) {

@@ -218,8 +218,7 @@ final class FunctionCommands {
 
     private static void checkSize(CommandRequest request, int limit) {
         if (request.size() > limit) {
-            throw new CommandException("ERR unknown subcommand or wrong number of arguments for '" + request.text(1)
-                    + "'. Try FUNCTION HELP.");
+            throw CommandException.subcommandSyntax(request);
         }
     }
 
@@ -279,8 +278,7 @@ final class FunctionCommands {
     }
 
     private static Reply description(LuaLibrary library, boolean isWithCode) {
-        Reply functions = new Reply.Array(library.functions().stream()
-                .map(function -> pairs(
+        Reply functions = Reply.arrayOf(library.functions(), function -> pairs(
                         "name",
                         Reply.bulk(function.name()),
                         "description",
@@ -288,8 +286,7 @@ final class FunctionCommands {
                         "flags",
                         new Reply.Distinct(function.flags().stream()
                                 .map(flag -> new Reply.Simple(flag.text()))
-                                .toList())))
-                .toList());
+                                .toList())));
         List<Object> parts = new ArrayList<>(List.of(
                 "library_name", Reply.bulk(library.name()), "engine", Reply.bulk(ENGINE), "functions", functions));
         if (isWithCode) {

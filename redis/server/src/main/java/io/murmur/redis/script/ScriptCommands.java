@@ -3,7 +3,6 @@ package io.murmur.redis.script;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmur.lua.LuaException;
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
@@ -63,11 +62,6 @@ public final class ScriptCommands implements CommandGroup {
                         List.of(),
                         request -> Reply.OK,
                         TimeUnit.SECONDS.toNanos(5));
-    }
-
-    @Override
-    public CommandFamily family() {
-        return CommandFamily.SCRIPT;
     }
 
     @Override

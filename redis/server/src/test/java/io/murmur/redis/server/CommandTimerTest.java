@@ -3,9 +3,9 @@ package io.murmur.redis.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ImmutableListMultimap;
 import io.murmur.model.CacheSettings;
 import io.murmur.redis.command.CommandFamily;
-import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.Commands;
 import io.murmur.redis.monitor.CommandObserver;
 import io.murmur.redis.monitor.Statistics;
@@ -25,17 +25,7 @@ import org.junit.jupiter.api.Test;
 class CommandTimerTest {
 
     private final Command get = Command.reading("get", 2, KeyPositions.ONE, "", "", call -> {});
-    private final Commands commands = new Commands(List.of(new CommandGroup() {
-        @Override
-        public CommandFamily family() {
-            return CommandFamily.STRING;
-        }
-
-        @Override
-        public List<Command> commands() {
-            return List.of(get);
-        }
-    }));
+    private final Commands commands = new Commands(ImmutableListMultimap.of(CommandFamily.STRING, () -> List.of(get)));
     private final Statistics statistics = new Statistics(commands);
     private final CommandObserver observer = statistics.observer();
     private final ClientSession session =

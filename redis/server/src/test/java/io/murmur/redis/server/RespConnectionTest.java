@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.ImmutableListMultimap;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Slots;
 import io.murmur.redis.backend.ChangeBackend;
 import io.murmur.redis.command.CommandFamily;
-import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.Commands;
 import io.murmur.redis.keyspace.InMemoryKeyspace;
 import io.murmur.redis.keyspace.Keyspace;
@@ -117,17 +117,7 @@ class RespConnectionTest {
     }
 
     private RespServer server(int maxConnections, @Nullable Security security, ProcessPauseDetector detector) {
-        Commands commands = new Commands(List.of(new CommandGroup() {
-            @Override
-            public CommandFamily family() {
-                return CommandFamily.STRING;
-            }
-
-            @Override
-            public List<Command> commands() {
-                return stubCommands;
-            }
-        }));
+        Commands commands = new Commands(ImmutableListMultimap.of(CommandFamily.STRING, () -> stubCommands));
         RespServer.Host host = new RespServer.Host() {
             @Override
             public Keyspace keyspace() {

@@ -1,6 +1,7 @@
 package io.murmur.redis.command.admin;
 
-import io.murmur.redis.command.CommandFamily;
+import static io.murmur.redis.resp.CommandException.check;
+
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandPermissions;
 import io.murmur.redis.command.CommandSupport;
@@ -65,11 +66,6 @@ public final class AclCommands implements CommandGroup {
     }
 
     @Override
-    public CommandFamily family() {
-        return CommandFamily.SERVER;
-    }
-
-    @Override
     public List<Command> commands() {
         return List.of(Command.container(
                 "acl",
@@ -119,11 +115,6 @@ public final class AclCommands implements CommandGroup {
         return forAll(name, arity, summary, handler).with(Flag.ADMIN);
     }
 
-    private static CommandException arityError(CommandRequest request) {
-        return new CommandException("ERR unknown subcommand or wrong number of arguments for '" + request.truncated(1)
-                + "'. Try ACL HELP.");
-    }
-
     // ---- subcommands available to all users
 
     private void whoAmI(CommandCall call) {
@@ -134,10 +125,10 @@ public final class AclCommands implements CommandGroup {
     private void categories(CommandCall call) {
         CommandRequest request = call.request();
         if (request.size() > 3) {
-            throw arityError(request);
+            throw CommandException.subcommandSyntax(request);
         }
         if (request.size() == 2) {
-            call.reply(bulks(CommandCategories.NAMES));
+            call.reply(Reply.arrayOf(CommandCategories.NAMES, Reply::bulk));
             return;
         }
         String category = request.text(2).toLowerCase(Locale.ROOT);
@@ -145,25 +136,19 @@ public final class AclCommands implements CommandGroup {
             throw new CommandException("ERR Unknown category '" + request.truncated(2) + "'");
         }
         Commands all = commands.get();
-        call.reply(bulks(all.allWithSubcommands().stream()
+        call.reply(Reply.arrayOf(all.allWithSubcommands().stream()
                 .filter(command -> CommandCategories.of(command, all).contains("@" + category))
                 .map(Command::name)
-                .toList()));
-    }
-
-    private static Reply bulks(List<String> texts) {
-        return new Reply.Array(texts.stream().map(Reply::bulk).toList());
+                .toList(), Reply::bulk));
     }
 
     private void password(CommandCall call) {
         CommandRequest request = call.request();
         if (request.size() > 3) {
-            throw arityError(request);
+            throw CommandException.subcommandSyntax(request);
         }
         long bits = request.size() == 3 ? request.integer(2) : DEFAULT_BITS;
-        if (bits < 1 || bits > MAX_BITS) {
-            throw new CommandException(BAD_BITS);
-        }
+        check(bits >= 1 && bits <= MAX_BITS, BAD_BITS);
         int digits = (int) (bits + 3) / 4;
         byte[] secret = new byte[(digits + 1) / 2];
         random.nextBytes(secret);
@@ -173,21 +158,21 @@ public final class AclCommands implements CommandGroup {
     // ---- inspecting users and permissions
 
     private void names(CommandCall call) {
-        call.reply(bulks(
+        call.reply(Reply.arrayOf(
                 security == null
                         ? List.of(DEFAULT_USER)
-                        : security.users().all().stream().map(User::name).toList()));
+                        : security.users().all().stream().map(User::name).toList(), Reply::bulk));
     }
 
     private void list(CommandCall call) {
         if (security == null) {
-            call.reply(bulks(List.of("user " + DEFAULT_USER + " on nopass " + AclRules.EVERYTHING.text())));
+            call.reply(Reply.array(Reply.bulk("user " + DEFAULT_USER + " on nopass " + AclRules.EVERYTHING.text())));
             return;
         }
         List<User> users = security.users().all();
         call.compute(
                 users.size() * COST_PER_USER,
-                () -> bulks(users.stream().map(this::line).toList()),
+                () -> Reply.arrayOf(users.stream().map(this::line).toList(), Reply::bulk),
                 call::reply);
     }
 
@@ -278,7 +263,7 @@ public final class AclCommands implements CommandGroup {
         CommandRequest request = call.request();
         AclLog log = statistics.get().observer().aclLog();
         if (request.size() > 3) {
-            throw arityError(request);
+            throw CommandException.subcommandSyntax(request);
         }
         if (request.size() == 3 && request.is(2, "reset")) {
             log.clear();
@@ -287,9 +272,7 @@ public final class AclCommands implements CommandGroup {
         }
         long count = request.size() == 3 ? request.integer(2) : DEFAULT_COUNT;
         long now = System.currentTimeMillis();
-        call.reply(new Reply.Array(log.latest(Math.max(0, count)).stream()
-                .map(entry -> row(entry, now))
-                .toList()));
+        call.reply(Reply.arrayOf(log.latest(Math.max(0, count)), entry -> row(entry, now)));
     }
 
     private static Reply row(AclLog.Denial entry, long nowMillis) {

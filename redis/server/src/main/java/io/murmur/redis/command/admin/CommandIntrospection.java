@@ -1,7 +1,8 @@
 package io.murmur.redis.command.admin;
 
+import static io.murmur.redis.resp.CommandException.check;
+
 import io.murmur.model.Glob;
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandSupport;
 import io.murmur.redis.command.Commands;
@@ -37,11 +38,6 @@ public final class CommandIntrospection implements CommandGroup {
     }
 
     @Override
-    public CommandFamily family() {
-        return CommandFamily.SERVER;
-    }
-
-    @Override
     public List<Command> commands() {
         List<Command> subcommands = List.of(
                 Command.keyless(
@@ -71,15 +67,13 @@ public final class CommandIntrospection implements CommandGroup {
                         "LIST [FILTERBY PATTERN|ACLCAT|MODULE <value>]",
                         "    Return a list of command names."));
         return List.of(Command.container("command", "2.8.13", "Describes the supported commands.", subcommands)
-                .withDefaultHandler(call -> call.reply(new Reply.Array(
-                        commands.get().all().stream().map(this::details).toList()))));
+                .withDefaultHandler(call -> call.reply(Reply.arrayOf(commands.get().all(), this::details))));
     }
 
     private void info(CommandCall call) {
         CommandRequest request = call.request();
         if (request.size() == 2) {
-            call.reply(new Reply.Array(
-                    commands.get().all().stream().map(this::details).toList()));
+            call.reply(Reply.arrayOf(commands.get().all(), this::details));
             return;
         }
         checkNames(request);
@@ -99,8 +93,8 @@ public final class CommandIntrospection implements CommandGroup {
 
     private Reply details(Command command) {
         KeyPositions keys = command.keys();
-        return new Reply.Array(List.of(
-                CommandSupport.bulk(command.name()),
+        return Reply.array(
+                Reply.bulk(command.name()),
                 Reply.number(command.arity()),
                 new Reply.Distinct(command.flags().stream()
                         .filter(flag -> flag != Command.Flag.MAY_REPLICATE)
@@ -112,9 +106,8 @@ public final class CommandIntrospection implements CommandGroup {
                 new Reply.Distinct(
                         categories(command).stream().map(Reply.Simple::new).toList()),
                 Reply.EMPTY_ARRAY,
-                !keys.hasKeys() ? Reply.EMPTY_ARRAY : new Reply.Array(List.of(keySpecification(command))),
-                new Reply.Array(
-                        command.subcommands().stream().map(this::details).toList())));
+                !keys.hasKeys() ? Reply.EMPTY_ARRAY : Reply.array(keySpecification(command)),
+                Reply.arrayOf(command.subcommands(), this::details));
     }
 
     private Set<String> categories(Command command) {
@@ -170,7 +163,7 @@ public final class CommandIntrospection implements CommandGroup {
 
     private static Reply specification(String type, List<Map.Entry<Reply, Reply>> fields) {
         return new Reply.Pairs(List.of(
-                CommandSupport.pair("type", CommandSupport.bulk(type)),
+                CommandSupport.pair("type", Reply.bulk(type)),
                 CommandSupport.pair("spec", new Reply.Pairs(fields))));
     }
 
@@ -199,10 +192,9 @@ public final class CommandIntrospection implements CommandGroup {
 
     private Reply doc(Command command) {
         List<Map.Entry<Reply, Reply>> fields = new ArrayList<>();
-        fields.add(CommandSupport.pair("summary", CommandSupport.bulk(command.summary())));
-        fields.add(CommandSupport.pair("since", CommandSupport.bulk(command.since())));
-        fields.add(CommandSupport.pair(
-                "group", CommandSupport.bulk(commands.get().family(command).group())));
+        fields.add(CommandSupport.pair("summary", Reply.bulk(command.summary())));
+        fields.add(CommandSupport.pair("since", Reply.bulk(command.since())));
+        fields.add(CommandSupport.pair("group", Reply.bulk(commands.get().family(command).group())));
         if (!command.subcommands().isEmpty()) {
             fields.add(CommandSupport.pair("subcommands", docs(command.subcommands())));
         }
@@ -221,7 +213,7 @@ public final class CommandIntrospection implements CommandGroup {
         call.reply(new Reply.Array(commands.get().allWithSubcommands().stream()
                 .filter(filter)
                 .map(Command::name)
-                .map(CommandSupport::bulk)
+                .map(Reply::bulk)
                 .toList()));
     }
 
@@ -249,13 +241,11 @@ public final class CommandIntrospection implements CommandGroup {
         if (command == null) {
             throw new CommandException("ERR Invalid command specified");
         }
-        if (!command.acceptsArgumentCount(inner.size())) {
-            throw new CommandException("ERR Invalid number of arguments specified for command");
-        }
+        check(command.acceptsArgumentCount(inner.size()), "ERR Invalid number of arguments specified for command");
         List<byte[]> keys = command.keys().of(inner);
         if (keys.isEmpty() && !command.keys().hasKeys()) {
             throw new CommandException("ERR The command has no key arguments");
         }
-        call.reply(new Reply.Array(keys.stream().map(Reply.Bulk::new).toList()));
+        call.reply(Reply.arrayOf(keys, Reply.Bulk::new));
     }
 }

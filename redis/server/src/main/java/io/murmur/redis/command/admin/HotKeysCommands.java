@@ -1,7 +1,8 @@
 package io.murmur.redis.command.admin;
 
+import static io.murmur.redis.resp.CommandException.check;
+
 import io.murmur.model.Slots;
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandSupport;
 import io.murmur.redis.monitor.HotKeys;
@@ -38,11 +39,6 @@ public final class HotKeysCommands implements CommandGroup {
 
     private HotKeys hotKeys() {
         return statistics.get().observer().hotKeys();
-    }
-
-    @Override
-    public CommandFamily family() {
-        return CommandFamily.SERVER;
     }
 
     @Override
@@ -102,9 +98,7 @@ public final class HotKeysCommands implements CommandGroup {
         }
 
         ProfileOptions read() {
-            if (request.size() < 4 || !request.is(2, "METRICS")) {
-                throw new CommandException("ERR METRICS parameter is required");
-            }
+            check(request.size() >= 4 && request.is(2, "METRICS"), "ERR METRICS parameter is required");
             readMetrics((int) number(3, 1, 2, "ERR METRICS count must be > 0 and <= 2"));
             while (index < request.size()) {
                 boolean hasValue = index + 1 < request.size();
@@ -134,9 +128,7 @@ public final class HotKeysCommands implements CommandGroup {
 
         private void readMetrics(int metrics) {
             index = 4 + metrics;
-            if (index > request.size()) {
-                throw new CommandException("ERR METRICS count does not match number of metric types provided");
-            }
+            check(index <= request.size(), "ERR METRICS count does not match number of metric types provided");
             for (int at = 4; at < index; at++) {
                 boolean isTime = request.is(at, "CPU");
                 boolean isBytes = request.is(at, "NET");
@@ -157,9 +149,7 @@ public final class HotKeysCommands implements CommandGroup {
             }
             int slotCount =
                     (int) number(index + 1, 1, Slots.COUNT, "ERR SLOTS count must be between 1 and " + Slots.COUNT);
-            if (index + 1 + slotCount >= request.size()) {
-                throw new CommandException("ERR not enough slot numbers provided");
-            }
+            check(index + 1 + slotCount < request.size(), "ERR not enough slot numbers provided");
             BitSet all = new BitSet();
             for (int at = index + 2; at < index + 2 + slotCount; at++) {
                 int slot = (int) number(at, 0, Slots.COUNT - 1, "ERR Invalid or out of range slot");
@@ -188,7 +178,7 @@ public final class HotKeysCommands implements CommandGroup {
 
     private void get(CommandCall call) {
         Report report = hotKeys().report();
-        call.reply(report == null ? Reply.NIL : new Reply.Array(List.of(new Reply.Pairs(lines(report)))));
+        call.reply(report == null ? Reply.NIL : Reply.array(new Reply.Pairs(lines(report))));
     }
 
     private static List<Map.Entry<Reply, Reply>> lines(Report report) {

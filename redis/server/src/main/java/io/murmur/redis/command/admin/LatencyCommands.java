@@ -1,6 +1,5 @@
 package io.murmur.redis.command.admin;
 
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandSupport;
 import io.murmur.redis.monitor.CommandHistogram;
@@ -39,11 +38,6 @@ public final class LatencyCommands implements CommandGroup {
 
     private Map<String, Series> series() {
         return observer().latencies().series();
-    }
-
-    @Override
-    public CommandFamily family() {
-        return CommandFamily.SERVER;
     }
 
     @Override
@@ -86,20 +80,19 @@ public final class LatencyCommands implements CommandGroup {
 
     private void latest(CommandCall call) {
         List<Reply> rows = new ArrayList<>();
-        series().forEach((event, series) -> rows.add(new Reply.Array(List.of(
+        series().forEach((event, series) -> rows.add(Reply.array(
                 Reply.bulk(event),
                 Reply.number(series.last().unixSeconds()),
                 Reply.number(series.last().millis()),
-                Reply.number(series.worstMillis())))));
+                Reply.number(series.worstMillis()))));
         call.reply(new Reply.Array(rows));
     }
 
     private void history(CommandCall call) {
         Series series = series().get(call.request().text(2));
         List<Spike> spikes = series == null ? List.of() : series.spikes();
-        call.reply(new Reply.Array(spikes.stream()
-                .map(spike -> new Reply.Array(List.of(Reply.number(spike.unixSeconds()), Reply.number(spike.millis()))))
-                .toList()));
+        call.reply(Reply.arrayOf(
+                spikes, spike -> Reply.array(Reply.number(spike.unixSeconds()), Reply.number(spike.millis()))));
     }
 
     private void graph(CommandCall call) {

@@ -2,7 +2,6 @@ package io.murmur.redis.command.admin;
 
 import io.murmur.redis.backend.NodeInfo;
 import io.murmur.redis.backend.NodeInfo.StoredKeys;
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandSupport;
 import io.murmur.redis.keyspace.Keyspace;
@@ -38,11 +37,6 @@ public final class MemoryCommands implements CommandGroup {
         this.keyspace = keyspace;
         this.nodeInfo = nodeInfo;
         this.clients = clients;
-    }
-
-    @Override
-    public CommandFamily family() {
-        return CommandFamily.SERVER;
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.murmur.redis.command.admin;
 
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.resp.Reply;
@@ -18,11 +17,6 @@ public final class MonitorCommand implements CommandGroup {
     /** Creates the command. The supplier is not called until the command runs. */
     public MonitorCommand(Supplier<Statistics> statistics) {
         this.statistics = statistics;
-    }
-
-    @Override
-    public CommandFamily family() {
-        return CommandFamily.SERVER;
     }
 
     @Override

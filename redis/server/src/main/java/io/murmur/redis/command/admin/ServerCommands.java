@@ -7,7 +7,6 @@ import io.murmur.redis.backend.CacheCounts;
 import io.murmur.redis.backend.ClusterBackend;
 import io.murmur.redis.backend.NodeInfo;
 import io.murmur.redis.backend.NodeInfo.Usage;
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandSupport;
 import io.murmur.redis.monitor.Statistics;
@@ -54,11 +53,6 @@ public final class ServerCommands implements CommandGroup {
         this.statistics = statistics;
         this.cluster = cluster;
         this.baseline = new CountsBaseline(nodeInfo::cacheUsage);
-    }
-
-    @Override
-    public CommandFamily family() {
-        return CommandFamily.SERVER;
     }
 
     @Override
@@ -157,13 +151,13 @@ public final class ServerCommands implements CommandGroup {
 
     private void time(CommandCall call) {
         long millis = nodeInfo.clock().unixMillis();
-        call.reply(new Reply.Array(List.of(
-                CommandSupport.bulk(Long.toString(millis / 1000)),
-                CommandSupport.bulk(Long.toString(millis % 1000 * 1000)))));
+        call.reply(Reply.array(
+                Reply.bulk(Long.toString(millis / 1000)),
+                Reply.bulk(Long.toString(millis % 1000 * 1000))));
     }
 
     private static void role(CommandCall call) {
-        call.reply(new Reply.Array(List.of(CommandSupport.bulk("master"), Reply.ZERO, Reply.EMPTY_ARRAY)));
+        call.reply(Reply.array(Reply.bulk("master"), Reply.ZERO, Reply.EMPTY_ARRAY));
     }
 
     // ---- CONFIG
@@ -187,7 +181,7 @@ public final class ServerCommands implements CommandGroup {
                     request.text(index).toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8));
             table.forEach((name, value) -> {
                 if (pattern.matches(name.getBytes(StandardCharsets.UTF_8))) {
-                    found.put(name, CommandSupport.bulk(value));
+                    found.put(name, Reply.bulk(value));
                 }
             });
         }

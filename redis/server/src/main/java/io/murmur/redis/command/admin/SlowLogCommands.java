@@ -1,6 +1,7 @@
 package io.murmur.redis.command.admin;
 
-import io.murmur.redis.command.CommandFamily;
+import static io.murmur.redis.resp.CommandException.check;
+
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.monitor.SlowLog;
 import io.murmur.redis.monitor.Statistics;
@@ -28,11 +29,6 @@ public final class SlowLogCommands implements CommandGroup {
 
     private SlowLog log() {
         return statistics.get().observer().slowLog();
-    }
-
-    @Override
-    public CommandFamily family() {
-        return CommandFamily.SERVER;
     }
 
     @Override
@@ -75,26 +71,23 @@ public final class SlowLogCommands implements CommandGroup {
     private void get(CommandCall call) {
         CommandRequest request = call.request();
         if (request.size() > 3) {
-            throw new CommandException("ERR unknown subcommand or wrong number of arguments for '" + request.text(1)
-                    + "'. Try SLOWLOG HELP.");
+            throw CommandException.subcommandSyntax(request);
         }
         long count = request.size() == 3 ? CommandRequest.integer(request.argument(2), BAD_COUNT) : DEFAULT_COUNT;
-        if (count < -1) {
-            throw new CommandException(BAD_COUNT);
-        }
+        check(count >= -1, BAD_COUNT);
         call.reply(new Reply.Array(log().latest(count == -1 ? Long.MAX_VALUE : count).stream()
                 .map(SlowLogCommands::row)
                 .toList()));
     }
 
     private static Reply row(SlowLog.SlowCommand entry) {
-        return new Reply.Array(List.of(
+        return Reply.array(
                 Reply.number(entry.id()),
                 Reply.number(entry.unixSeconds()),
                 Reply.number(entry.micros()),
-                new Reply.Array(entry.arguments().stream().map(Reply.Bulk::new).toList()),
+                Reply.arrayOf(entry.arguments(), Reply.Bulk::new),
                 Reply.bulk(entry.address()),
-                Reply.bulk(entry.client())));
+                Reply.bulk(entry.client()));
     }
 
     private void reset(CommandCall call) {

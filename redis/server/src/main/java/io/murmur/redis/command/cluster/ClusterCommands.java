@@ -1,10 +1,11 @@
 package io.murmur.redis.command.cluster;
 
+import static io.murmur.redis.resp.CommandException.check;
+
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.redis.backend.RedisTopology;
 import io.murmur.redis.backend.RedisTopology.NodeEndpoint;
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandSupport;
 import io.murmur.redis.resp.CommandException;
@@ -59,11 +60,6 @@ public final class ClusterCommands implements CommandGroup {
         this.source = source;
         this.localKeys = localKeys;
         this.isTls = isTls;
-    }
-
-    @Override
-    public CommandFamily family() {
-        return CommandFamily.CLUSTER;
     }
 
     @Override
@@ -246,11 +242,11 @@ public final class ClusterCommands implements CommandGroup {
             line.add(Reply.number(range.first()));
             line.add(Reply.number(range.last()));
             for (NodeEndpoint owner : range.owners()) {
-                line.add(new Reply.Array(List.of(
-                        CommandSupport.bulk(owner.member().host()),
+                line.add(Reply.array(
+                        Reply.bulk(owner.member().host()),
                         Reply.number(owner.respPort()),
-                        CommandSupport.bulk(owner.id()),
-                        Reply.EMPTY_ARRAY)));
+                        Reply.bulk(owner.id()),
+                        Reply.EMPTY_ARRAY));
             }
             lines.add(new Reply.Array(line));
         }
@@ -271,22 +267,20 @@ public final class ClusterCommands implements CommandGroup {
                 CommandSupport.pair("slots", new Reply.Array(slots)),
                 CommandSupport.pair(
                         "nodes",
-                        new Reply.Array(owners.stream()
-                                .map(owner -> shardNode(owner, owner.equals(owners.get(0))))
-                                .toList()))))));
+                        Reply.arrayOf(owners, owner -> shardNode(owner, owner.equals(owners.get(0)))))))));
         return new Reply.Array(shards);
     }
 
     private Reply shardNode(NodeEndpoint node, boolean isMaster) {
         String host = node.member().host();
         return new Reply.Pairs(List.of(
-                CommandSupport.pair("id", CommandSupport.bulk(node.id())),
+                CommandSupport.pair("id", Reply.bulk(node.id())),
                 CommandSupport.pair(isTls ? "tls-port" : "port", Reply.number(node.respPort())),
-                CommandSupport.pair("ip", CommandSupport.bulk(host)),
-                CommandSupport.pair("endpoint", CommandSupport.bulk(host)),
-                CommandSupport.pair("role", CommandSupport.bulk(isMaster ? "master" : "replica")),
+                CommandSupport.pair("ip", Reply.bulk(host)),
+                CommandSupport.pair("endpoint", Reply.bulk(host)),
+                CommandSupport.pair("role", Reply.bulk(isMaster ? "master" : "replica")),
                 CommandSupport.pair("replication-offset", Reply.ZERO),
-                CommandSupport.pair("health", CommandSupport.bulk(node.isAlive() ? "online" : "failed"))));
+                CommandSupport.pair("health", Reply.bulk(node.isAlive() ? "online" : "failed"))));
     }
 
     /**
@@ -360,7 +354,7 @@ public final class ClusterCommands implements CommandGroup {
 
     private void myId(CommandCall call) {
         CommandSupport.onResult(
-                source.fetch(), call, topology -> call.reply(CommandSupport.bulk(RedisTopology.id(topology.self()))));
+                source.fetch(), call, topology -> call.reply(Reply.bulk(RedisTopology.id(topology.self()))));
     }
 
     /** Handles CLUSTER REPLICAS. The list is always empty, because every node is presented as a master. */
@@ -391,9 +385,7 @@ public final class ClusterCommands implements CommandGroup {
     private void getKeys(CommandCall call) {
         int slot = slot(call.request(), "ERR Invalid slot or number of keys");
         long max = call.request().integer(3);
-        if (max < 0) {
-            throw new CommandException("ERR Invalid slot or number of keys");
-        }
+        check(max >= 0, "ERR Invalid slot or number of keys");
         if (max == 0) {
             call.reply(Reply.EMPTY_ARRAY);
             return;

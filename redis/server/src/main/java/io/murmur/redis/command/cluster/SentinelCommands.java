@@ -2,7 +2,6 @@ package io.murmur.redis.command.cluster;
 
 import io.murmur.redis.backend.RedisTopology;
 import io.murmur.redis.backend.RedisTopology.NodeEndpoint;
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandSupport;
 import io.murmur.redis.resp.CommandException;
@@ -39,11 +38,6 @@ public final class SentinelCommands implements CommandGroup {
     public SentinelCommands(RedisTopology.Source source, LongSupplier wallMillis) {
         this.source = source;
         this.wallMillis = wallMillis;
-    }
-
-    @Override
-    public CommandFamily family() {
-        return CommandFamily.CLUSTER;
     }
 
     @Override
@@ -113,9 +107,9 @@ public final class SentinelCommands implements CommandGroup {
         call.reply(
                 master == null
                         ? Reply.NIL_ARRAY
-                        : CommandSupport.items(List.of(
-                                CommandSupport.bulk(master.member().host()),
-                                CommandSupport.bulk(Integer.toString(master.respPort())))));
+                        : Reply.array(
+                                Reply.bulk(master.member().host()),
+                                Reply.bulk(Integer.toString(master.respPort()))));
     }
 
     private void master(CommandCall call, RedisTopology topology) {
@@ -130,7 +124,7 @@ public final class SentinelCommands implements CommandGroup {
         CommandSupport.onResult(topologyFor(call), call, topology -> {
             NodeEndpoint master = masterOf(call.session(), topology);
             String name = SentinelNotifier.nameFor(call.session());
-            call.reply(CommandSupport.items(master == null ? List.of() : List.of(describe(master, name, topology))));
+            call.reply(new Reply.Array(master == null ? List.of() : List.of(describe(master, name, topology))));
         });
     }
 
@@ -155,7 +149,7 @@ public final class SentinelCommands implements CommandGroup {
         if (master == null) {
             throw new CommandException(NO_MASTER);
         }
-        call.reply(CommandSupport.items(SentinelMasterSelector.serving(topology).stream()
+        call.reply(new Reply.Array(SentinelMasterSelector.serving(topology).stream()
                 .filter(node -> !node.equals(master))
                 .map(node -> node(
                         address(node),
@@ -174,7 +168,7 @@ public final class SentinelCommands implements CommandGroup {
 
     /** Lists the other nodes as sentinels. Includes dead nodes, so that clients can use them after they recover. */
     private void sentinels(CommandCall call, RedisTopology topology) {
-        call.reply(CommandSupport.items(topology.endpoints().values().stream()
+        call.reply(new Reply.Array(topology.endpoints().values().stream()
                 .filter(node -> !node.member().id().equals(topology.self()) && node.respPort() != 0)
                 .map(node -> node(
                         node.id(),
@@ -198,7 +192,7 @@ public final class SentinelCommands implements CommandGroup {
 
     private void myId(CommandCall call) {
         CommandSupport.onResult(
-                source.fetch(), call, topology -> call.reply(CommandSupport.bulk(RedisTopology.id(topology.self()))));
+                source.fetch(), call, topology -> call.reply(Reply.bulk(RedisTopology.id(topology.self()))));
     }
 
     private static String address(NodeEndpoint node) {
@@ -227,6 +221,6 @@ public final class SentinelCommands implements CommandGroup {
     }
 
     private static Map.Entry<Reply, Reply> field(String name, String value) {
-        return CommandSupport.pair(name, CommandSupport.bulk(value));
+        return CommandSupport.pair(name, Reply.bulk(value));
     }
 }

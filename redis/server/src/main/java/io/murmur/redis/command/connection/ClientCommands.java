@@ -1,6 +1,5 @@
 package io.murmur.redis.command.connection;
 
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandSupport;
 import io.murmur.redis.pubsub.Clients;
@@ -38,11 +37,6 @@ public final class ClientCommands implements CommandGroup {
     /** Creates the commands. The supplier is not called until a command runs. */
     public ClientCommands(Supplier<Clients> clients) {
         this.clients = clients;
-    }
-
-    @Override
-    public CommandFamily family() {
-        return CommandFamily.CONNECTION;
     }
 
     @Override
@@ -152,7 +146,7 @@ public final class ClientCommands implements CommandGroup {
 
     private void getName(CommandCall call) {
         String name = call.session().name();
-        call.reply(name.isEmpty() ? Reply.NIL : CommandSupport.bulk(name));
+        call.reply(name.isEmpty() ? Reply.NIL : Reply.bulk(name));
     }
 
     private void setName(CommandCall call) {

@@ -1,8 +1,9 @@
 package io.murmur.redis.command.connection;
 
+import static io.murmur.redis.resp.CommandException.check;
+
 import io.murmur.model.ring.Caches;
 import io.murmur.protocol.WireCredentials;
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandSupport;
 import io.murmur.redis.command.admin.InfoReport;
@@ -53,11 +54,6 @@ public final class ConnectionCommands implements CommandGroup {
     }
 
     @Override
-    public CommandFamily family() {
-        return CommandFamily.CONNECTION;
-    }
-
-    @Override
     public List<Command> commands() {
         return List.of(
                 Command.keyless("ping", -1, "1.0.0", "Returns PONG, or the given message.", this::ping)
@@ -90,14 +86,14 @@ public final class ConnectionCommands implements CommandGroup {
         CommandRequest request = call.request();
         if (call.session().protocol() == 2 && call.session().subscriptions().isSubscribed() && request.size() <= 2) {
             // A subscribed RESP2 client expects the reply in the format of a pub/sub message.
-            Reply message = request.size() == 1 ? CommandSupport.bulk("") : new Reply.Bulk(request.argument(1));
-            call.reply(new Reply.Array(List.of(CommandSupport.bulk("pong"), message)));
+            Reply message = request.size() == 1 ? Reply.bulk("") : new Reply.Bulk(request.argument(1));
+            call.reply(Reply.array(Reply.bulk("pong"), message));
             return;
         }
         switch (request.size()) {
             case 1 -> call.reply(new Reply.Simple("PONG"));
             case 2 -> call.reply(new Reply.Bulk(request.argument(1)));
-            default -> throw new CommandException("ERR wrong number of arguments for 'ping' command");
+            default -> throw CommandException.arity("ping");
         }
     }
 
@@ -179,20 +175,18 @@ public final class ConnectionCommands implements CommandGroup {
 
     private static Reply helloReply(ClientSession session) {
         return new Reply.Pairs(List.of(
-                CommandSupport.pair("server", CommandSupport.bulk("redis")),
-                CommandSupport.pair("version", CommandSupport.bulk(InfoReport.REDIS_VERSION)),
+                CommandSupport.pair("server", Reply.bulk("redis")),
+                CommandSupport.pair("version", Reply.bulk(InfoReport.REDIS_VERSION)),
                 CommandSupport.pair("proto", Reply.number(session.protocol())),
                 CommandSupport.pair("id", Reply.number(session.id())),
-                CommandSupport.pair("mode", CommandSupport.bulk("cluster")),
-                CommandSupport.pair("role", CommandSupport.bulk("master")),
+                CommandSupport.pair("mode", Reply.bulk("cluster")),
+                CommandSupport.pair("role", Reply.bulk("master")),
                 CommandSupport.pair("modules", Reply.EMPTY_ARRAY)));
     }
 
     private void auth(CommandCall call) {
         CommandRequest request = call.request();
-        if (request.size() > 3) {
-            throw new CommandException(CommandException.SYNTAX);
-        }
+        check(request.size() <= 3, CommandException.SYNTAX);
         Runnable callback = () -> call.reply(Reply.OK);
         if (request.size() == 3) {
             logIn(call, request.text(1), request.text(2), callback);

@@ -2,7 +2,6 @@ package io.murmur.redis.command.connection;
 
 import io.murmur.model.Consistency;
 import io.murmur.model.ring.Caches;
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandSupport;
 import io.murmur.redis.command.LevelOptions;
@@ -22,11 +21,6 @@ public final class MurmurCommands implements CommandGroup {
 
     public MurmurCommands(Caches caches) {
         this.caches = caches;
-    }
-
-    @Override
-    public CommandFamily family() {
-        return CommandFamily.MURMUR;
     }
 
     @Override
@@ -99,18 +93,17 @@ public final class MurmurCommands implements CommandGroup {
                         "read", text(session.levels().read(), session.cache().readLevel())),
                 CommandSupport.pair(
                         "write", text(session.levels().write(), session.cache().writeLevel())),
-                CommandSupport.pair(
-                        "serial", CommandSupport.bulk(session.levels().atomic().toString()))));
+                CommandSupport.pair("serial", Reply.bulk(session.levels().atomic().toString()))));
     }
 
     private static Reply text(@Nullable Consistency requested, Consistency cacheDefault) {
-        return CommandSupport.bulk((requested == null ? cacheDefault : requested).toString());
+        return Reply.bulk((requested == null ? cacheDefault : requested).toString());
     }
 
     private void cache(CommandCall call) {
         CommandRequest request = call.request();
         if (request.size() == 2) {
-            call.reply(CommandSupport.bulk(call.session().cache().name()));
+            call.reply(Reply.bulk(call.session().cache().name()));
         } else if (request.size() == 3) {
             call.session().selectCache(CommandSupport.cache(request.text(2), caches));
             call.reply(Reply.OK);
@@ -120,7 +113,6 @@ public final class MurmurCommands implements CommandGroup {
     }
 
     private void caches(CommandCall call) {
-        call.reply(new Reply.Array(
-                caches.names().stream().map(CommandSupport::bulk).toList()));
+        call.reply(Reply.arrayOf(caches.names(), Reply::bulk));
     }
 }

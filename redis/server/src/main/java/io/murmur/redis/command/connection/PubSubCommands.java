@@ -4,9 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.murmur.cluster.message.Publication;
 import io.murmur.model.Glob;
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
-import io.murmur.redis.command.CommandSupport;
 import io.murmur.redis.pubsub.Channels;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
@@ -35,11 +33,6 @@ public final class PubSubCommands implements CommandGroup {
     public PubSubCommands(Supplier<Channels> channels, Supplier<CompletableFuture<?>> capacity) {
         this.channels = channels;
         this.capacity = capacity;
-    }
-
-    @Override
-    public CommandFamily family() {
-        return CommandFamily.CHANNEL;
     }
 
     @Override
@@ -162,7 +155,7 @@ public final class PubSubCommands implements CommandGroup {
     }
 
     private static Reply confirmation(String command, Reply name, Subscriptions subscriptions, Kind kind) {
-        return new Reply.Push(List.of(CommandSupport.bulk(command), name, Reply.number(subscriptions.count(kind))));
+        return new Reply.Push(List.of(Reply.bulk(command), name, Reply.number(subscriptions.count(kind))));
     }
 
     /** Publishes a message. In a transaction or script, delivery is deferred until the commit. */

@@ -1,5 +1,6 @@
 package io.murmur.redis.command.connection;
 
+import static io.murmur.redis.resp.CommandException.check;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.murmur.redis.command.CommandSupport;
@@ -77,9 +78,7 @@ final class TrackingCommands {
             for (int index = 3; index < request.size(); index++) {
                 boolean hasMore = index + 1 < request.size();
                 if (request.is(index, "redirect") && hasMore) {
-                    if (redirectId != 0) {
-                        throw new CommandException("ERR A client can only redirect to a single other client");
-                    }
+                    check(redirectId == 0, "ERR A client can only redirect to a single other client");
                     redirectId = CommandRequest.integer(request.argument(++index), "ERR Invalid client ID");
                     if (clients.session(redirectId) == null) {
                         throw new CommandException("ERR The client ID you want redirect to does not exist");
@@ -206,14 +205,12 @@ final class TrackingCommands {
                 CommandSupport.pair("redirect", Reply.number(tracking.target())),
                 CommandSupport.pair(
                         "prefixes",
-                        new Reply.Array(prefixes.stream()
-                                .map(prefix -> new Reply.Bulk(prefix.getBytes(ISO_8859_1)))
-                                .toList())))));
+                        Reply.arrayOf(prefixes, prefix -> new Reply.Bulk(prefix.getBytes(ISO_8859_1)))))));
     }
 
     private static List<Reply> flags(TrackingState tracking, TrackingState.@Nullable Options options) {
         if (options == null) {
-            return List.of(CommandSupport.bulk("off"));
+            return List.of(Reply.bulk("off"));
         }
         List<String> flags = new ArrayList<>(List.of("on"));
         if (options.prefixes() != null) {
@@ -232,6 +229,6 @@ final class TrackingCommands {
         if (tracking.isRedirectBroken()) {
             flags.add("broken_redirect");
         }
-        return flags.stream().map(CommandSupport::bulk).toList();
+        return flags.stream().map(Reply::bulk).toList();
     }
 }

@@ -5,7 +5,6 @@ import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.StagedKeyspace;
@@ -49,11 +48,6 @@ public final class TransactionCommands implements CommandGroup {
 
     public TransactionCommands(Keyspace keyspace) {
         this.keyspace = keyspace;
-    }
-
-    @Override
-    public CommandFamily family() {
-        return CommandFamily.TRANSACTION;
     }
 
     @Override

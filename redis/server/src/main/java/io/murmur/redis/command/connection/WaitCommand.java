@@ -1,11 +1,11 @@
 package io.murmur.redis.command.connection;
 
+import static io.murmur.redis.resp.CommandException.check;
+
 import io.murmur.model.Key;
 import io.murmur.model.Version;
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandSupport;
-import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.SessionErrors;
@@ -48,11 +48,6 @@ public final class WaitCommand implements CommandGroup {
     }
 
     @Override
-    public CommandFamily family() {
-        return CommandFamily.GENERIC;
-    }
-
-    @Override
     public List<Command> commands() {
         return List.of(
                 Command.keyless("wait", 3, "3.0.0", "Waits until replicas store this connection's writes.", this::run)
@@ -68,9 +63,7 @@ public final class WaitCommand implements CommandGroup {
     private static long timeout(CommandCall call) {
         long timeout =
                 CommandRequest.integer(call.request().argument(2), "ERR timeout is not an integer or out of range");
-        if (timeout < 0) {
-            throw new CommandException("ERR timeout is negative");
-        }
+        check(timeout >= 0, "ERR timeout is negative");
         return timeout;
     }
 

@@ -1,10 +1,10 @@
 package io.murmur.redis.command.data;
 
 import static io.murmur.redis.command.data.StringUpdates.bytes;
+import static io.murmur.redis.resp.CommandException.check;
 
 import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.model.TypedValue;
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.data.Bits.Operation;
 import io.murmur.redis.keyspace.Keyspace;
@@ -39,11 +39,6 @@ public final class BitCommands implements CommandGroup {
     public BitCommands(Keyspace keyspace, int maxBytes) {
         this.keyspace = keyspace;
         this.maxBytes = maxBytes;
-    }
-
-    @Override
-    public CommandFamily family() {
-        return CommandFamily.BITMAP;
     }
 
     @Override
@@ -236,9 +231,7 @@ public final class BitCommands implements CommandGroup {
 
     private void fieldReadOnly(CommandCall call) {
         List<BitField.Operation> operations = BitField.operations(call.request(), maxBytes);
-        if (!BitField.isReadOnly(operations)) {
-            throw new CommandException(BitField.READ_ONLY);
-        }
+        check(BitField.isReadOnly(operations), BitField.READ_ONLY);
         read(call, operations);
     }
 

@@ -2,6 +2,7 @@ package io.murmur.redis.command.data;
 
 import static io.murmur.redis.command.data.StringUpdates.bytes;
 import static io.murmur.redis.command.data.StringUpdates.putKeepingTtl;
+import static io.murmur.redis.resp.CommandException.check;
 
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
@@ -96,9 +97,7 @@ record BitField(long offset, int bits, boolean signed) {
             throw new CommandException(INVALID_TYPE);
         }
         long bits = CommandRequest.integer(Arrays.copyOfRange(type, 1, type.length), INVALID_TYPE);
-        if (bits < 1 || bits > (signed ? 64 : 63)) {
-            throw new CommandException(INVALID_TYPE);
-        }
+        check(bits >= 1 && bits <= (signed ? 64 : 63), INVALID_TYPE);
         return new BitField(offset(request.argument(index + 2), (int) bits, maxBytes), (int) bits, signed);
     }
 
@@ -113,9 +112,7 @@ record BitField(long offset, int bits, boolean signed) {
                 CommandRequest.integer(isScaled ? Arrays.copyOfRange(word, 1, word.length) : word, INVALID_OFFSET);
         long max = maxBytes * 8L;
         long unit = isScaled ? width : 1;
-        if (number < 0 || number >= max || number * unit >= max) {
-            throw new CommandException(INVALID_OFFSET);
-        }
+        check(number >= 0 && number < max && number * unit < max, INVALID_OFFSET);
         return number * unit;
     }
 
@@ -126,9 +123,7 @@ record BitField(long offset, int bits, boolean signed) {
     /** Evaluates GET operations and returns their results. */
     static Reply read(Cell.@Nullable Live current, List<Operation> operations) {
         byte[] string = bytes(current);
-        return new Reply.Array(operations.stream()
-                .map(operation -> Reply.number(operation.field().readFrom(string)))
-                .toList());
+        return Reply.arrayOf(operations, operation -> Reply.number(operation.field().readFrom(string)));
     }
 
     /**

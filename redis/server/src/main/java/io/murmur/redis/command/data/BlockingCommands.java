@@ -11,7 +11,6 @@ import io.murmur.datatypes.collection.WrongTypeException;
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.Cell;
 import io.murmur.redis.command.CommandFamily;
-import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.BlockingCall;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
@@ -29,25 +28,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Implements the blocking pop and move commands, such as BLPOP and BZPOPMIN, and the non-blocking LMPOP and ZMPOP.
  */
-public final class BlockingCommands implements CommandGroup {
+final class BlockingCommands {
 
     private static final KeyPositions ALL_BUT_LAST = new KeyPositions(1, -2, 1);
 
     private final Keyspace keyspace;
     private final KeyWaiters waiters;
-    private final CommandFamily family;
     private final CollectionAccessor<ElementList> lists;
     private final CollectionAccessor<ScoredMembers> sortedSets;
 
-    /**
-     * Creates the commands for one collection type.
-     *
-     * @param family either {@code LIST} or {@code SORTED_SET}
-     */
-    public BlockingCommands(Keyspace keyspace, KeyWaiters waiters, CommandFamily family) {
+    BlockingCommands(Keyspace keyspace, KeyWaiters waiters) {
         this.keyspace = keyspace;
         this.waiters = waiters;
-        this.family = family;
         this.lists = new CollectionAccessor<>(keyspace, ElementList::of);
         this.sortedSets = new CollectionAccessor<>(keyspace, ScoredMembers::of);
     }
@@ -58,17 +50,7 @@ public final class BlockingCommands implements CommandGroup {
         void from(CommandCall part, byte[] key);
     }
 
-    @Override
-    public CommandFamily family() {
-        return family;
-    }
-
-    @Override
-    public List<Command> commands() {
-        return family == CommandFamily.LIST ? listCommands() : sortedSetCommands();
-    }
-
-    private List<Command> listCommands() {
+    List<Command> listCommands() {
         return List.of(
                 blocking(
                         "blpop",
@@ -106,7 +88,7 @@ public final class BlockingCommands implements CommandGroup {
                         .with(Flag.BLOCKING));
     }
 
-    private List<Command> sortedSetCommands() {
+    List<Command> sortedSetCommands() {
         return List.of(
                 blocking(
                                 "bzpopmin",
@@ -172,7 +154,7 @@ public final class BlockingCommands implements CommandGroup {
                         key,
                         list -> list.size() == 0
                                 ? Reply.NIL
-                                : new Reply.Array(List.of(new Reply.Bulk(key), bulk(list.pop(isLeft))))));
+                                : Reply.array(new Reply.Bulk(key), bulk(list.pop(isLeft)))));
     }
 
     private void popMember(CommandCall call, boolean isMin) {
@@ -187,8 +169,7 @@ public final class BlockingCommands implements CommandGroup {
                         return Reply.NIL;
                     }
                     Scored popped = set.pop(isMin, 1).get(0);
-                    return new Reply.Array(
-                            List.of(new Reply.Bulk(key), bulk(popped.member()), new Reply.Real(popped.score())));
+                    return Reply.array(new Reply.Bulk(key), bulk(popped.member()), new Reply.Real(popped.score()));
                 }));
     }
 
@@ -262,11 +243,9 @@ public final class BlockingCommands implements CommandGroup {
                         key,
                         list -> list.size() == 0
                                 ? Reply.NIL
-                                : new Reply.Array(List.of(
+                                : Reply.array(
                                         new Reply.Bulk(key),
-                                        new Reply.Array(list.pop(arguments.isFirst, arguments.count).stream()
-                                                .map(ListCommands::bulk)
-                                                .toList())))));
+                                        ListCommands.arrayReply(list.pop(arguments.isFirst, arguments.count)))));
     }
 
     private void popMembers(CommandCall call, int numKeysIndex) {
@@ -281,12 +260,10 @@ public final class BlockingCommands implements CommandGroup {
                         key,
                         set -> set.size() == 0
                                 ? Reply.NIL
-                                : new Reply.Array(List.of(
+                                : Reply.array(
                                         new Reply.Bulk(key),
-                                        new Reply.Array(set.pop(arguments.isFirst, arguments.count).stream()
-                                                .map(popped -> new Reply.Array(
-                                                        List.of(bulk(popped.member()), new Reply.Real(popped.score()))))
-                                                .toList())))));
+                                        Reply.arrayOf(
+                                                set.pop(arguments.isFirst, arguments.count), SortedSetMoves::pair))));
     }
 
     private void takeElements(

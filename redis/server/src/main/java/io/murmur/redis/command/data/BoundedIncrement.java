@@ -1,5 +1,6 @@
 package io.murmur.redis.command.data;
 
+import static io.murmur.redis.resp.CommandException.check;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.murmur.cluster.atomic.UpdateFunction;
@@ -84,9 +85,7 @@ final class BoundedIncrement {
                 : finite(parsed.number(request.argument(deltaIndex), "Increment"), "BYFLOAT increment");
         parsed.lowerBound = lowerIndex == 0 ? parsed.lowerBound : parsed.number(request.argument(lowerIndex), "LBOUND");
         parsed.upperBound = upperIndex == 0 ? parsed.upperBound : parsed.number(request.argument(upperIndex), "UBOUND");
-        if (parsed.lowerBound.compareTo(parsed.upperBound) > 0) {
-            throw new CommandException("ERR LBOUND can't be greater than UBOUND");
-        }
+        check(parsed.lowerBound.compareTo(parsed.upperBound) <= 0, "ERR LBOUND can't be greater than UBOUND");
         return parsed;
     }
 
@@ -160,7 +159,7 @@ final class BoundedIncrement {
     }
 
     private Reply resultReply(BigDecimal number, BigDecimal applied) {
-        return new Reply.Array(List.of(reply(number), reply(applied)));
+        return Reply.array(reply(number), reply(applied));
     }
 
     private Reply reply(BigDecimal number) {

@@ -66,6 +66,6 @@ final class CollectionScan {
         }
         List<Reply> found = new ArrayList<>();
         names.forEach(name -> found.addAll(toReplies.apply(name)));
-        return new Reply.Array(List.of(Reply.bulk(Long.toString(page.cursor())), new Reply.Array(found)));
+        return Reply.array(Reply.bulk(Long.toString(page.cursor())), new Reply.Array(found));
     }
 }

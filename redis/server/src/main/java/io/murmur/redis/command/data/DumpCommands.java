@@ -1,5 +1,7 @@
 package io.murmur.redis.command.data;
 
+import static io.murmur.redis.resp.CommandException.check;
+
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.datatypes.page.AtomicExecutor;
@@ -7,7 +9,6 @@ import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
 import io.murmur.model.Limits;
 import io.murmur.model.TypedValue;
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.rdb.DumpException;
@@ -43,11 +44,6 @@ public final class DumpCommands implements CommandGroup {
 
     public DumpCommands(Keyspace keyspace) {
         this.keyspace = keyspace;
-    }
-
-    @Override
-    public CommandFamily family() {
-        return CommandFamily.GENERIC;
     }
 
     @Override
@@ -132,12 +128,6 @@ public final class DumpCommands implements CommandGroup {
                 }
             }
             return new Options(replaces, isAbsolute);
-        }
-    }
-
-    private static void check(boolean isValid, String error) {
-        if (!isValid) {
-            throw new CommandException(error);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.murmur.redis.command.data;
 
+import static io.murmur.redis.resp.CommandException.check;
+
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import java.util.List;
@@ -67,9 +69,7 @@ enum ElementClause {
                 throw new CommandException(countError);
             }
             long count = count(request, at + 1, countError);
-            if (count * argsPerElement > request.size() - at - 2) {
-                throw new CommandException("ERR wrong number of arguments");
-            }
+            check(count * argsPerElement <= request.size() - at - 2, "ERR wrong number of arguments");
             elements = request.arguments(at + 2).subList(0, (int) count * argsPerElement);
             at += 1 + elements.size();
         }

@@ -16,7 +16,6 @@ import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,11 +81,6 @@ final class ElementExpiryCommands<C extends ExpiringElements<?>> {
                 .with(Flag.FAST);
     }
 
-    /** Builds an array reply by applying a function to each field or member. */
-    static Reply each(List<BinaryString> names, Function<BinaryString, Reply> toReply) {
-        return new Reply.Array(names.stream().map(toReply).toList());
-    }
-
     private void expire(CommandCall call, ExpiryOption expiry) {
         CommandRequest request = call.request();
         long next = expiry.parseForElement(request, 2, keyspace);
@@ -107,7 +101,7 @@ final class ElementExpiryCommands<C extends ExpiringElements<?>> {
         }));
         collections.update(call, collection -> {
             collection.prefetchForExpiry(elements, next);
-            return each(elements, name -> expire(collection, name, next, condition[0], keyspace.wallMillis()));
+            return Reply.arrayOf(elements, name -> expire(collection, name, next, condition[0], keyspace.wallMillis()));
         });
     }
 
@@ -143,7 +137,7 @@ final class ElementExpiryCommands<C extends ExpiringElements<?>> {
         List<BinaryString> elements = words(names.parseTrailing(call.request(), 2, 1));
         collections.read(call, collection -> {
             collection.prefetchNames(elements);
-            return each(elements, name -> format.of(collection.expiresAtMillis(name), keyspace));
+            return Reply.arrayOf(elements, name -> format.of(collection.expiresAtMillis(name), keyspace));
         });
     }
 
@@ -151,7 +145,7 @@ final class ElementExpiryCommands<C extends ExpiringElements<?>> {
         List<BinaryString> elements = words(names.parseTrailing(call.request(), 2, 1));
         collections.update(call, collection -> {
             collection.prefetchForChange(elements);
-            return each(elements, name -> {
+            return Reply.arrayOf(elements, name -> {
                 Long previous = collection.expiresAtMillis(name);
                 if (previous == null || previous == Cell.NEVER) {
                     return Reply.number(previous == null ? -2 : -1);

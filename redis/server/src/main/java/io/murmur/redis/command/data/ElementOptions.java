@@ -1,5 +1,7 @@
 package io.murmur.redis.command.data;
 
+import static io.murmur.redis.resp.CommandException.check;
+
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.ExpiringElements;
 import io.murmur.model.Cell;
@@ -73,9 +75,7 @@ final class ElementOptions {
         for (ExpiryOption expiry : EXPIRIES) {
             if (request.is(index, expiry.name())) {
                 markExpiryOption();
-                if (index + 1 == request.size()) {
-                    throw new CommandException("ERR missing expire time");
-                }
+                check(index + 1 != request.size(), "ERR missing expire time");
                 expiresAtMillis = expiry.parseForElement(request, index + 1, keyspace);
                 return index + 1;
             }

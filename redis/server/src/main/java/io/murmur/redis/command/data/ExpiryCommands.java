@@ -1,7 +1,6 @@
 package io.murmur.redis.command.data;
 
 import io.murmur.datatypes.collection.ExpiringValue;
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.data.ExpiryUpdates.Condition;
 import io.murmur.redis.command.data.ExpiryUpdates.TtlFormat;
@@ -24,11 +23,6 @@ public final class ExpiryCommands implements CommandGroup {
 
     public ExpiryCommands(Keyspace keyspace) {
         this.keyspace = keyspace;
-    }
-
-    @Override
-    public CommandFamily family() {
-        return CommandFamily.GENERIC;
     }
 
     @Override

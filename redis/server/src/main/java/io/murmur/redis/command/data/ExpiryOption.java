@@ -1,5 +1,7 @@
 package io.murmur.redis.command.data;
 
+import static io.murmur.redis.resp.CommandException.check;
+
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
@@ -49,9 +51,7 @@ record ExpiryOption(String name, boolean seconds, boolean absolute) {
      * @throws CommandException if the argument is not an integer, is negative or is too large
      */
     long parseForElement(CommandRequest request, int index, Keyspace keyspace) {
-        if (request.integer(index) < 0) {
-            throw new CommandException("ERR invalid expire time, must be >= 0");
-        }
+        check(request.integer(index) >= 0, "ERR invalid expire time, must be >= 0");
         long millis = parseForExpire(request, index, keyspace).expiresAtMillis(null, keyspace.wallMillis());
         if (millis >= ELEMENT_EXPIRY_LIMIT) {
             throw invalid(request);

@@ -1,6 +1,5 @@
 package io.murmur.redis.command.data;
 
-import static io.murmur.redis.command.data.ElementExpiryCommands.each;
 import static io.murmur.redis.command.data.HashCommands.readWrite;
 import static io.murmur.redis.command.data.HashCommands.value;
 import static io.murmur.redis.command.data.HashCommands.words;
@@ -9,7 +8,6 @@ import static io.murmur.redis.command.data.HashCommands.writing;
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.HashFields;
 import io.murmur.model.Cell;
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.Reply;
@@ -31,11 +29,6 @@ public final class FieldExpiryCommands implements CommandGroup {
     }
 
     @Override
-    public CommandFamily family() {
-        return CommandFamily.HASH;
-    }
-
-    @Override
     public List<Command> commands() {
         List<Command> commands = new ArrayList<>(
                 new ElementExpiryCommands<>(keyspace, hashes, ElementClause.FIELDS, "h", "7.4.0").commands());
@@ -53,7 +46,7 @@ public final class FieldExpiryCommands implements CommandGroup {
         hashes.update(call, hash -> {
             hash.prefetch(names);
             hash.prefetchForChange(names);
-            return each(names, name -> {
+            return Reply.arrayOf(names, name -> {
                 Reply value = value(hash, name);
                 hash.remove(name);
                 return value;
@@ -67,7 +60,7 @@ public final class FieldExpiryCommands implements CommandGroup {
         List<BinaryString> names = words(options.elements());
         hashes.update(call, hash -> {
             hash.prefetchForExpiry(names, options.expiresAtMillis(null));
-            return each(names, name -> {
+            return Reply.arrayOf(names, name -> {
                 Reply value = value(hash, name);
                 if (options.hasExpiryOption()) {
                     ElementExpiryCommands.expire(hash, name, options.expiresAtMillis(null), null, now);

@@ -3,7 +3,6 @@ package io.murmur.redis.command.data;
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.ScoredMembers;
 import io.murmur.datatypes.geo.GeoPoint;
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
@@ -29,11 +28,6 @@ final class GeoCommands implements CommandGroup {
     GeoCommands(Keyspace keyspace) {
         this.keyspace = keyspace;
         this.sets = new CollectionAccessor<>(keyspace, ScoredMembers::of);
-    }
-
-    @Override
-    public CommandFamily family() {
-        return CommandFamily.GEO;
     }
 
     @Override
@@ -119,7 +113,7 @@ final class GeoCommands implements CommandGroup {
                 call.request().arguments(2).stream().map(BinaryString::new).toList();
         sets.read(call, set -> {
             set.prefetch(members);
-            return ElementExpiryCommands.each(members, member -> {
+            return Reply.arrayOf(members, member -> {
                 Double score = set.score(member);
                 return score == null ? absent : toReply.apply(GeoPoint.ofScore(score));
             });

@@ -6,7 +6,6 @@ import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import java.math.BigDecimal;
-import java.util.List;
 import java.util.Locale;
 
 /** Parses and formats the coordinates and distances of the geo commands. */
@@ -55,6 +54,6 @@ final class GeoFormat {
     }
 
     static Reply coordinates(GeoPoint point) {
-        return new Reply.Array(List.of(new Reply.Real(point.longitude()), new Reply.Real(point.latitude())));
+        return Reply.array(new Reply.Real(point.longitude()), new Reply.Real(point.latitude()));
     }
 }

@@ -1,5 +1,7 @@
 package io.murmur.redis.command.data;
 
+import static io.murmur.redis.resp.CommandException.check;
+
 import io.murmur.datatypes.collection.ScoredMembers;
 import io.murmur.datatypes.collection.ScoredMembers.Scored;
 import io.murmur.datatypes.geo.GeoMatch;
@@ -85,9 +87,7 @@ final class GeoQuery {
                 checkSyntax(index < request.size());
                 hasCount = true;
                 count = Math.clamp(request.integer(index), 0, Integer.MAX_VALUE);
-                if (count == 0) {
-                    throw new CommandException("ERR COUNT must be > 0");
-                }
+                check(count != 0, "ERR COUNT must be > 0");
                 return index + 1;
             }
             case "STORE", "STOREDIST" -> {

@@ -1,5 +1,7 @@
 package io.murmur.redis.command.data;
 
+import static io.murmur.redis.command.data.ListCommands.bulk;
+import static io.murmur.redis.resp.CommandException.check;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.google.common.collect.Lists;
@@ -7,7 +9,6 @@ import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.HashFields;
 import io.murmur.datatypes.collection.HashFields.Field;
 import io.murmur.model.Cell;
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
@@ -38,11 +39,6 @@ public final class HashCommands implements CommandGroup {
     public HashCommands(Keyspace keyspace, RandomGenerator random) {
         this.hashes = new CollectionAccessor<>(keyspace, HashFields::of);
         this.random = random;
-    }
-
-    @Override
-    public CommandFamily family() {
-        return CommandFamily.HASH;
     }
 
     @Override
@@ -80,11 +76,7 @@ public final class HashCommands implements CommandGroup {
                         2,
                         "2.0.0",
                         "Returns the names of all fields.",
-                        call -> hashes.read(
-                                call,
-                                hash -> new Reply.Array(hash.names().stream()
-                                        .map(HashCommands::bulk)
-                                        .toList()))),
+                        call -> hashes.read(call, hash -> Reply.arrayOf(hash.names(), ListCommands::bulk))),
                 reading(
                         "hvals",
                         2,
@@ -118,10 +110,6 @@ public final class HashCommands implements CommandGroup {
         return Command.readWrite(name, arity, KeyPositions.ONE, since, summary, handler);
     }
 
-    private static Reply bulk(BinaryString word) {
-        return new Reply.Bulk(word.bytes());
-    }
-
     static Reply value(HashFields hash, BinaryString name) {
         byte[] value = hash.value(name);
         return value == null ? Reply.NIL : new Reply.Bulk(value);
@@ -150,7 +138,7 @@ public final class HashCommands implements CommandGroup {
     private void set(CommandCall call, boolean returnsCount) {
         CommandRequest request = call.request();
         if (request.size() % 2 != 0) {
-            throw new CommandException("ERR wrong number of arguments for '" + request.name() + "' command");
+            throw CommandException.arity(request.name());
         }
         List<BinaryString> names = namesOfPairs(request.arguments(2));
         hashes.update(call, hash -> {
@@ -200,9 +188,7 @@ public final class HashCommands implements CommandGroup {
         if (delta == null) {
             throw new CommandException(CommandException.NOT_A_FLOAT);
         }
-        if (!delta.isFinite()) {
-            throw new CommandException("ERR value is NaN or Infinity");
-        }
+        check(delta.isFinite(), "ERR value is NaN or Infinity");
         hashes.update(call, hash -> {
             Field field = hash.get(name);
             LongDouble previous = field == null ? LongDouble.ZERO : LongDouble.parse(field.value());
@@ -232,7 +218,7 @@ public final class HashCommands implements CommandGroup {
         List<BinaryString> names = words(call.request().arguments(2));
         hashes.read(call, hash -> {
             hash.prefetch(names);
-            return ElementExpiryCommands.each(names, name -> value(hash, name));
+            return Reply.arrayOf(names, name -> value(hash, name));
         });
     }
 

@@ -4,7 +4,6 @@ import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.FieldChange;
 import io.murmur.datatypes.collection.HashFields;
 import io.murmur.model.Cell;
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.pubsub.ReplyWithFieldChanges;
@@ -26,11 +25,6 @@ public final class HashImportCommands implements CommandGroup {
 
     public HashImportCommands(Keyspace keyspace) {
         this.keyspace = keyspace;
-    }
-
-    @Override
-    public CommandFamily family() {
-        return CommandFamily.HASH;
     }
 
     @Override

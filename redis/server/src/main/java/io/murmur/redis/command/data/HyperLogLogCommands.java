@@ -5,7 +5,6 @@ import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.datatypes.hyperloglog.CorruptRegistersException;
 import io.murmur.datatypes.hyperloglog.HyperLogLog;
 import io.murmur.model.Cell;
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
@@ -29,11 +28,6 @@ final class HyperLogLogCommands implements CommandGroup {
 
     HyperLogLogCommands(Keyspace keyspace) {
         this.keyspace = keyspace;
-    }
-
-    @Override
-    public CommandFamily family() {
-        return CommandFamily.HYPERLOGLOG;
     }
 
     @Override

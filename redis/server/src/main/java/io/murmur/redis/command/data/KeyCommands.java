@@ -7,7 +7,6 @@ import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Databases;
 import io.murmur.redis.keyspace.Keyspace;
@@ -50,11 +49,6 @@ public final class KeyCommands implements CommandGroup {
         this.keyspace = keyspace;
         this.databases = databases;
         this.accessCounts = accessCounts;
-    }
-
-    @Override
-    public CommandFamily family() {
-        return CommandFamily.GENERIC;
     }
 
     @Override
@@ -267,7 +261,7 @@ public final class KeyCommands implements CommandGroup {
             "ERR access frequency not tracked: run HOTKEYS START METRICS 1 CPU on this"
                     + " node, and retry after it has served some traffic";
 
-    private static final Reply HELP = new Reply.Array(List.of(
+    private static final Reply HELP = Reply.arrayOf(List.of(
                     "OBJECT <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
                     "ENCODING <key>",
                     "    Return the encoding that Redis would use for the key's value.",
@@ -278,10 +272,7 @@ public final class KeyCommands implements CommandGroup {
                     "REFCOUNT <key>",
                     "    Return 1.",
                     "HELP",
-                    "    Prints this help.")
-            .stream()
-            .map(Reply.Simple::new)
-            .toList());
+                    "    Prints this help."), Reply.Simple::new);
 
     private Command objectSubcommand(String name, String summary, BiFunction<CommandCall, Cell.Live, Reply> reply) {
         return Command.reading(

@@ -33,6 +33,6 @@ record LcsMatchesReply(long minLength, boolean withLengths) {
     }
 
     private static Reply range(int start, int end) {
-        return new Reply.Array(List.of(Reply.number(start), Reply.number(end)));
+        return Reply.array(Reply.number(start), Reply.number(end));
     }
 }

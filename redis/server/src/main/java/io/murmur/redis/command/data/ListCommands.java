@@ -8,7 +8,6 @@ import static io.murmur.redis.command.data.HashCommands.writing;
 
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.ElementList;
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
@@ -31,11 +30,6 @@ public final class ListCommands implements CommandGroup {
     public ListCommands(Keyspace keyspace) {
         this.keyspace = keyspace;
         this.lists = new CollectionAccessor<>(keyspace, ElementList::of);
-    }
-
-    @Override
-    public CommandFamily family() {
-        return CommandFamily.LIST;
     }
 
     @Override
@@ -102,7 +96,7 @@ public final class ListCommands implements CommandGroup {
     }
 
     static Reply arrayReply(List<BinaryString> elements) {
-        return new Reply.Array(elements.stream().map(ListCommands::bulk).toList());
+        return Reply.arrayOf(elements, ListCommands::bulk);
     }
 
     /**
@@ -130,7 +124,7 @@ public final class ListCommands implements CommandGroup {
     private void pop(CommandCall call, boolean isLeft) {
         CommandRequest request = call.request();
         if (request.size() > 3) {
-            throw new CommandException("ERR wrong number of arguments for '" + request.name() + "' command");
+            throw CommandException.arity(request.name());
         }
         if (request.size() == 2) {
             lists.update(call, list -> list.size() == 0 ? Reply.NIL : bulk(list.pop(isLeft)));

@@ -4,7 +4,6 @@ import static io.murmur.redis.command.data.HashCommands.writing;
 
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.MemberSet;
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.Reply;
@@ -26,11 +25,6 @@ public final class MemberExpiryCommands implements CommandGroup {
     public MemberExpiryCommands(Keyspace keyspace) {
         this.keyspace = keyspace;
         this.sets = new CollectionAccessor<>(keyspace, MemberSet::of);
-    }
-
-    @Override
-    public CommandFamily family() {
-        return CommandFamily.SET;
     }
 
     @Override

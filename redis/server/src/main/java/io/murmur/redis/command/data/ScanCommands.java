@@ -1,11 +1,11 @@
 package io.murmur.redis.command.data;
 
+import static io.murmur.redis.resp.CommandException.check;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Databases;
 import io.murmur.redis.keyspace.Keyspace;
@@ -75,11 +75,6 @@ public final class ScanCommands implements CommandGroup {
         this.keyspace = keyspace;
         this.databases = databases;
         this.random = random;
-    }
-
-    @Override
-    public CommandFamily family() {
-        return CommandFamily.GENERIC;
     }
 
     @Override
@@ -155,9 +150,7 @@ public final class ScanCommands implements CommandGroup {
     }
 
     private static KeyScanCursor inSlot(long slot, KeyScanCursor cursor) {
-        if (slot < 0 || slot >= Slots.COUNT) {
-            throw new CommandException("ERR Invalid or out of range slot");
-        }
+        check(slot >= 0 && slot < Slots.COUNT, "ERR Invalid or out of range slot");
         if (!cursor.equals(KeyScanCursor.ZERO) && cursor.slot() != slot) {
             throw new CommandException("ERR the cursor belongs to slot " + cursor.slot() + ", but SLOT is " + slot);
         }
@@ -351,9 +344,9 @@ public final class ScanCommands implements CommandGroup {
         }
 
         private void reply(KeyScanCursor cursor, List<byte[]> keys) {
-            reply.send(new Reply.Array(List.of(
+            reply.send(Reply.array(
                     new Reply.Bulk(formatter.apply(cursor).getBytes(ISO_8859_1)),
-                    new Reply.Array(keys.stream().map(Reply.Bulk::new).toList()))));
+                    Reply.arrayOf(keys, Reply.Bulk::new)));
         }
     }
 

@@ -8,7 +8,6 @@ import static io.murmur.redis.command.data.HashCommands.writing;
 
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.MemberSet;
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
@@ -40,11 +39,6 @@ public final class SetCommands implements CommandGroup {
         this.keyspace = keyspace;
         this.sets = new CollectionAccessor<>(keyspace, MemberSet::of);
         this.random = random;
-    }
-
-    @Override
-    public CommandFamily family() {
-        return CommandFamily.SET;
     }
 
     @Override
@@ -136,7 +130,7 @@ public final class SetCommands implements CommandGroup {
         List<BinaryString> members = words(call.request().arguments(2));
         sets.read(call, set -> {
             set.prefetchNames(members);
-            return ElementExpiryCommands.each(members, member -> membership(set, member));
+            return Reply.arrayOf(members, member -> membership(set, member));
         });
     }
 
@@ -203,11 +197,7 @@ public final class SetCommands implements CommandGroup {
             return;
         }
         long count = RandomChoice.count(request, 2, false);
-        sets.read(
-                call,
-                set -> new Reply.Array(choice.of(set, count).stream()
-                        .map(member -> new Reply.Bulk(member.bytes()))
-                        .toList()));
+        sets.read(call, set -> ListCommands.arrayReply(choice.of(set, count)));
     }
 
     private void scan(CommandCall call) {

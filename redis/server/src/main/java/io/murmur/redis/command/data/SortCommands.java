@@ -11,7 +11,6 @@ import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
@@ -49,11 +48,6 @@ public final class SortCommands implements CommandGroup {
 
     public SortCommands(Keyspace keyspace) {
         this.keyspace = keyspace;
-    }
-
-    @Override
-    public CommandFamily family() {
-        return CommandFamily.GENERIC;
     }
 
     @Override
@@ -106,9 +100,7 @@ public final class SortCommands implements CommandGroup {
     }
 
     private static void replyWithValues(CommandCall call, List<byte @Nullable []> values) {
-        call.reply(new Reply.Array(values.stream()
-                .map(value -> value == null ? Reply.NIL : new Reply.Bulk(value))
-                .toList()));
+        call.reply(Reply.arrayOf(values, value -> value == null ? Reply.NIL : new Reply.Bulk(value)));
     }
 
     private void result(

@@ -7,7 +7,6 @@ import io.murmur.datatypes.collection.ScoredMembers;
 import io.murmur.datatypes.collection.ScoredMembers.Scored;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
@@ -42,11 +41,6 @@ public final class SortedSetAlgebra implements CommandGroup {
 
     private static NamedElements decodeAnySet(Cell.@Nullable Live cell, long nowMillis, PageContext pages) {
         return MemberSet.isSet(cell) ? MemberSet.of(cell, nowMillis, pages) : ScoredMembers.of(cell, nowMillis, pages);
-    }
-
-    @Override
-    public CommandFamily family() {
-        return CommandFamily.SORTED_SET;
     }
 
     @Override

@@ -5,11 +5,11 @@ import static io.murmur.redis.command.data.HashCommands.reading;
 import static io.murmur.redis.command.data.HashCommands.word;
 import static io.murmur.redis.command.data.HashCommands.words;
 import static io.murmur.redis.command.data.HashCommands.writing;
+import static io.murmur.redis.command.data.ListCommands.bulk;
 
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.ScoredMembers;
 import io.murmur.datatypes.collection.ScoredMembers.Scored;
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.data.SortedSetRange.By;
 import io.murmur.redis.keyspace.Keyspace;
@@ -42,11 +42,6 @@ public final class SortedSetCommands implements CommandGroup {
         this.keyspace = keyspace;
         this.sets = new CollectionAccessor<>(keyspace, ScoredMembers::of);
         this.random = random;
-    }
-
-    @Override
-    public CommandFamily family() {
-        return CommandFamily.SORTED_SET;
     }
 
     @Override
@@ -139,10 +134,6 @@ public final class SortedSetCommands implements CommandGroup {
                 call -> range(call, SortedSetRange.of(call.request(), by, isReversed)));
     }
 
-    private static Reply bulk(BinaryString member) {
-        return new Reply.Bulk(member.bytes());
-    }
-
     private static Reply score(ScoredMembers set, BinaryString member) {
         Double score = set.score(member);
         return score == null ? Reply.NIL : new Reply.Real(score);
@@ -154,8 +145,7 @@ public final class SortedSetCommands implements CommandGroup {
                 ? new Reply.Rows(members.stream()
                         .map(each -> List.of(bulk(each.member()), new Reply.Real(each.score())))
                         .toList())
-                : new Reply.Array(
-                        members.stream().map(each -> bulk(each.member())).toList());
+                : Reply.arrayOf(members, each -> bulk(each.member()));
     }
 
     // ---- writes
@@ -204,9 +194,7 @@ public final class SortedSetCommands implements CommandGroup {
             }
             return popped.isEmpty()
                     ? Reply.EMPTY_ARRAY
-                    : new Reply.Array(List.of(
-                            bulk(popped.get(0).member()),
-                            new Reply.Real(popped.get(0).score())));
+                    : SortedSetMoves.pair(popped.get(0));
         });
     }
 
@@ -231,7 +219,7 @@ public final class SortedSetCommands implements CommandGroup {
         List<BinaryString> members = words(call.request().arguments(2));
         sets.read(call, set -> {
             set.prefetch(members);
-            return ElementExpiryCommands.each(members, member -> score(set, member));
+            return Reply.arrayOf(members, member -> score(set, member));
         });
     }
 
@@ -255,7 +243,7 @@ public final class SortedSetCommands implements CommandGroup {
         CommandRequest request = call.request();
         boolean withScore = request.size() == 4 && request.is(3, "WITHSCORE");
         if (request.size() > 4) {
-            throw new CommandException("ERR wrong number of arguments for '" + request.name() + "' command");
+            throw CommandException.arity(request.name());
         }
         if (request.size() == 4 && !withScore) {
             throw CommandException.syntax();
@@ -268,7 +256,7 @@ public final class SortedSetCommands implements CommandGroup {
             }
             int index = set.rank(member);
             Reply rank = Reply.number(isReversed ? set.size() - 1 - index : index);
-            return withScore ? new Reply.Array(List.of(rank, new Reply.Real(score))) : rank;
+            return withScore ? Reply.array(rank, new Reply.Real(score)) : rank;
         });
     }
 

@@ -3,7 +3,6 @@ package io.murmur.redis.command.data;
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.ScoredMembers;
 import io.murmur.datatypes.collection.ScoredMembers.Scored;
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
@@ -34,11 +33,6 @@ public final class SortedSetMoves implements CommandGroup {
     /** Selects the members to move. */
     interface Selection {
         List<Scored> of(ScoredMembers source, ScoredMembers target);
-    }
-
-    @Override
-    public CommandFamily family() {
-        return CommandFamily.SORTED_SET;
     }
 
     @Override
@@ -141,7 +135,7 @@ public final class SortedSetMoves implements CommandGroup {
 
     private static List<byte[]> members(CommandRequest request, int index) {
         if (index >= request.size()) {
-            throw new CommandException("ERR wrong number of arguments for '" + request.name() + "' command");
+            throw CommandException.arity(request.name());
         }
         String error = "ERR Number of members must be a positive integer";
         long count = CommandRequest.integer(request.argument(index), error);
@@ -179,11 +173,13 @@ public final class SortedSetMoves implements CommandGroup {
                     target.putAll(moved);
                     sets.put(staged, call, from, source);
                     sets.put(staged, call, to, target);
-                    return new Reply.Array(moved.stream()
-                            .map(each -> new Reply.Array(
-                                    List.of(ListCommands.bulk(each.member()), new Reply.Real(each.score()))))
-                            .toList());
+                    return Reply.arrayOf(moved, SortedSetMoves::pair);
                 },
                 call::reply);
+    }
+
+    /** Returns an array of a member and its score. */
+    static Reply pair(Scored scored) {
+        return Reply.array(ListCommands.bulk(scored.member()), new Reply.Real(scored.score()));
     }
 }

@@ -1,12 +1,12 @@
 package io.murmur.redis.command.data;
 
 import static io.murmur.redis.command.data.StringUpdates.bytes;
+import static io.murmur.redis.resp.CommandException.check;
 
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.model.Cell;
 import io.murmur.protocol.ClientRequest;
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
@@ -49,11 +49,6 @@ public final class StringCommands implements CommandGroup {
     public StringCommands(Keyspace keyspace, int maxBytes) {
         this.keyspace = keyspace;
         this.maxBytes = maxBytes;
-    }
-
-    @Override
-    public CommandFamily family() {
-        return CommandFamily.STRING;
     }
 
     @Override
@@ -228,9 +223,7 @@ public final class StringCommands implements CommandGroup {
     }
 
     private byte[] value(byte[] argument) {
-        if (argument.length > maxBytes) {
-            throw new CommandException(StringUpdates.TOO_LONG);
-        }
+        check(argument.length <= maxBytes, StringUpdates.TOO_LONG);
         return argument;
     }
 
@@ -321,8 +314,7 @@ public final class StringCommands implements CommandGroup {
         keyspace.getAll(
                 call,
                 call.request().arguments(1),
-                found -> call.reply(new Reply.Array(
-                        found.stream().map(StringUpdates::bulkOrNil).toList())));
+                found -> call.reply(Reply.arrayOf(found, StringUpdates::bulkOrNil)));
     }
 
     private record KeyValue(byte[] key, byte[] value) {}
@@ -330,7 +322,7 @@ public final class StringCommands implements CommandGroup {
     /** Parses key-value pairs and sorts them by key. For a duplicate key, the last value wins. */
     private List<KeyValue> pairs(CommandRequest request) {
         if (request.size() % 2 == 0) {
-            throw new CommandException("ERR wrong number of arguments for '" + request.name() + "' command");
+            throw CommandException.arity(request.name());
         }
         Map<byte[], KeyValue> pairs = new TreeMap<>(Arrays::compareUnsigned);
         for (int index = 1; index < request.size(); index += 2) {
@@ -375,9 +367,7 @@ public final class StringCommands implements CommandGroup {
 
     private void setRange(CommandCall call) {
         long offset = call.request().integer(2);
-        if (offset < 0) {
-            throw new CommandException("ERR offset is out of range");
-        }
+        check(offset >= 0, "ERR offset is out of range");
         update(call, StringUpdates.setRange(offset, call.request().argument(3), defaultExpiry(call), maxBytes));
     }
 
@@ -397,9 +387,7 @@ public final class StringCommands implements CommandGroup {
 
     private static long parseDecrement(CommandRequest request) {
         long by = request.integer(2);
-        if (by == Long.MIN_VALUE) {
-            throw new CommandException("ERR decrement would overflow");
-        }
+        check(by != Long.MIN_VALUE, "ERR decrement would overflow");
         return -by;
     }
 
@@ -473,7 +461,7 @@ public final class StringCommands implements CommandGroup {
         }
         Condition condition = request.size() == 4 ? SetOptions.comparison(request, 2) : null;
         if (condition == null) {
-            throw new CommandException("ERR wrong number of arguments for 'delex' command");
+            throw CommandException.arity("delex");
         }
         delete(call, current -> {
             if (!StringUpdates.isStringOrAbsent(current)) {
@@ -503,9 +491,7 @@ public final class StringCommands implements CommandGroup {
         if (count < 1 || count > Integer.MAX_VALUE) {
             throw new CommandException(invalid);
         }
-        if (count * 2 + 2 > request.size()) {
-            throw new CommandException("ERR wrong number of key-value pairs");
-        }
+        check(count * 2 + 2 <= request.size(), "ERR wrong number of key-value pairs");
         int end = (int) count * 2 + 2;
         SetOptions options = SetOptions.parseMsetex(request, end, request.size());
         Expiry requested = options.lifetime(request, keyspace);
@@ -514,9 +500,7 @@ public final class StringCommands implements CommandGroup {
         List<byte[]> keys = new ArrayList<>();
         for (int index = 2; index < end; index += 2) {
             keys.add(request.argument(index));
-            if (request.argument(index + 1).length > maxBytes) {
-                throw new CommandException(StringUpdates.TOO_LONG);
-            }
+            check(request.argument(index + 1).length <= maxBytes, StringUpdates.TOO_LONG);
         }
         keyspace.transact(
                 call,

@@ -1,7 +1,7 @@
 package io.murmur.redis.command.stream;
 
-import static io.murmur.redis.command.stream.StreamArguments.check;
-import static io.murmur.redis.command.stream.StreamReplies.array;
+import static io.murmur.redis.resp.CommandException.check;
+import static io.murmur.redis.resp.Reply.array;
 
 import io.murmur.datatypes.stream.ConsumerGroup;
 import io.murmur.datatypes.stream.EntryStream;
@@ -145,7 +145,9 @@ final class ClaimCommands {
             List<StreamId> deleted =
                     selected.stream().filter(id -> !stream.contains(id)).toList();
             return array(
-                    StreamReplies.id(cursor), transfer(stream, group, selected), array(deleted, StreamReplies::id));
+                    StreamReplies.id(cursor),
+                    transfer(stream, group, selected),
+                    Reply.arrayOf(deleted, StreamReplies::id));
         }
 
         private boolean isIdle(PendingEntry entry) {
@@ -175,7 +177,7 @@ final class ClaimCommands {
             }
             // A request that repeats the ID of a large entry must not multiply its memory.
             Map<StreamId, Reply> replies = new HashMap<>();
-            return array(claimed, id -> replies.computeIfAbsent(id, absent -> describe(stream, id)));
+            return Reply.arrayOf(claimed, id -> replies.computeIfAbsent(id, absent -> describe(stream, id)));
         }
 
         private Reply describe(EntryStream stream, StreamId id) {

@@ -1,11 +1,12 @@
 package io.murmur.redis.command.stream;
 
 import static io.murmur.redis.command.stream.StreamAccessor.groupOfSubcommand;
-import static io.murmur.redis.command.stream.StreamArguments.check;
+import static io.murmur.redis.resp.CommandException.check;
 
 import io.murmur.datatypes.stream.ConsumerGroup;
 import io.murmur.datatypes.stream.EntryStream;
 import io.murmur.datatypes.stream.StreamId;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.CommandCall;
@@ -36,7 +37,7 @@ final class GroupCommands {
                     entriesRead = request.integer(++index);
                     check(entriesRead >= ConsumerGroup.UNKNOWN, "ERR value for ENTRIESREAD must be positive or -1");
                 } else {
-                    throw StreamArguments.subcommandSyntax(request);
+                    throw CommandException.subcommandSyntax(request);
                 }
             }
             return new Options(mayCreateStream, entriesRead);

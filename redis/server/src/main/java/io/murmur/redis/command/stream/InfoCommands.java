@@ -1,14 +1,15 @@
 package io.murmur.redis.command.stream;
 
 import static io.murmur.redis.command.CommandSupport.pair;
-import static io.murmur.redis.command.stream.StreamReplies.array;
 import static io.murmur.redis.command.stream.StreamReplies.id;
+import static io.murmur.redis.resp.Reply.array;
 
 import io.murmur.datatypes.stream.ConsumerGroup;
 import io.murmur.datatypes.stream.EntryStream;
 import io.murmur.datatypes.stream.GroupConsumer;
 import io.murmur.datatypes.stream.StreamEntry;
 import io.murmur.datatypes.stream.StreamId;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.CommandCall;
@@ -34,7 +35,7 @@ final class InfoCommands {
     }
 
     void groups(CommandCall call) {
-        readExisting(call, stream -> array(stream.groups(), InfoCommands::summary));
+        readExisting(call, stream -> Reply.arrayOf(stream.groups(), InfoCommands::summary));
     }
 
     private static Reply summary(ConsumerGroup group) {
@@ -51,7 +52,7 @@ final class InfoCommands {
         long now = streams.nowMillis(call);
         readExisting(call, stream -> {
             ConsumerGroup group = StreamAccessor.groupOfSubcommand(stream, call.request());
-            return array(group.consumers(), consumer -> summary(group, consumer, now));
+            return Reply.arrayOf(group.consumers(), consumer -> summary(group, consumer, now));
         });
     }
 
@@ -83,7 +84,7 @@ final class InfoCommands {
             } else {
                 long limit = parseFull(call.request());
                 fields.add(pair("entries", StreamReplies.entries(stream.after(StreamId.MIN, limit))));
-                fields.add(pair("groups", array(stream.groups(), group -> details(group, limit))));
+                fields.add(pair("groups", Reply.arrayOf(stream.groups(), group -> details(group, limit))));
             }
             return new Reply.Pairs(fields);
         });
@@ -93,14 +94,14 @@ final class InfoCommands {
     private static long parseFull(CommandRequest request) {
         boolean hasCount = request.size() == 6 && request.is(4, "COUNT");
         if (!request.is(3, "FULL") || (request.size() != 4 && !hasCount)) {
-            throw StreamArguments.subcommandSyntax(request);
+            throw CommandException.subcommandSyntax(request);
         }
         long count = hasCount ? request.integer(5) : DEFAULT_COUNT;
         return count == 0 ? Long.MAX_VALUE : count < 0 ? DEFAULT_COUNT : count;
     }
 
     private static Reply details(ConsumerGroup group, long limit) {
-        Reply pending = array(
+        Reply pending = Reply.arrayOf(
                 group.pending(StreamId.MIN, StreamId.MAX, limit, null),
                 entry -> array(
                         id(entry.id()),
@@ -114,11 +115,11 @@ final class InfoCommands {
                 pair("lag", countOrNil(group.lag())),
                 pair("pel-count", Reply.number(group.pendingCount())),
                 pair("pending", pending),
-                pair("consumers", array(group.consumers(), consumer -> details(group, consumer, limit)))));
+                pair("consumers", Reply.arrayOf(group.consumers(), consumer -> details(group, consumer, limit)))));
     }
 
     private static Reply details(ConsumerGroup group, GroupConsumer consumer, long limit) {
-        Reply pending = array(
+        Reply pending = Reply.arrayOf(
                 group.pending(StreamId.MIN, StreamId.MAX, limit, consumer.name()),
                 entry -> array(
                         id(entry.id()), Reply.number(entry.deliveredMillis()), Reply.number(entry.deliveryCount())));

@@ -1,7 +1,7 @@
 package io.murmur.redis.command.stream;
 
-import static io.murmur.redis.command.stream.StreamArguments.check;
-import static io.murmur.redis.command.stream.StreamReplies.array;
+import static io.murmur.redis.resp.CommandException.check;
+import static io.murmur.redis.resp.Reply.array;
 
 import io.murmur.datatypes.stream.ConsumerGroup;
 import io.murmur.datatypes.stream.GroupConsumer;

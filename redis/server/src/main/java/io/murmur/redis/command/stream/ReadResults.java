@@ -2,6 +2,7 @@ package io.murmur.redis.command.stream;
 
 import io.murmur.datatypes.stream.StreamEntry;
 import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.ReplyWriter;
 import java.util.ArrayList;
@@ -19,7 +20,7 @@ final class ReadResults {
         if (entries instanceof Reply.Nil) {
             return;
         }
-        StreamArguments.check(
+        CommandException.check(
                 bytes <= Keyspace.MAX_VALUE_BYTES,
                 "ERR the requested entries exceed " + Keyspace.MAX_VALUE_BYTES + " bytes in total; use a lower COUNT");
         bytes += ReplyWriter.bytesOf(entries);

@@ -1,11 +1,12 @@
 package io.murmur.redis.command.stream;
 
+import static io.murmur.redis.resp.CommandException.check;
+
 import io.murmur.datatypes.stream.ConsumerGroup;
 import io.murmur.datatypes.stream.StreamId;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import java.util.List;
-import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -20,12 +21,6 @@ final class StreamArguments {
     private static final long MAX_SEQUENCE = -1;
 
     private StreamArguments() {}
-
-    static void check(boolean isValid, String error) {
-        if (!isValid) {
-            throw new CommandException(error);
-        }
-    }
 
     /** Parses {@code millis} or {@code millis-sequence}. */
     static StreamId id(CommandRequest request, int index) {
@@ -84,11 +79,6 @@ final class StreamArguments {
                 "ERR the name of a group or consumer exceeds " + ConsumerGroup.MAX_NAME_BYTES
                         + " bytes; use a shorter name");
         return name;
-    }
-
-    static CommandException subcommandSyntax(CommandRequest request) {
-        return new CommandException("ERR unknown subcommand or wrong number of arguments for '" + request.truncated(1)
-                + "'. Try " + request.name().toUpperCase(Locale.ROOT) + " HELP.");
     }
 
     private static StreamId required(@Nullable StreamId id) {

@@ -1,7 +1,6 @@
 package io.murmur.redis.command.stream;
 
 import io.murmur.datatypes.waiting.KeyWaiters;
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.session.Command;
@@ -32,11 +31,6 @@ public final class StreamCommands implements CommandGroup {
         this.pending = new PendingCommands(streams);
         this.claims = new ClaimCommands(streams);
         this.info = new InfoCommands(streams);
-    }
-
-    @Override
-    public CommandFamily family() {
-        return CommandFamily.STREAM;
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.murmur.redis.command.stream;
 
-import static io.murmur.redis.command.stream.StreamArguments.check;
+import static io.murmur.redis.resp.CommandException.check;
 
 import io.murmur.datatypes.stream.EntryStream;
 import io.murmur.datatypes.stream.StreamId;

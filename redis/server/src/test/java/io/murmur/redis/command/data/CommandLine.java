@@ -2,9 +2,11 @@ package io.murmur.redis.command.data;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import com.google.common.collect.ImmutableListMultimap;
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.ring.Caches;
+import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.Commands;
 import io.murmur.redis.command.connection.TransactionCommands;
@@ -67,11 +69,12 @@ public final class CommandLine {
                 },
                 (selected, key) -> selected);
         Keyspace keys = new CallKeyspace(keyspace, databases);
-        List<CommandGroup> groups =
-                new ArrayList<>(List.of(new TransactionCommands(keys), ScriptCommands.withoutLibraryCache(keys)));
-        groups.addAll(DataCommands.of(keys, databases, MAX_BYTES, waiters, key -> -1, new Random(3)));
-        groups.add(new StreamCommands(keys, waiters, MAX_BYTES));
-        commands = new Commands(groups);
+        commands = new Commands(ImmutableListMultimap.<CommandFamily, CommandGroup>builder()
+                .put(CommandFamily.TRANSACTION, new TransactionCommands(keys))
+                .put(CommandFamily.SCRIPT, ScriptCommands.withoutLibraryCache(keys))
+                .putAll(DataCommands.of(keys, databases, MAX_BYTES, waiters, key -> -1, new Random(3)))
+                .put(CommandFamily.STREAM, new StreamCommands(keys, waiters, MAX_BYTES))
+                .build());
         session = new ClientSession(1, new DefaultEventLoop(), cache, new StubConnection() {
             @Override
             public boolean isAbandoned(long nowNanos) {
