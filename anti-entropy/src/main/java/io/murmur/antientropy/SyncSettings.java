@@ -63,29 +63,12 @@ public record SyncSettings(
         }
     }
 
-    /** Returns a copy with the given rate limit. */
-    public SyncSettings withBytesPerSecond(long bytes) {
+    /** Returns a copy with the given rate limit, repair interval and purge delay. */
+    public SyncSettings withSchedule(long bytes, Duration interval, Duration purge) {
         return new SyncSettings(
                 shard,
                 shards,
                 bytes,
-                pageBytes,
-                requestTimeout,
-                minBackoff,
-                maxBackoff,
-                maxServed,
-                maxParked,
-                roundInterval,
-                purgeAfter,
-                replicas);
-    }
-
-    /** Returns a copy with the given repair interval and purge delay. */
-    public SyncSettings withRounds(Duration interval, Duration purge) {
-        return new SyncSettings(
-                shard,
-                shards,
-                bytesPerSecond,
                 pageBytes,
                 requestTimeout,
                 minBackoff,

@@ -41,17 +41,4 @@ public record FailureDetectorSettings(
             throw new IllegalArgumentException("pingsPerRound and suspectsPerRound must be at least 1");
         }
     }
-
-    public FailureDetectorSettings withWindow(int gaps) {
-        return new FailureDetectorSettings(
-                phiThreshold,
-                gaps,
-                minSilence,
-                localPauseThreshold,
-                helpers,
-                probeRounds,
-                unansweredRounds,
-                pingsPerRound,
-                suspectsPerRound);
-    }
 }

@@ -130,7 +130,9 @@ final class EngineConfiguration {
 
     private SyncSettings sync(int index) {
         return SyncSettings.of(index, configuration.shards(), caches::replicas)
-                .withBytesPerSecond(configuration.streamingBytesPerSecond() / configuration.shards())
-                .withRounds(configuration.repairInterval(), configuration.purgeAfter());
+                .withSchedule(
+                        configuration.streamingBytesPerSecond() / configuration.shards(),
+                        configuration.repairInterval(),
+                        configuration.purgeAfter());
     }
 }

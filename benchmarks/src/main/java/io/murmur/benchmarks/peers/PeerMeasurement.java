@@ -142,11 +142,5 @@ record PeerMeasurement(
         long misses() {
             return turns.stream().mapToLong(PeerMeasurement::misses).sum();
         }
-
-        Map<String, Long> errorKinds() {
-            Map<String, Long> kinds = new TreeMap<>();
-            turns.forEach(turn -> turn.errorKinds().forEach((kind, times) -> kinds.merge(kind, times, Long::sum)));
-            return kinds;
-        }
     }
 }

@@ -20,11 +20,4 @@ import picocli.CommandLine.Command;
             "Example: ./murmur backup create /backups/shop",
             "         ./murmur backup create s3://backups/shop"
         })
-public final class BackupCommand extends Subcommand {
-
-    @Override
-    public Integer call() {
-        command().usage(err());
-        return 2;
-    }
-}
+public final class BackupCommand extends Subcommand.Group {}

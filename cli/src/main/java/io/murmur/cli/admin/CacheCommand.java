@@ -16,11 +16,4 @@ import picocli.CommandLine.Command;
             CacheDropCommand.class
         },
         footer = {"", "Example: ./murmur cache create sessions --ttl 30m --max-bytes 2GiB"})
-public final class CacheCommand extends Subcommand {
-
-    @Override
-    public Integer call() {
-        command().usage(err());
-        return 2;
-    }
-}
+public final class CacheCommand extends Subcommand.Group {}

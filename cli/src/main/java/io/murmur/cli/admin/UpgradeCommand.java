@@ -9,11 +9,4 @@ import picocli.CommandLine.Command;
         description = "Show the progress of a rolling upgrade, or finalize it.",
         subcommands = {UpgradeStatusCommand.class, UpgradeFinalizeCommand.class},
         footer = {"", "Example: ./murmur upgrade status"})
-public final class UpgradeCommand extends Subcommand {
-
-    @Override
-    public Integer call() {
-        command().usage(err());
-        return 2;
-    }
-}
+public final class UpgradeCommand extends Subcommand.Group {}

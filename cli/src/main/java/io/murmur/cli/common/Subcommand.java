@@ -35,6 +35,16 @@ public abstract class Subcommand implements Callable<Integer> {
         return command().getErr();
     }
 
+    /** A command that only groups subcommands. Without one, it prints its usage and fails. */
+    public abstract static class Group extends Subcommand {
+
+        @Override
+        public Integer call() {
+            command().usage(err());
+            return 2;
+        }
+    }
+
     static final class VersionProvider implements CommandLine.IVersionProvider {
         @Override
         public String[] getVersion() {

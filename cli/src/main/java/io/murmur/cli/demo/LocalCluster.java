@@ -3,6 +3,8 @@ package io.murmur.cli.demo;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.Streams;
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import io.murmur.model.Invariants;
 import io.murmur.node.memory.MappedFileReleaser;
 import java.io.File;
@@ -19,7 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -124,7 +125,7 @@ public final class LocalCluster implements AutoCloseable {
         }
         try {
             if (Files.isDirectory(folder)) {
-                deleteContent(folder);
+                MoreFiles.deleteDirectoryContents(folder, RecursiveDeleteOption.ALLOW_INSECURE);
             }
             Files.createDirectories(folder);
             Files.writeString(mark, "made by ./murmur; may be deleted\n");
@@ -133,17 +134,6 @@ public final class LocalCluster implements AutoCloseable {
                     "the directory " + folder + " cannot be written: "
                             + e.getClass().getSimpleName() + " " + e.getMessage() + "; choose another with --data",
                     e);
-        }
-    }
-
-    private static void deleteContent(Path folder) throws IOException {
-        List<Path> all;
-        try (Stream<Path> tree = Files.walk(folder)) {
-            all = new ArrayList<>(tree.filter(path -> !path.equals(folder)).toList());
-        }
-        all.sort(Comparator.reverseOrder());
-        for (Path path : all) {
-            Files.delete(path);
         }
     }
 
@@ -277,11 +267,6 @@ public final class LocalCluster implements AutoCloseable {
     /** Kills the node with SIGKILL and waits for it to exit. */
     public void kill(int node) {
         processes[node].destroyForcibly().onExit().join();
-    }
-
-    /** Deletes the data of a stopped node. */
-    public void emptyFolder(int node) throws IOException {
-        deleteContent(folder.resolve(name(node)));
     }
 
     /** Returns whether the node is ready and reaches enough replicas to serve every key. */

@@ -56,21 +56,6 @@ public record StoreSettings(
                 PURGE_INTERVAL);
     }
 
-    /** Returns a copy with a different purge interval. */
-    public StoreSettings withPurgeInterval(Duration other) {
-        return new StoreSettings(
-                shards,
-                shardOfSlot,
-                memtableBytes,
-                rowCacheBytes,
-                logSegmentBytes,
-                maxLogSegments,
-                syncInterval,
-                maxPendingBytes,
-                freeDiskFloor,
-                other);
-    }
-
     /** Returns the default settings. */
     public static StoreSettings of(int shards, IntUnaryOperator shardOfSlot) {
         return new StoreSettings(

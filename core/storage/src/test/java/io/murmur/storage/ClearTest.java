@@ -40,7 +40,7 @@ class ClearTest {
 
     @BeforeEach
     void open() throws IOException {
-        bench = new SeededStore(TestSettings.tiny(1).withPurgeInterval(Duration.ofSeconds(1)));
+        bench = new SeededStore(TestSettings.tiny(1, Duration.ofSeconds(1)));
     }
 
     private static Key keyIn(String cache, int first, int last) {

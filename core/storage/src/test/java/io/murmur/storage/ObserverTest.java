@@ -90,7 +90,7 @@ class ObserverTest {
         }
     }
 
-    private final SeededStore bench = new SeededStore(TestSettings.tiny(1).withPurgeInterval(Duration.ofSeconds(1)));
+    private final SeededStore bench = new SeededStore(TestSettings.tiny(1, Duration.ofSeconds(1)));
 
     private int raised;
 

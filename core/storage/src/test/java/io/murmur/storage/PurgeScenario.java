@@ -100,7 +100,7 @@ final class PurgeScenario {
             threads = new SeededThreads(random, SHARDS);
             try {
                 store = ReplicaStore.open(
-                        TestSettings.tiny(SHARDS).withPurgeInterval(Duration.ofMillis(500)),
+                        TestSettings.tiny(SHARDS, Duration.ofMillis(500)),
                         disk,
                         threads,
                         threads.threads(),

@@ -42,7 +42,7 @@ class PurgeTest {
 
     @BeforeEach
     void open() throws IOException {
-        bench = new SeededStore(TestSettings.tiny(1).withPurgeInterval(Duration.ofSeconds(1)));
+        bench = new SeededStore(TestSettings.tiny(1, Duration.ofSeconds(1)));
     }
 
     private static Cell live(long millis) {
@@ -389,7 +389,7 @@ class PurgeTest {
     private void assertDeletionSurvivesPowerCut(int stride) throws IOException {
         long purged = 0;
         for (int seed = 0; seed < 120; seed += stride) {
-            bench = new SeededStore(TestSettings.tiny(1).withPurgeInterval(Duration.ofSeconds(1)), seed);
+            bench = new SeededStore(TestSettings.tiny(1, Duration.ofSeconds(1)), seed);
             int steps = seed;
             for (int i = 0; i < 12; i++) {
                 bench.write(key(i), tombstone(10));
@@ -526,7 +526,7 @@ class PurgeTest {
 
     @Test
     void purgeRoundsLeakNoTimers() throws IOException {
-        bench = new SeededStore(TestSettings.tiny(1).withPurgeInterval(Duration.ofMillis(10)));
+        bench = new SeededStore(TestSettings.tiny(1, Duration.ofMillis(10)));
         bench.threads.runUntilIdle();
         int before = bench.threads.pendingTimers();
         for (int round = 1; round < 20; round++) {

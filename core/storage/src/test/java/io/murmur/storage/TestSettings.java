@@ -36,4 +36,19 @@ final class TestSettings {
         return new StoreSettings(
                 shards, slot -> slot % shards, 1_800, 4 << 10, 600, 3, Duration.ofMillis(100), 1 << 20, 0.05);
     }
+
+    static StoreSettings tiny(int shards, Duration purgeInterval) {
+        StoreSettings tiny = tiny(shards);
+        return new StoreSettings(
+                shards,
+                tiny.shardOfSlot(),
+                tiny.memtableBytes(),
+                tiny.rowCacheBytes(),
+                tiny.logSegmentBytes(),
+                tiny.maxLogSegments(),
+                tiny.syncInterval(),
+                tiny.maxPendingBytes(),
+                tiny.freeDiskFloor(),
+                purgeInterval);
+    }
 }

@@ -63,11 +63,6 @@ public final class LateAcknowledgements {
         scheduleTimer();
     }
 
-    /** Returns the number of writes with outstanding acknowledgements. */
-    int size() {
-        return size;
-    }
-
     /** Stops waiting, and stores hints for all replicas that have not replied. */
     public void hintAll() {
         while (first != null) {

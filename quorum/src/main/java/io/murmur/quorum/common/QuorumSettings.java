@@ -45,6 +45,11 @@ public record QuorumSettings(
 
     /** Returns the default settings for these caches on a node with one shard. */
     public static QuorumSettings of(Caches caches, int shard) {
+        return of(caches, shard, 1, Duration.ofMinutes(3 * 60 + 10));
+    }
+
+    /** Returns the default settings for one of several shards, with the given minimum purge age. */
+    public static QuorumSettings of(Caches caches, int shard, int shards, Duration minPurgeAge) {
         return new QuorumSettings(
                 caches,
                 Limits.DEFAULT,
@@ -55,10 +60,10 @@ public record QuorumSettings(
                 8 << 20,
                 0.05,
                 0.01,
-                Duration.ofMinutes(3 * 60 + 10),
+                minPurgeAge,
                 Duration.ofMillis(50),
                 shard,
-                1);
+                shards);
     }
 
     /** Returns a copy with the given timeout for both reads and writes. */
@@ -77,42 +82,6 @@ public record QuorumSettings(
                 slowThreshold,
                 shard,
                 shards);
-    }
-
-    /** Returns a copy with the given minimum purge age. */
-    public QuorumSettings withMinPurgeAge(Duration age) {
-        return new QuorumSettings(
-                caches,
-                limits,
-                readTimeout,
-                writeTimeout,
-                maxClockDrift,
-                maxPending,
-                maxReplyBytes,
-                hedgeShare,
-                backgroundRepairShare,
-                age,
-                slowThreshold,
-                shard,
-                shards);
-    }
-
-    /** Returns a copy with the given number of shards. */
-    public QuorumSettings withShards(int count) {
-        return new QuorumSettings(
-                caches,
-                limits,
-                readTimeout,
-                writeTimeout,
-                maxClockDrift,
-                maxPending,
-                maxReplyBytes,
-                hedgeShare,
-                backgroundRepairShare,
-                minPurgeAge,
-                slowThreshold,
-                shard,
-                count);
     }
 
     /** Returns whether this shard coordinates the requests for a partition. */

@@ -26,7 +26,6 @@ import io.murmur.simulation.SimulatedProcess;
 import io.murmur.storage.identity.GenerationHistory;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -150,16 +149,6 @@ final class HandshakeProcess implements SimulatedProcess {
     @Override
     public @Nullable Ring ring() {
         return membership.ring();
-    }
-
-    /** Returns the advertised address. */
-    String address() {
-        return plan.self().address();
-    }
-
-    /** Returns the addresses of all known peers. */
-    Collection<String> knownAddresses() {
-        return membership.addresses();
     }
 
     void change(RingChange change) {

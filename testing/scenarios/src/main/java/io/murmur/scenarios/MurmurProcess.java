@@ -497,10 +497,8 @@ final class MurmurProcess implements SimulatedProcess {
                 membership.self(),
                 membership,
                 store(membership.partitions()),
-                index -> QuorumSettings.of(quorumCaches, index)
-                        .withMinPurgeAge(profile.purgeAfter())
-                        .withTimeouts(MAX_REQUEST_TIMEOUT)
-                        .withShards(shards),
+                index -> QuorumSettings.of(quorumCaches, index, shards, profile.purgeAfter())
+                        .withTimeouts(MAX_REQUEST_TIMEOUT),
                 this::hints,
                 this::slowSync,
                 true,

@@ -16,10 +16,6 @@ public final class History {
         operations.add(operation);
     }
 
-    public List<Operation> operations() {
-        return List.copyOf(operations);
-    }
-
     /** Returns the operations grouped by key, in key order. */
     Collection<List<Operation>> byKey() {
         Map<Key, List<Operation>> byKey = new TreeMap<>();

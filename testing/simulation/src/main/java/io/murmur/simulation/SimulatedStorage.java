@@ -140,11 +140,6 @@ public final class SimulatedStorage implements Storage {
         return cells.merge(key, cell, Cell::mergePresent);
     }
 
-    /** Returns the highest timestamp of any promised ballot, or 0 if there is none. */
-    public long maxPromise() {
-        return maxPromise;
-    }
-
     /** Returns the highest stored or promised timestamp, or 0. A restarted node must issue versions above it. */
     public long maxTimestamp() {
         return maxTimestamp;

@@ -25,11 +25,6 @@ public record ClusterId(long high, long low) {
         return new ClusterId(hash.getMostSignificantBits(), hash.getLeastSignificantBits());
     }
 
-    /** Returns the first eight hexadecimal digits, for display. */
-    public String abbreviated() {
-        return toString().substring(0, 8);
-    }
-
     @Override
     public String toString() {
         return new UUID(high, low).toString();

@@ -35,9 +35,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Ring {
 
-    /** The default number of partitions in a new cluster. */
-    public static final int DEFAULT_PARTITIONS = 1024;
-
     /** The maximum number of owners of a partition in one region. */
     public static final int MAX_REPLICAS = 255;
 

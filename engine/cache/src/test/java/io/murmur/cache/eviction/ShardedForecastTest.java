@@ -7,6 +7,7 @@ import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.quorum.Layouts;
@@ -32,7 +33,8 @@ class ShardedForecastTest {
     private final List<CacheBench> shards = IntStream.range(0, SHARDS)
             .mapToObj(shard -> new CacheBench(
                     ring,
-                    settings -> QuorumSettings.of(Map.of("cache", CACHE), shard).withShards(SHARDS),
+                    settings -> QuorumSettings.of(
+                            Caches.of(Map.of("cache", CACHE)), shard, SHARDS, settings.minPurgeAge()),
                     1,
                     0,
                     shares))

@@ -39,10 +39,6 @@ public final class Cursor {
         return true;
     }
 
-    public long rank() {
-        return rank;
-    }
-
     public byte[] key() {
         return Objects.requireNonNull(current).key();
     }

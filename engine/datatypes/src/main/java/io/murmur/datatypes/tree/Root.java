@@ -52,10 +52,6 @@ public final class Root {
         return kind;
     }
 
-    public CollectionId id() {
-        return pages.collection();
-    }
-
     public byte[] header() {
         return header;
     }

@@ -1,6 +1,5 @@
 package io.murmur.node.http.endpoints;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.model.CacheSettings;
 import io.murmur.node.http.HttpStatusException;
@@ -34,15 +33,7 @@ record CacheRequest(
     }
 
     static CacheRequest read(String json) throws HttpStatusException {
-        JsonNode body;
-        try {
-            body = StrictJson.read(json);
-        } catch (JsonProcessingException e) {
-            throw HttpStatusException.badRequest("invalid JSON; expected an object such as " + EXAMPLE);
-        }
-        if (!body.isObject()) {
-            throw HttpStatusException.badRequest("expected a JSON object such as " + EXAMPLE);
-        }
+        JsonNode body = StrictJson.readObject(json, "such as " + EXAMPLE);
         Change change = change(text(body, "change"));
         String cache = text(body, "cache");
         if (!CacheSettings.isValidName(cache)) {

@@ -119,12 +119,7 @@ final class ClusterEndpoints implements HttpEndpointGroup {
         if (before == null) {
             throw HttpStatusException.unavailable("this node has no ring yet; send the request to a cluster member");
         }
-        RingChange change;
-        try {
-            change = RingChangeRequest.read(body, view, before);
-        } catch (RingChangeRequest.InvalidException e) {
-            throw HttpStatusException.badRequest(String.valueOf(e.getMessage()));
-        }
+        RingChange change = RingChangeRequest.read(body, view, before);
         CompletableFuture<Response> response = new CompletableFuture<>();
         node.engine().change(change, (ring, rejection) -> {
             if (rejection != null) {

@@ -3,7 +3,6 @@ package io.murmur.node.http.endpoints;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -200,15 +199,7 @@ final class ProcessEndpoints implements HttpEndpointGroup {
     }
 
     private static JsonNode read(String text) throws HttpStatusException {
-        JsonNode body;
-        try {
-            body = StrictJson.read(text);
-        } catch (JsonProcessingException e) {
-            throw HttpStatusException.badRequest("invalid JSON; expected an object " + EXAMPLE);
-        }
-        if (!body.isObject()) {
-            throw HttpStatusException.badRequest("expected a JSON object " + EXAMPLE);
-        }
+        JsonNode body = StrictJson.readObject(text, EXAMPLE);
         for (String field : (Iterable<String>) body::fieldNames) {
             if (!field.equals("logger") && !field.equals("level")) {
                 throw HttpStatusException.badRequest("unknown field \"" + field + "\"; expected logger and level");

@@ -204,13 +204,7 @@ final class RepairEndpoints implements HttpEndpointGroup {
 
     private void startRepair(EndpointRequest request, HttpResponder responder) throws HttpStatusException {
         Ring ring = node.requireRing();
-        Collection<Integer> partitions;
-        try {
-            partitions = RepairRequest.read(
-                    request.text(), ring, node.self(), node.caches().names());
-        } catch (RepairRequest.InvalidException e) {
-            throw HttpStatusException.badRequest(String.valueOf(e.getMessage()));
-        }
+        Collection<Integer> partitions = RepairRequest.read(request.text(), ring, node.self(), node.caches().names());
         RequestedRepairs.Repair repair = repairs.start(partitions, ring);
         if (repair == null) {
             throw new HttpStatusException(

@@ -1,6 +1,5 @@
 package io.murmur.node.http.endpoints;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.NodeId;
@@ -23,34 +22,19 @@ final class RepairRequest {
 
     private RepairRequest() {}
 
-    /** Thrown for an invalid request. The message explains how to correct it. */
-    static final class InvalidException extends Exception {
-        private static final long serialVersionUID = 1L;
-
-        InvalidException(String message) {
-            super(message);
-        }
-    }
-
     /** Returns the partitions to repair. {@code caches} holds the names of the existing caches. */
-    static Collection<Integer> read(String json, Ring ring, NodeId self, Set<String> caches) throws InvalidException {
-        JsonNode body;
-        try {
-            body = StrictJson.read(json);
-        } catch (JsonProcessingException e) {
-            throw new InvalidException("invalid JSON; expected an object " + EXAMPLE);
-        }
-        if (!body.isObject()) {
-            throw new InvalidException("expected a JSON object " + EXAMPLE);
-        }
+    static Collection<Integer> read(String json, Ring ring, NodeId self, Set<String> caches)
+            throws HttpStatusException {
+        JsonNode body = StrictJson.readObject(json, EXAMPLE);
         for (Iterator<String> names = body.fieldNames(); names.hasNext(); ) {
             String name = names.next();
             if (!name.equals("partitions") && !name.equals("cache")) {
-                throw new InvalidException("a repair takes no \"" + name + "\"; it takes partitions and cache");
+                throw HttpStatusException.badRequest(
+                        "a repair takes no \"" + name + "\"; it takes partitions and cache");
             }
         }
         if (body.has("cache") && !caches.contains(body.path("cache").asText())) {
-            throw new InvalidException(unknownCache(body.path("cache").asText(), caches));
+            throw HttpStatusException.badRequest(unknownCache(body.path("cache").asText(), caches));
         }
         Set<Integer> partitions = new TreeSet<>();
         if (!body.has("partitions")) {
@@ -62,14 +46,14 @@ final class RepairRequest {
             return partitions;
         }
         if (!body.path("partitions").isArray()) {
-            throw new InvalidException("\"partitions\" must be a list of numbers, " + EXAMPLE);
+            throw HttpStatusException.badRequest("\"partitions\" must be a list of numbers, " + EXAMPLE);
         }
         for (JsonNode partition : body.path("partitions")) {
             if (!partition.isIntegralNumber()
                     || !partition.canConvertToInt()
                     || partition.intValue() < 0
                     || partition.intValue() >= ring.partitions()) {
-                throw new InvalidException(noPartition(partition.asText(), ring));
+                throw HttpStatusException.badRequest(noPartition(partition.asText(), ring));
             }
             partitions.add(partition.intValue());
         }

@@ -10,6 +10,7 @@ import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
 import io.murmur.model.ring.Transition;
+import io.murmur.node.http.HttpStatusException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -41,33 +42,25 @@ final class RingChangeRequest {
         this.ring = ring;
     }
 
-    /** Thrown for an invalid request. The message explains how to correct it. */
-    static final class InvalidException extends Exception {
-        private static final long serialVersionUID = 1L;
-
-        InvalidException(String message) {
-            super(message);
-        }
-    }
-
     /** Parses and validates a request against {@code ring}, the view's current ring. */
-    static RingChange read(String json, ClusterView view, Ring ring) throws InvalidException {
+    static RingChange read(String json, ClusterView view, Ring ring) throws HttpStatusException {
         JsonNode body;
         try {
             body = StrictJson.read(json);
         } catch (JsonProcessingException e) {
             JsonLocation at = e.getLocation();
-            throw new InvalidException("invalid JSON"
+            throw HttpStatusException.badRequest("invalid JSON"
                     + (at == null ? "" : ", at line " + at.getLineNr() + ", column " + at.getColumnNr())
                     + "; expected an object such as {\"change\": \"leave\", \"node\": \"b\"}");
         }
         if (!body.isObject()) {
-            throw new InvalidException("expected a JSON object such as {\"change\": \"leave\", \"node\": \"b\"}");
+            throw HttpStatusException.badRequest(
+                    "expected a JSON object such as {\"change\": \"leave\", \"node\": \"b\"}");
         }
         return new RingChangeRequest(body, view, ring).change();
     }
 
-    private RingChange change() throws InvalidException {
+    private RingChange change() throws HttpStatusException {
         return switch (kind) {
             case "leave" -> leave();
             case "remove" -> remove();
@@ -77,53 +70,53 @@ final class RingChangeRequest {
             case "abort" -> abort();
             case "test-only" -> new RingChange.TestOnly(member().id());
             default ->
-                throw new InvalidException(
+                throw HttpStatusException.badRequest(
                         (kind.isEmpty() ? "\"change\" is missing" : "'" + kind + "' is not a valid change")
                                 + "; expected leave, remove, replace, move, replicas or abort");
         };
     }
 
-    private RingChange leave() throws InvalidException {
+    private RingChange leave() throws HttpStatusException {
         allowFields("node");
         Member member = member();
         if (view.liveness(member.id()) == LivenessState.DEAD) {
-            throw new InvalidException(
+            throw HttpStatusException.badRequest(
                     "'" + member.name() + "' is dead and cannot transfer its data: use 'remove' or 'replace'");
         }
         return new RingChange.Leave(member.id());
     }
 
-    private RingChange remove() throws InvalidException {
+    private RingChange remove() throws HttpStatusException {
         allowFields("node", "evenIfAlive");
         Member member = member();
         JsonNode force = body.path("evenIfAlive");
         if (!force.isMissingNode() && !force.isBoolean()) {
-            throw new InvalidException("\"evenIfAlive\" must be true or false");
+            throw HttpStatusException.badRequest("\"evenIfAlive\" must be true or false");
         }
         String reason = reasonNotDead(member);
         if (reason != null && !force.asBoolean()) {
-            throw new InvalidException(
+            throw HttpStatusException.badRequest(
                     reason + ": use 'leave', which preserves its data, or force the removal with --even-if-alive"
                             + " (\"evenIfAlive\": true)");
         }
         return new RingChange.Remove(member.id());
     }
 
-    private RingChange replace() throws InvalidException {
+    private RingChange replace() throws HttpStatusException {
         allowFields("node", "by");
         Member dead = member();
         String reason = reasonNotDead(dead);
         if (reason != null) {
-            throw new InvalidException(reason + ": only a dead member can be replaced");
+            throw HttpStatusException.badRequest(reason + ": only a dead member can be replaced");
         }
         return new RingChange.Replace(dead.id(), replacement());
     }
 
-    private RingChange move() throws InvalidException {
+    private RingChange move() throws HttpStatusException {
         allowFields("node", "zone", "weight");
         Member member = member();
         if (!body.has("zone") && !body.has("weight")) {
-            throw new InvalidException("'move' needs a zone, a weight, or both");
+            throw HttpStatusException.badRequest("'move' needs a zone, a weight, or both");
         }
         String zone = body.has("zone") ? text("zone", "the member's new zone") : member.zone();
         JsonNode weight = body.path("weight");
@@ -132,46 +125,47 @@ final class RingChangeRequest {
                         && weight.isIntegralNumber()
                         && weight.intValue() >= 1
                         && weight.intValue() <= Member.MAX_WEIGHT)) {
-            throw new InvalidException("the weight must be an integer from 1 to " + Member.MAX_WEIGHT);
+            throw HttpStatusException.badRequest("the weight must be an integer from 1 to " + Member.MAX_WEIGHT);
         }
         return new RingChange.Move(member.id(), zone, weight.asInt(member.weight()));
     }
 
-    private RingChange replicas() throws InvalidException {
+    private RingChange replicas() throws HttpStatusException {
         allowFields("replicas", "cache");
         JsonNode replicas = body.path("replicas");
         if (!replicas.isInt() || replicas.intValue() < 1 || replicas.intValue() > Ring.MAX_CONFIGURED_REPLICAS) {
-            throw new InvalidException("\"replicas\" must be an integer from 1 to " + Ring.MAX_CONFIGURED_REPLICAS);
+            throw HttpStatusException.badRequest(
+                    "\"replicas\" must be an integer from 1 to " + Ring.MAX_CONFIGURED_REPLICAS);
         }
         return new RingChange.SetReplicas(
                 body.has("cache") ? text("cache", "the name of a cache") : null, replicas.intValue());
     }
 
-    private RingChange abort() throws InvalidException {
+    private RingChange abort() throws HttpStatusException {
         allowFields();
         Transition transition = ring.transition();
         if (transition == null) {
-            throw new InvalidException("no ring change is in progress");
+            throw HttpStatusException.badRequest("no ring change is in progress");
         }
         return new RingChange.Abort(transition.change().subject());
     }
 
     /** Rejects the request if it has a field other than {@code change} and the given ones, since that may be a typo. */
-    private void allowFields(String... fields) throws InvalidException {
+    private void allowFields(String... fields) throws HttpStatusException {
         Set<String> known = new TreeSet<>(List.of(fields));
         for (Iterator<String> names = body.fieldNames(); names.hasNext(); ) {
             String name = names.next();
             if (!name.equals("change") && !known.contains(name)) {
-                throw new InvalidException("'" + kind + "' takes no \"" + name + "\""
+                throw HttpStatusException.badRequest("'" + kind + "' takes no \"" + name + "\""
                         + (known.isEmpty() ? "" : "; it takes " + String.join(", ", known)));
             }
         }
     }
 
-    private String text(String field, String meaning) throws InvalidException {
+    private String text(String field, String meaning) throws HttpStatusException {
         JsonNode value = body.path(field);
         if (!value.isTextual() || value.asText().isBlank()) {
-            throw new InvalidException("'" + kind + "' needs \"" + field + "\", a string: " + meaning);
+            throw HttpStatusException.badRequest("'" + kind + "' needs \"" + field + "\", a string: " + meaning);
         }
         return value.asText();
     }
@@ -196,19 +190,19 @@ final class RingChangeRequest {
         };
     }
 
-    private Member member() throws InvalidException {
+    private Member member() throws HttpStatusException {
         String name = text("node", "the name of a member, or its id");
         Transition transition = ring.transition();
         if (transition != null && found(name, ring.members()).isEmpty()) {
             for (Member joining : found(name, transition.members())) {
-                throw new InvalidException("'" + joining.name()
+                throw HttpStatusException.badRequest("'" + joining.name()
                         + "' is still joining: wait for the join to finish, or cancel it with 'abort'");
             }
         }
         return resolve(name, ring.members(), "member");
     }
 
-    private Member replacement() throws InvalidException {
+    private Member replacement() throws HttpStatusException {
         List<Member> nonMembers = new ArrayList<>();
         for (EndpointView endpoint : view.endpoints()) {
             Member member = endpoint.state().attributes().member();
@@ -227,7 +221,7 @@ final class RingChangeRequest {
                 .toList();
     }
 
-    private static Member resolve(String name, List<Member> candidates, String kind) throws InvalidException {
+    private static Member resolve(String name, List<Member> candidates, String kind) throws HttpStatusException {
         List<Member> found = found(name, candidates);
         if (found.size() == 1) {
             return found.get(0);
@@ -239,7 +233,8 @@ final class RingChangeRequest {
             found.forEach(member -> names.add(member.id().abbreviated()));
         }
         String listed = names.stream().limit(MAX_LISTED_NAMES).collect(Collectors.joining(", "));
-        throw new InvalidException("'" + name + "' matches " + (found.isEmpty() ? "no " : "more than one ") + kind
+        throw HttpStatusException.badRequest(
+                "'" + name + "' matches " + (found.isEmpty() ? "no " : "more than one ") + kind
                 + (names.isEmpty()
                         ? " (none exists)"
                         : "; candidates: " + listed + (names.size() > MAX_LISTED_NAMES ? " and more" : "")));

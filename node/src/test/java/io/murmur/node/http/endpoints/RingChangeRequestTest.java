@@ -9,6 +9,7 @@ import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
 import io.murmur.model.ring.RingPlanner;
+import io.murmur.node.http.HttpStatusException;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -24,7 +25,7 @@ class RingChangeRequestTest {
         return new Member(new NodeId(0, id), name, name, 7000, "region", "zone-" + name, 1);
     }
 
-    private static RingChange read(String json, Duration listening) throws RingChangeRequest.InvalidException {
+    private static RingChange read(String json, Duration listening) throws HttpStatusException {
         return RingChangeRequest.read(json, new ClusterView(RING, List.of(), listening, null, null), RING);
     }
 
@@ -33,22 +34,22 @@ class RingChangeRequestTest {
         Duration shortly = Duration.ofSeconds(3);
 
         assertThatThrownBy(() -> read("{\"change\": \"remove\", \"node\": \"b\"}", shortly))
-                .isInstanceOf(RingChangeRequest.InvalidException.class)
+                .isInstanceOf(HttpStatusException.class)
                 .hasMessageContaining("'b' has not been seen in gossip yet")
                 .hasMessageContaining("--even-if-alive");
         assertThatThrownBy(() -> read("{\"change\": \"replace\", \"node\": \"b\", \"by\": \"c\"}", shortly))
-                .isInstanceOf(RingChangeRequest.InvalidException.class)
+                .isInstanceOf(HttpStatusException.class)
                 .hasMessageContaining("'b' has not been seen in gossip yet");
     }
 
     @Test
-    void unseenMemberIsDeadAfterTimeout() throws RingChangeRequest.InvalidException {
+    void unseenMemberIsDeadAfterTimeout() throws HttpStatusException {
         assertThat(read("{\"change\": \"remove\", \"node\": \"b\"}", Duration.ofSeconds(30)))
                 .isEqualTo(new RingChange.Remove(B.id()));
     }
 
     @Test
-    void evenIfAliveForcesRemoval() throws RingChangeRequest.InvalidException {
+    void evenIfAliveForcesRemoval() throws HttpStatusException {
         assertThat(read("{\"change\": \"remove\", \"node\": \"b\", \"evenIfAlive\": true}", Duration.ZERO))
                 .isEqualTo(new RingChange.Remove(B.id()));
     }
