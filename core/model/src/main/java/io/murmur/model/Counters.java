@@ -3,6 +3,7 @@ package io.murmur.model;
 import java.util.List;
 
 /** One number for each constant of an enum, initially 0. Not thread-safe. */
+@SuppressWarnings("EnumOrdinal") // The indexes never leave this object.
 public final class Counters<E extends Enum<E>> {
 
     private final long[] values;

@@ -187,19 +187,6 @@ public sealed interface ClientRequest extends Message.Request {
             List<TagGeneration> tags)
             implements ClientRequest {
 
-        /** Creates a request without tags. */
-        public PutAll(
-                long id,
-                long epoch,
-                long deadlineNanos,
-                List<PutEntry> entries,
-                long timeToLiveMillis,
-                @Nullable Consistency level,
-                boolean sloppy,
-                @Nullable IdempotencyKey origin) {
-            this(id, epoch, deadlineNanos, entries, timeToLiveMillis, level, sloppy, origin, List.of());
-        }
-
         /** Creates a request with a strict quorum. */
         public PutAll(
                 long id,
@@ -208,7 +195,7 @@ public sealed interface ClientRequest extends Message.Request {
                 List<PutEntry> entries,
                 long timeToLiveMillis,
                 @Nullable Consistency level) {
-            this(id, epoch, deadlineNanos, entries, timeToLiveMillis, level, false, null);
+            this(id, epoch, deadlineNanos, entries, timeToLiveMillis, level, false, null, List.of());
         }
 
         /** Returns the keys of all entries, in their order. */
@@ -290,19 +277,6 @@ public sealed interface ClientRequest extends Message.Request {
             }
         }
 
-        /** Creates a request at SERIAL. */
-        public AtomicUpdate(
-                long id,
-                long epoch,
-                long deadlineNanos,
-                Key key,
-                AtomicOperation operation,
-                boolean traced,
-                @Nullable IdempotencyKey origin,
-                List<TagGeneration> tags) {
-            this(id, epoch, deadlineNanos, key, operation, traced, origin, tags, Consistency.SERIAL);
-        }
-
         /** Creates a request without tags. */
         public AtomicUpdate(
                 long id,
@@ -312,7 +286,7 @@ public sealed interface ClientRequest extends Message.Request {
                 AtomicOperation operation,
                 boolean traced,
                 @Nullable IdempotencyKey origin) {
-            this(id, epoch, deadlineNanos, key, operation, traced, origin, List.of());
+            this(id, epoch, deadlineNanos, key, operation, traced, origin, List.of(), Consistency.SERIAL);
         }
 
         /** Creates an untraced request that must not be retried. */
@@ -414,21 +388,7 @@ public sealed interface ClientRequest extends Message.Request {
             @Nullable Consistency level,
             long changedSinceMillis,
             byte @Nullable [] prefix)
-            implements ClientRequest {
-
-        /** Creates a request for the keys that have a value. */
-        public GetKeys(
-                long id,
-                long epoch,
-                long deadlineNanos,
-                String cache,
-                int slot,
-                @Nullable Key after,
-                int limit,
-                @Nullable Consistency level) {
-            this(id, epoch, deadlineNanos, cache, slot, after, limit, level, 0, null);
-        }
-    }
+            implements ClientRequest {}
 
     /**
      * Reads a cache's changed keys from a node's journal, which the node maintains while consumers poll it. The result

@@ -146,7 +146,7 @@ class AuthorizationTest {
             assertThat(List.of(
                             new ClientRequest.Clear(1, 1, 0, cache, null),
                             new ClientRequest.AcquireTag(1, 1, 0, cache, "tag", 0),
-                            new ClientRequest.GetKeys(1, 1, 0, cache, 0, null, 1, null),
+                            new ClientRequest.GetKeys(1, 1, 0, cache, 0, null, 1, null, 0, null),
                             new ClientRequest.GetChanges(1, 1, 0, cache, 0, 0, 1, -1, false),
                             new ClientRequest.GetInvalidations(1, 1, 0, cache, 0, 0, 0)))
                     .allMatch(request -> Authorization.of(request, null) instanceof Authorization.Denied);
@@ -276,11 +276,13 @@ class AuthorizationTest {
         ClientRequest.PutEntry mine = new ClientRequest.PutEntry(Key.of("own", "1"), TypedValue.string(new byte[] {1}));
         ClientRequest.PutEntry others = new ClientRequest.PutEntry(Key.of("readable", "2"), TypedValue.string(new byte[] {2}));
         IdempotencyKey origin = new IdempotencyKey(new Version(1, new NodeId(1, 2)), 8, true);
-        ClientRequest.PutAll all = new ClientRequest.PutAll(7, 3, 9, List.of(others, mine), 5, null, true, origin);
+        ClientRequest.PutAll all = new ClientRequest.PutAll(
+                7, 3, 9, List.of(others, mine), 5, null, true, origin, List.of());
 
         Authorization.PartlyAllowed some = (Authorization.PartlyAllowed) Authorization.of(all, USER);
 
-        assertThat(some.request()).isEqualTo(new ClientRequest.PutAll(7, 3, 9, List.of(mine), 5, null, true, origin));
+        assertThat(some.request()).isEqualTo(new ClientRequest.PutAll(
+                7, 3, 9, List.of(mine), 5, null, true, origin, List.of()));
     }
 
     @Test

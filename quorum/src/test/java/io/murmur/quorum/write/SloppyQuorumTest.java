@@ -387,7 +387,8 @@ class SloppyQuorumTest {
                 0,
                 Consistency.QUORUM,
                 true,
-                null));
+                null,
+                List.of()));
 
         assertThat(bench.sentTo(FOURTH, Hint.class)).hasSize(2);
     }

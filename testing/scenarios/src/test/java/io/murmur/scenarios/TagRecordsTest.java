@@ -136,7 +136,7 @@ class TagRecordsTest {
         List<TagGeneration> tags = cluster.acquire(TIMEOUT);
         cluster.invalidate();
         cluster.send(deadline -> new ClientRequest.AtomicUpdate(
-                0, 0, deadline, KEY, new AtomicOperation.Increment(10, 0), false, null, tags));
+                0, 0, deadline, KEY, new AtomicOperation.Increment(10, 0), false, null, tags, Consistency.SERIAL));
         ClientReply.Result sum = cluster.call(
                 deadline -> new ClientRequest.AtomicUpdate(0, 0, deadline, KEY, new AtomicOperation.Increment(1, 0)));
         assertThat(((ClientReply.Changed) sum).value().bytes()).containsExactly('1');

@@ -67,7 +67,15 @@ record SimulatedCall(NodeId coordinator, Consistency level, boolean sloppy, bool
             case Put put ->
                 batched
                         ? new ClientRequest.PutAll(
-                                id, epoch, deadlineNanos, entries(), put.timeToLiveMillis(), level, sloppy, origin)
+                                id,
+                                epoch,
+                                deadlineNanos,
+                                entries(),
+                                put.timeToLiveMillis(),
+                                level,
+                                sloppy,
+                                origin,
+                                List.of())
                         : new ClientRequest.Put(
                                 id,
                                 epoch,

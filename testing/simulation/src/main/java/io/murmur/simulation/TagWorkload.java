@@ -164,7 +164,8 @@ public final class TagWorkload extends AbstractWorkload {
                                     new AtomicOperation.GetAndPut(TypedValue.string(bytes(value)), ttlMillis),
                                     false,
                                     origin,
-                                    tags)
+                                    tags,
+                                    Consistency.SERIAL)
                             : new ClientRequest.Put(
                                     id,
                                     0,
@@ -210,7 +211,16 @@ public final class TagWorkload extends AbstractWorkload {
         private void list(Key key) {
             send(
                     (id, deadline, origin) -> new ClientRequest.GetKeys(
-                            id, 0, deadline, CACHE, key.slot(), null, ClientRequest.MAX_BATCH, Consistency.QUORUM),
+                            id,
+                            0,
+                            deadline,
+                            CACHE,
+                            key.slot(),
+                            null,
+                            ClientRequest.MAX_BATCH,
+                            Consistency.QUORUM,
+                            0,
+                            null),
                     (result, time) -> {
                         if (result instanceof ClientReply.Keys page) {
                             page.live().forEach(listed -> history.add(new TagHistory.Read(listed, true, null, time)));

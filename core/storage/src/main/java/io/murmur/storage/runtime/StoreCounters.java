@@ -5,6 +5,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
 /** Metrics of a store since it was opened. Thread-safe. */
+@SuppressWarnings("EnumOrdinal") // The indexes never leave this object.
 public final class StoreCounters {
 
     private final LongAdder[] counts =

@@ -77,53 +77,52 @@ public final class ScriptCommands implements CommandGroup {
                         "script",
                         "2.6.0",
                         "Manages stored Lua scripts.",
-                        List.of(
-                                Command.writing(
-                                                "script|load",
-                                                3,
-                                                KeyPositions.NONE,
-                                                "2.6.0",
-                                                "Stores a script.",
-                                                this::load)
-                                        .with(Flag.NOSCRIPT),
-                                Command.reading(
-                                                "script|exists",
-                                                -3,
-                                                KeyPositions.NONE,
-                                                "2.6.0",
-                                                "Checks whether scripts are stored.",
-                                                this::exist)
-                                        .with(Flag.NOSCRIPT),
-                                Command.reading(
-                                                "script|show",
-                                                3,
-                                                KeyPositions.NONE,
-                                                "8.0.0",
-                                                "Returns the text of a script.",
-                                                this::show)
-                                        .with(Flag.NOSCRIPT),
-                                Command.writing(
-                                                "script|flush",
-                                                -2,
-                                                KeyPositions.NONE,
-                                                "2.6.0",
-                                                "Deletes the stored scripts.",
-                                                this::flush)
-                                        .with(Flag.NOSCRIPT),
-                                Command.keyless(
-                                                "script|kill",
-                                                2,
-                                                "2.6.0",
-                                                "Always returns NOTBUSY: scripts time out automatically.",
-                                                call -> call.fail("NOTBUSY No scripts in execution right now."))
-                                        .with(Flag.NOSCRIPT),
-                                Command.keyless(
-                                                "script|debug",
-                                                3,
-                                                "3.2.0",
-                                                "Not supported.",
-                                                call -> call.fail("ERR SCRIPT DEBUG is not supported"))
-                                        .with(Flag.NOSCRIPT)))));
+                        Command.writing(
+                                        "script|load",
+                                        3,
+                                        KeyPositions.NONE,
+                                        "2.6.0",
+                                        "Stores a script.",
+                                        this::load)
+                                .with(Flag.NOSCRIPT),
+                        Command.reading(
+                                        "script|exists",
+                                        -3,
+                                        KeyPositions.NONE,
+                                        "2.6.0",
+                                        "Checks whether scripts are stored.",
+                                        this::exist)
+                                .with(Flag.NOSCRIPT),
+                        Command.reading(
+                                        "script|show",
+                                        3,
+                                        KeyPositions.NONE,
+                                        "8.0.0",
+                                        "Returns the text of a script.",
+                                        this::show)
+                                .with(Flag.NOSCRIPT),
+                        Command.writing(
+                                        "script|flush",
+                                        -2,
+                                        KeyPositions.NONE,
+                                        "2.6.0",
+                                        "Deletes the stored scripts.",
+                                        this::flush)
+                                .with(Flag.NOSCRIPT),
+                        Command.keyless(
+                                        "script|kill",
+                                        2,
+                                        "2.6.0",
+                                        "Always returns NOTBUSY: scripts time out automatically.",
+                                        call -> call.fail("NOTBUSY No scripts in execution right now."))
+                                .with(Flag.NOSCRIPT),
+                        Command.keyless(
+                                        "script|debug",
+                                        3,
+                                        "3.2.0",
+                                        "Not supported.",
+                                        call -> call.fail("ERR SCRIPT DEBUG is not supported"))
+                                .with(Flag.NOSCRIPT))));
         return commands;
     }
 

@@ -117,6 +117,11 @@ public record Command(
     }
 
     /** Defines a container command. Its subcommands are named {@code name|subcommand}. */
+    public static Command container(String name, String since, String summary, Command... subcommands) {
+        return container(name, since, summary, List.of(subcommands));
+    }
+
+    /** Defines a container command. Its subcommands are named {@code name|subcommand}. */
     public static Command container(String name, String since, String summary, List<Command> subcommands) {
         return new Command(
                 name,

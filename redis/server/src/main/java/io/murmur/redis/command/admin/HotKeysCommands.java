@@ -47,24 +47,23 @@ public final class HotKeysCommands implements CommandGroup {
                 "hotkeys",
                 "8.6.0",
                 "Finds the most heavily used keys on this node.",
-                List.of(
-                        of("start", -2, "Starts tracking hot keys.", this::start),
-                        of("stop", 2, "Stops tracking hot keys.", this::stop),
-                        of("get", 2, "Returns the hot keys found so far.", this::get),
-                        of("reset", 2, "Discards the hot key results.", this::reset),
-                        Command.help(
-                                "hotkeys",
-                                "8.6.0",
-                                "START METRICS <count> [CPU] [NET] [COUNT <keys>] [DURATION"
-                                        + " <seconds>] [SAMPLE <ratio>] [SLOTS <count> <slot> ...]",
-                                "    Track the keys that account for the most time (CPU) or traffic (NET).",
-                                "    By default, track 10 keys, sample every command and run until STOP.",
-                                "STOP",
-                                "    Stop tracking.",
-                                "GET",
-                                "    Return the hot keys found so far.",
-                                "RESET",
-                                "    Discard the results."))));
+                of("start", -2, "Starts tracking hot keys.", this::start),
+                of("stop", 2, "Stops tracking hot keys.", this::stop),
+                of("get", 2, "Returns the hot keys found so far.", this::get),
+                of("reset", 2, "Discards the hot key results.", this::reset),
+                Command.help(
+                        "hotkeys",
+                        "8.6.0",
+                        "START METRICS <count> [CPU] [NET] [COUNT <keys>] [DURATION"
+                                + " <seconds>] [SAMPLE <ratio>] [SLOTS <count> <slot> ...]",
+                        "    Track the keys that account for the most time (CPU) or traffic (NET).",
+                        "    By default, track 10 keys, sample every command and run until STOP.",
+                        "STOP",
+                        "    Stop tracking.",
+                        "GET",
+                        "    Return the hot keys found so far.",
+                        "RESET",
+                        "    Discard the results.")));
     }
 
     private static Command of(String name, int arity, String summary, Command.Handler handler) {

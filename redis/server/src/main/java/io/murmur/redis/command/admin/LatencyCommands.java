@@ -46,31 +46,30 @@ public final class LatencyCommands implements CommandGroup {
                 "latency",
                 "2.8.13",
                 "Reports command latency on this node.",
-                List.of(
-                        of("latest", 2, "2.8.13", "Returns the latest spike of each latency event.", this::latest),
-                        of("history", 3, "2.8.13", "Returns the spikes of a latency event.", this::history),
-                        of("graph", 3, "2.8.13", "Draws the spikes of a latency event.", this::graph),
-                        of("doctor", 2, "2.8.13", "Returns a latency report.", this::doctor),
-                        of("reset", -2, "2.8.13", "Clears recorded latency spikes.", this::reset),
-                        of("histogram", -2, "7.0.0", "Returns latency histograms by command.", this::histogram),
-                        Command.help(
-                                "latency",
-                                "2.8.13",
-                                "DOCTOR",
-                                "    Return a human readable latency analysis report.",
-                                "GRAPH <event>",
-                                "    Return an ASCII latency graph for the <event> class.",
-                                "HISTORY <event>",
-                                "    Return time-latency samples for the <event> class.",
-                                "LATEST",
-                                "    Return the latest latency samples for all events.",
-                                "RESET [<event> ...]",
-                                "    Reset latency data of one or more <event> classes.",
-                                "    (default: reset all data for all event classes)",
-                                "HISTOGRAM [COMMAND ...]",
-                                "    Return a cumulative distribution of latencies in the"
-                                        + " format of a histogram for the specified command names.",
-                                "    If no commands are specified then all histograms are replied."))));
+                of("latest", 2, "2.8.13", "Returns the latest spike of each latency event.", this::latest),
+                of("history", 3, "2.8.13", "Returns the spikes of a latency event.", this::history),
+                of("graph", 3, "2.8.13", "Draws the spikes of a latency event.", this::graph),
+                of("doctor", 2, "2.8.13", "Returns a latency report.", this::doctor),
+                of("reset", -2, "2.8.13", "Clears recorded latency spikes.", this::reset),
+                of("histogram", -2, "7.0.0", "Returns latency histograms by command.", this::histogram),
+                Command.help(
+                        "latency",
+                        "2.8.13",
+                        "DOCTOR",
+                        "    Return a human readable latency analysis report.",
+                        "GRAPH <event>",
+                        "    Return an ASCII latency graph for the <event> class.",
+                        "HISTORY <event>",
+                        "    Return time-latency samples for the <event> class.",
+                        "LATEST",
+                        "    Return the latest latency samples for all events.",
+                        "RESET [<event> ...]",
+                        "    Reset latency data of one or more <event> classes.",
+                        "    (default: reset all data for all event classes)",
+                        "HISTOGRAM [COMMAND ...]",
+                        "    Return a cumulative distribution of latencies in the"
+                                + " format of a histogram for the specified command names.",
+                        "    If no commands are specified then all histograms are replied.")));
     }
 
     private static Command of(String name, int arity, String since, String summary, Command.Handler handler) {

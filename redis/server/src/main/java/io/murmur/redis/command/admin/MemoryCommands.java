@@ -45,47 +45,46 @@ public final class MemoryCommands implements CommandGroup {
                 "memory",
                 "4.0.0",
                 "Reports memory usage.",
-                List.of(
-                        Command.reading(
-                                "memory|usage",
-                                -3,
-                                KeyPositions.AFTER_SUBCOMMAND,
-                                "4.0.0",
-                                "Returns the size of a key and its value, in bytes.",
-                                this::usage),
-                        Command.keyless("memory|stats", 2, "4.0.0", "Returns this node's memory usage.", this::stats),
-                        Command.keyless(
-                                "memory|doctor",
-                                2,
-                                "4.0.0",
-                                "Reports whether this node's heap is large enough.",
-                                call -> call.reply(new Reply.Verbatim(diagnosis(heap())))),
-                        Command.keyless(
-                                "memory|purge",
-                                2,
-                                "4.0.0",
-                                "Has no effect: the JVM manages memory.",
-                                call -> call.reply(Reply.OK)),
-                        Command.keyless(
-                                "memory|malloc-stats",
-                                2,
-                                "4.0.0",
-                                "Reports that allocator statistics are unavailable.",
-                                call -> call.reply(Reply.bulk("Stats not supported for the current allocator"))),
-                        Command.help(
-                                "memory",
-                                "4.0.0",
-                                "DOCTOR",
-                                "    Return memory problems reports.",
-                                "MALLOC-STATS",
-                                "    Return internal statistics report from the memory allocator.",
-                                "PURGE",
-                                "    Attempt to purge dirty pages for reclamation by the allocator.",
-                                "STATS",
-                                "    Return information about the memory usage of the server.",
-                                "USAGE <key> [SAMPLES <count>]",
-                                "    Return memory in bytes used by <key> and its value. Nested values are",
-                                "    sampled up to <count> times (default: 5, 0 means sample all)."))));
+                Command.reading(
+                        "memory|usage",
+                        -3,
+                        KeyPositions.AFTER_SUBCOMMAND,
+                        "4.0.0",
+                        "Returns the size of a key and its value, in bytes.",
+                        this::usage),
+                Command.keyless("memory|stats", 2, "4.0.0", "Returns this node's memory usage.", this::stats),
+                Command.keyless(
+                        "memory|doctor",
+                        2,
+                        "4.0.0",
+                        "Reports whether this node's heap is large enough.",
+                        call -> call.reply(new Reply.Verbatim(diagnosis(heap())))),
+                Command.keyless(
+                        "memory|purge",
+                        2,
+                        "4.0.0",
+                        "Has no effect: the JVM manages memory.",
+                        call -> call.reply(Reply.OK)),
+                Command.keyless(
+                        "memory|malloc-stats",
+                        2,
+                        "4.0.0",
+                        "Reports that allocator statistics are unavailable.",
+                        call -> call.reply(Reply.bulk("Stats not supported for the current allocator"))),
+                Command.help(
+                        "memory",
+                        "4.0.0",
+                        "DOCTOR",
+                        "    Return memory problems reports.",
+                        "MALLOC-STATS",
+                        "    Return internal statistics report from the memory allocator.",
+                        "PURGE",
+                        "    Attempt to purge dirty pages for reclamation by the allocator.",
+                        "STATS",
+                        "    Return information about the memory usage of the server.",
+                        "USAGE <key> [SAMPLES <count>]",
+                        "    Return memory in bytes used by <key> and its value. Nested values are",
+                        "    sampled up to <count> times (default: 5, 0 means sample all).")));
     }
 
     private void usage(CommandCall call) {

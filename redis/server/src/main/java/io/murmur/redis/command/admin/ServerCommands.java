@@ -76,47 +76,45 @@ public final class ServerCommands implements CommandGroup {
                                 "config",
                                 "2.0.0",
                                 "Reads and changes settings.",
-                                List.of(
-                                        Command.keyless(
-                                                        "config|get",
-                                                        -3,
-                                                        "2.0.0",
-                                                        "Returns settings under their Redis names.",
-                                                        this::get)
-                                                .with(Flag.ADMIN),
-                                        Command.keyless(
-                                                        "config|set",
-                                                        -4,
-                                                        "2.0.0",
-                                                        "Sets the cache's size limit or events cluster-wide,"
-                                                                + " or this node's monitoring options.",
-                                                        this::set)
-                                                .with(Flag.ADMIN),
-                                        Command.keyless(
-                                                        "config|resetstat",
-                                                        2,
-                                                        "2.0.0",
-                                                        "Resets the INFO statistics.",
-                                                        this::resetStatistics)
-                                                .with(Flag.ADMIN),
-                                        Command.keyless(
-                                                        "config|rewrite",
-                                                        2,
-                                                        "2.8.0",
-                                                        "Not supported: a node never writes its configuration file.",
-                                                        call -> call.fail(
-                                                                "ERR The server is running without a config file"))
-                                                .with(Flag.ADMIN),
-                                        Command.help(
-                                                "config",
-                                                "5.0.0",
-                                                "GET <pattern>",
-                                                "    Return parameters matching the glob-like <pattern> and their values.",
-                                                "SET <directive> <value>",
-                                                "    Set maxmemory, maxmemory-policy, notify-keyspace-events,"
-                                                        + " slowlog-* or latency-monitor-threshold; most others are read-only.",
-                                                "RESETSTAT",
-                                                "    Reset statistics reported by the INFO command.")))
+                                Command.keyless(
+                                                "config|get",
+                                                -3,
+                                                "2.0.0",
+                                                "Returns settings under their Redis names.",
+                                                this::get)
+                                        .with(Flag.ADMIN),
+                                Command.keyless(
+                                                "config|set",
+                                                -4,
+                                                "2.0.0",
+                                                "Sets the cache's size limit or events cluster-wide,"
+                                                        + " or this node's monitoring options.",
+                                                this::set)
+                                        .with(Flag.ADMIN),
+                                Command.keyless(
+                                                "config|resetstat",
+                                                2,
+                                                "2.0.0",
+                                                "Resets the INFO statistics.",
+                                                this::resetStatistics)
+                                        .with(Flag.ADMIN),
+                                Command.keyless(
+                                                "config|rewrite",
+                                                2,
+                                                "2.8.0",
+                                                "Not supported: a node never writes its configuration file.",
+                                                call -> call.fail("ERR The server is running without a config file"))
+                                        .with(Flag.ADMIN),
+                                Command.help(
+                                        "config",
+                                        "5.0.0",
+                                        "GET <pattern>",
+                                        "    Return parameters matching the glob-like <pattern> and their values.",
+                                        "SET <directive> <value>",
+                                        "    Set maxmemory, maxmemory-policy, notify-keyspace-events,"
+                                                + " slowlog-* or latency-monitor-threshold; most others are read-only.",
+                                        "RESETSTAT",
+                                        "    Reset statistics reported by the INFO command."))
                         .notInScripts());
     }
 

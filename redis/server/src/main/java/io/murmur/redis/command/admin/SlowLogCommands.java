@@ -37,35 +37,34 @@ public final class SlowLogCommands implements CommandGroup {
                 "slowlog",
                 "2.2.12",
                 "Reports slow commands on this node.",
-                List.of(
-                        Command.keyless(
-                                        "slowlog|get",
-                                        -2,
-                                        "2.2.12",
-                                        "Returns the most recent slow commands.",
-                                        this::get)
-                                .with(Flag.ADMIN),
-                        Command.keyless(
-                                        "slowlog|len",
-                                        2,
-                                        "2.2.12",
-                                        "Returns the number of slow log entries.",
-                                        call -> call.reply(Reply.number(log().length())))
-                                .with(Flag.ADMIN),
-                        Command.keyless("slowlog|reset", 2, "2.2.12", "Clears the slow log.", this::reset)
-                                .with(Flag.ADMIN),
-                        Command.help(
-                                "slowlog",
-                                "6.2.0",
-                                "GET [<count>]",
-                                "    Return top <count> entries from the slowlog (default: 10, -1 mean all).",
-                                "    Entries are made of:",
-                                "    id, timestamp, time in microseconds, arguments array, client IP and port,",
-                                "    client name",
-                                "LEN",
-                                "    Return the length of the slowlog.",
-                                "RESET",
-                                "    Reset the slowlog."))));
+                Command.keyless(
+                                "slowlog|get",
+                                -2,
+                                "2.2.12",
+                                "Returns the most recent slow commands.",
+                                this::get)
+                        .with(Flag.ADMIN),
+                Command.keyless(
+                                "slowlog|len",
+                                2,
+                                "2.2.12",
+                                "Returns the number of slow log entries.",
+                                call -> call.reply(Reply.number(log().length())))
+                        .with(Flag.ADMIN),
+                Command.keyless("slowlog|reset", 2, "2.2.12", "Clears the slow log.", this::reset)
+                        .with(Flag.ADMIN),
+                Command.help(
+                        "slowlog",
+                        "6.2.0",
+                        "GET [<count>]",
+                        "    Return top <count> entries from the slowlog (default: 10, -1 mean all).",
+                        "    Entries are made of:",
+                        "    id, timestamp, time in microseconds, arguments array, client IP and port,",
+                        "    client name",
+                        "LEN",
+                        "    Return the length of the slowlog.",
+                        "RESET",
+                        "    Reset the slowlog.")));
     }
 
     private void get(CommandCall call) {

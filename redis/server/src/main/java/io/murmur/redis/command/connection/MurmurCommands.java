@@ -29,40 +29,39 @@ public final class MurmurCommands implements CommandGroup {
                 "murmur",
                 "",
                 "Selects consistency levels and caches (Murmur extension).",
-                List.of(
-                        Command.keyless(
-                                        "murmur|level",
-                                        -2,
-                                        "",
-                                        "Gets or sets the connection's consistency levels.",
-                                        this::level)
-                                .notInScripts(),
-                        Command.keyless(
-                                        "murmur|with",
-                                        -5,
-                                        "",
-                                        "Runs one command at the given consistency levels:"
-                                                + " MURMUR WITH LEVEL one GET key.",
-                                        call -> call.fail("ERR MURMUR WITH cannot be nested in another command"))
-                                .with(Command.Flag.MOVABLEKEYS),
-                        Command.keyless("murmur|cache", -2, "", "Gets or sets the connection's cache.", this::cache)
-                                .notInScripts(),
-                        Command.keyless("murmur|caches", 2, "", "Lists the caches.", this::caches),
-                        Command.help(
-                                "murmur",
+                Command.keyless(
+                                "murmur|level",
+                                -2,
                                 "",
-                                "LEVEL",
-                                "    Return the connection's read, write and serial consistency levels.",
-                                "LEVEL (LEVEL <level> | READ <level> | WRITE <level> | SERIAL <level>) ...",
-                                "    Set the connection's levels. LEVEL DEFAULT restores the defaults.",
-                                "    SERIAL local_serial runs atomic commands within this node's region.",
-                                "WITH (LEVEL <level> | READ <level> | WRITE <level> | SERIAL <level>) ..."
-                                        + " <command> [<arg> ...]",
-                                "    Run one command at the given levels.",
-                                "CACHE [<name>]",
-                                "    Return or select the connection's cache.",
-                                "CACHES",
-                                "    List the caches."))));
+                                "Gets or sets the connection's consistency levels.",
+                                this::level)
+                        .notInScripts(),
+                Command.keyless(
+                                "murmur|with",
+                                -5,
+                                "",
+                                "Runs one command at the given consistency levels:"
+                                        + " MURMUR WITH LEVEL one GET key.",
+                                call -> call.fail("ERR MURMUR WITH cannot be nested in another command"))
+                        .with(Command.Flag.MOVABLEKEYS),
+                Command.keyless("murmur|cache", -2, "", "Gets or sets the connection's cache.", this::cache)
+                        .notInScripts(),
+                Command.keyless("murmur|caches", 2, "", "Lists the caches.", this::caches),
+                Command.help(
+                        "murmur",
+                        "",
+                        "LEVEL",
+                        "    Return the connection's read, write and serial consistency levels.",
+                        "LEVEL (LEVEL <level> | READ <level> | WRITE <level> | SERIAL <level>) ...",
+                        "    Set the connection's levels. LEVEL DEFAULT restores the defaults.",
+                        "    SERIAL local_serial runs atomic commands within this node's region.",
+                        "WITH (LEVEL <level> | READ <level> | WRITE <level> | SERIAL <level>) ..."
+                                + " <command> [<arg> ...]",
+                        "    Run one command at the given levels.",
+                        "CACHE [<name>]",
+                        "    Return or select the connection's cache.",
+                        "CACHES",
+                        "    List the caches.")));
     }
 
     private void level(CommandCall call) {

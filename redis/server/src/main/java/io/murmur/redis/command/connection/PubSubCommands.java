@@ -62,39 +62,38 @@ public final class PubSubCommands implements CommandGroup {
                         "pubsub",
                         "2.8.0",
                         "Inspects the subscriptions on this node.",
-                        List.of(
-                                Command.keyless(
-                                        "pubsub|channels",
-                                        -2,
-                                        "2.8.0",
-                                        "Lists channels with subscribers on this node.",
-                                        call -> names(call, Kind.CHANNEL)),
-                                Command.keyless(
-                                        "pubsub|shardchannels",
-                                        -2,
-                                        "7.0.0",
-                                        "Lists shard channels with subscribers on this node.",
-                                        call -> names(call, Kind.SHARDED)),
-                                Command.keyless(
-                                        "pubsub|numsub",
-                                        -2,
-                                        "2.8.0",
-                                        "Counts this node's subscribers per channel.",
-                                        call -> count(call, Kind.CHANNEL)),
-                                Command.keyless(
-                                        "pubsub|shardnumsub",
-                                        -2,
-                                        "7.0.0",
-                                        "Counts this node's subscribers per shard channel.",
-                                        call -> count(call, Kind.SHARDED)),
-                                Command.keyless(
-                                        "pubsub|numpat",
-                                        2,
-                                        "2.8.0",
-                                        "Counts the subscribed patterns on this node.",
-                                        call -> call.reply(Reply.number(channels.get()
-                                                .names(Kind.PATTERN)
-                                                .size()))))));
+                        Command.keyless(
+                                "pubsub|channels",
+                                -2,
+                                "2.8.0",
+                                "Lists channels with subscribers on this node.",
+                                call -> names(call, Kind.CHANNEL)),
+                        Command.keyless(
+                                "pubsub|shardchannels",
+                                -2,
+                                "7.0.0",
+                                "Lists shard channels with subscribers on this node.",
+                                call -> names(call, Kind.SHARDED)),
+                        Command.keyless(
+                                "pubsub|numsub",
+                                -2,
+                                "2.8.0",
+                                "Counts this node's subscribers per channel.",
+                                call -> count(call, Kind.CHANNEL)),
+                        Command.keyless(
+                                "pubsub|shardnumsub",
+                                -2,
+                                "7.0.0",
+                                "Counts this node's subscribers per shard channel.",
+                                call -> count(call, Kind.SHARDED)),
+                        Command.keyless(
+                                "pubsub|numpat",
+                                2,
+                                "2.8.0",
+                                "Counts the subscribed patterns on this node.",
+                                call -> call.reply(Reply.number(channels.get()
+                                        .names(Kind.PATTERN)
+                                        .size())))));
     }
 
     private Command subscribeCommand(String name, String since, String summary, Kind kind) {

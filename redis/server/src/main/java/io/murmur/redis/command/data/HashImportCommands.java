@@ -33,55 +33,53 @@ public final class HashImportCommands implements CommandGroup {
                 "himport",
                 SINCE,
                 "Writes many hashes with the same fields.",
-                List.of(
-                        Command.keyless(
-                                        "himport|prepare",
-                                        -4,
-                                        SINCE,
-                                        "Defines a named list of fields (a fieldset).",
-                                        this::prepare)
-                                .notInScripts()
-                                .with(Flag.DENYOOM),
-                        Command.writing(
-                                        "himport|set",
-                                        -5,
-                                        KeyPositions.AFTER_SUBCOMMAND,
-                                        SINCE,
-                                        "Writes a hash of prepared fields.",
-                                        this::set)
-                                .with(Flag.DENYOOM),
-                        Command.keyless(
-                                        "himport|discard",
-                                        3,
-                                        SINCE,
-                                        "Discards a fieldset.",
-                                        call -> call.reply(
-                                                call.session()
-                                                                .fieldsets()
-                                                                .discard(call.request()
-                                                                        .argument(2))
-                                                        ? Reply.ONE
-                                                        : Reply.ZERO))
-                                .notInScripts(),
-                        Command.keyless(
-                                        "himport|discardall",
-                                        2,
-                                        SINCE,
-                                        "Discards all fieldsets.",
-                                        call -> call.reply(Reply.number(
-                                                call.session().fieldsets().discardAll())))
-                                .notInScripts(),
-                        Command.help(
-                                "himport",
+                Command.keyless(
+                                "himport|prepare",
+                                -4,
                                 SINCE,
-                                "PREPARE <name> <field> [<field> ...]",
-                                "    Define a named list of fields (a fieldset) for this connection.",
-                                "SET <key> <name> <value> [<value> ...]",
-                                "    Replace the key with a hash of the fieldset's fields and these values.",
-                                "DISCARD <name>",
-                                "    Discard a fieldset.",
-                                "DISCARDALL",
-                                "    Discard all fieldsets."))));
+                                "Defines a named list of fields (a fieldset).",
+                                this::prepare)
+                        .notInScripts()
+                        .with(Flag.DENYOOM),
+                Command.writing(
+                                "himport|set",
+                                -5,
+                                KeyPositions.AFTER_SUBCOMMAND,
+                                SINCE,
+                                "Writes a hash of prepared fields.",
+                                this::set)
+                        .with(Flag.DENYOOM),
+                Command.keyless(
+                                "himport|discard",
+                                3,
+                                SINCE,
+                                "Discards a fieldset.",
+                                call -> call.reply(
+                                        call.session()
+                                                        .fieldsets()
+                                                        .discard(call.request()
+                                                                .argument(2))
+                                                ? Reply.ONE
+                                                : Reply.ZERO))
+                        .notInScripts(),
+                Command.keyless(
+                                "himport|discardall",
+                                2,
+                                SINCE,
+                                "Discards all fieldsets.",
+                                call -> call.reply(Reply.number(call.session().fieldsets().discardAll())))
+                        .notInScripts(),
+                Command.help(
+                        "himport",
+                        SINCE,
+                        "PREPARE <name> <field> [<field> ...]",
+                        "    Define a named list of fields (a fieldset) for this connection.",
+                        "SET <key> <name> <value> [<value> ...]",
+                        "    Replace the key with a hash of the fieldset's fields and these values.",
+                        "DISCARD <name>",
+                        "    Discard a fieldset.",
+                        "DISCARDALL",
+                        "    Discard all fieldsets.")));
     }
 
     private void prepare(CommandCall call) {

@@ -86,24 +86,27 @@ public final class KeyCommands implements CommandGroup {
                         "object",
                         "2.2.3",
                         "Inspects a key's value.",
-                        List.of(
-                                objectSubcommand(
-                                        "encoding", "Returns the encoding that Redis would use.", this::encoding),
-                                objectSubcommand("refcount", "Returns 1.", (call, found) -> Reply.ONE),
-                                objectSubcommand(
-                                        "idletime",
-                                        "Returns the seconds since the key was last written.",
-                                        (call, found) -> idle(found)),
-                                objectSubcommand(
-                                        "freq",
-                                        "Returns the key's access count on this node since HOTKEYS START.",
-                                        (call, found) -> frequency(call)),
-                                Command.keyless(
-                                        "object|help",
-                                        2,
-                                        "6.2.0",
-                                        "Lists the subcommands.",
-                                        call -> call.reply(HELP)))));
+                        objectSubcommand("encoding", "Returns the encoding that Redis would use.", this::encoding),
+                        objectSubcommand("refcount", "Returns 1.", (call, found) -> Reply.ONE),
+                        objectSubcommand(
+                                "idletime",
+                                "Returns the seconds since the key was last written.",
+                                (call, found) -> idle(found)),
+                        objectSubcommand(
+                                "freq",
+                                "Returns the key's access count on this node since HOTKEYS START.",
+                                (call, found) -> frequency(call)),
+                        Command.help(
+                                "object",
+                                "6.2.0",
+                                "ENCODING <key>",
+                                "    Return the encoding that Redis would use for the key's value.",
+                                "FREQ <key>",
+                                "    Return the key's access count on this node since HOTKEYS START.",
+                                "IDLETIME <key>",
+                                "    Return how many seconds ago the key was written; reads are not tracked.",
+                                "REFCOUNT <key>",
+                                "    Return 1.")));
     }
 
     private void count(CommandCall call) {
@@ -260,19 +263,6 @@ public final class KeyCommands implements CommandGroup {
     private static final String NO_FREQUENCY =
             "ERR access frequency not tracked: run HOTKEYS START METRICS 1 CPU on this"
                     + " node, and retry after it has served some traffic";
-
-    private static final Reply HELP = Reply.arrayOf(List.of(
-                    "OBJECT <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
-                    "ENCODING <key>",
-                    "    Return the encoding that Redis would use for the key's value.",
-                    "FREQ <key>",
-                    "    Return the key's access count on this node since HOTKEYS START.",
-                    "IDLETIME <key>",
-                    "    Return how many seconds ago the key was written; reads are not tracked.",
-                    "REFCOUNT <key>",
-                    "    Return 1.",
-                    "HELP",
-                    "    Prints this help."), Reply.Simple::new);
 
     private Command objectSubcommand(String name, String summary, BiFunction<CommandCall, Cell.Live, Reply> reply) {
         return Command.reading(
