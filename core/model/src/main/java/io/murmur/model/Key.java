@@ -34,7 +34,7 @@ public final class Key implements Comparable<Key> {
         this.kind = kind;
         this.bytes = bytes;
         this.slot = Slots.of(bytes);
-        this.hash = hash(cache, kind.ordinal(), Arrays.hashCode(bytes));
+        this.hash = hash(cache, kind.code(), Arrays.hashCode(bytes));
     }
 
     /** Returns whether the name is that of a cache, of its {@link SystemCache}, or of their {@link RangeTombstone}s. */
@@ -84,7 +84,7 @@ public final class Key implements Comparable<Key> {
         return isEntry() && cache.equals(cacheName);
     }
 
-    /** Computes the {@link #hashCode} of a key from the ordinal of its kind and a range of an array. */
+    /** Computes the {@link #hashCode} of a key from the code of its kind and a range of an array. */
     public static int hash(String cache, int kind, byte[] in, int from, int to) {
         int hash = 1;
         for (int i = from; i < to; i++) {

@@ -5,7 +5,7 @@ package io.murmur.model;
  * reserved. All kinds share their cache's replicas and limits, and are removed when it is cleared. Only entries are
  * listed, counted and reported to change feeds.
  *
- * <p>The ordinal is stored in messages and files, in three bits, so only append constants.
+ * <p>The position is stored in messages and files, in three bits, so only append constants.
  */
 public enum KeyKind {
     /** An application's key, or a key of an internal cache such as a {@link SystemCache}. */
@@ -24,15 +24,21 @@ public enum KeyKind {
     private static final KeyKind[] ALL = values();
 
     /**
-     * Returns the kind with an ordinal.
+     * Returns the kind with a {@link #code}.
      *
      * @throws IllegalArgumentException if there is none
      */
-    public static KeyKind of(int ordinal) {
-        if (ordinal < 0 || ordinal >= ALL.length) {
-            throw new IllegalArgumentException("unknown kind of key: " + ordinal);
+    public static KeyKind of(int code) {
+        if (code < 0 || code >= ALL.length) {
+            throw new IllegalArgumentException("unknown kind of key: " + code);
         }
-        return ALL[ordinal];
+        return ALL[code];
+    }
+
+    /** Returns the number that represents this kind in messages and files. Codes are ordered like the constants. */
+    @SuppressWarnings("EnumOrdinal")
+    public int code() {
+        return ordinal();
     }
 
     /** Returns whether clients maintain these keys with ordinary reads and writes. The nodes maintain the others. */

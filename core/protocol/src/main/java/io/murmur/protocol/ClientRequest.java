@@ -484,7 +484,7 @@ public sealed interface ClientRequest extends Message.Request {
         }
     }
 
-    /** The steps of a {@link Transfer}. The ordinal is the wire code, so only append constants. */
+    /** The steps of a {@link Transfer}. The position is the wire code, so only append constants. */
     enum TransferStep {
         /** Starts an upload. Replies with a new collection id. */
         BEGIN,

@@ -85,7 +85,7 @@ public final class CellCodec {
 
     public static void writeKey(WireWriter out, Key key) {
         writeCache(out, key.cache());
-        out.writeVarint((key.kind().ordinal() << KEY_KIND_SHIFT) | key.bytes().length);
+        out.writeVarint((key.kind().code() << KEY_KIND_SHIFT) | key.bytes().length);
         out.writeRaw(key.bytes());
     }
 

@@ -179,7 +179,7 @@ final class ClientCodec {
         } else if (request instanceof ClientRequest.Transfer m) {
             header.writeRequest(out, TRANSFER, m);
             CellCodec.writeKey(out, m.key());
-            out.writeCount(m.step().ordinal(), STEPS.size() - 1);
+            out.writeCount(STEPS.indexOf(m.step()), STEPS.size() - 1);
             out.writeBytes(m.body(), ClientRequest.Transfer.MAX_BODY_BYTES);
             FieldCodec.writeBoolean(out, m.isLocal());
         } else if (request instanceof ClientRequest.AtomicUpdate m) {

@@ -218,7 +218,7 @@ public final class PackedCells {
         LONG.set(packed, 0, cell.version().timestamp());
         SHORT.set(packed, NODE_AT, (short) node);
         SHORT.set(packed, CACHE_AT, (short) cache);
-        int keyState = name.length | (key.kind().ordinal() << KEY_KIND_SHIFT);
+        int keyState = name.length | (key.kind().code() << KEY_KIND_SHIFT);
         INT.set(packed, STATE_AT, keyState | (layout << LAYOUT_SHIFT) | (valueBytes << VALUE_SHIFT) | typed);
         System.arraycopy(name, 0, packed, at, name.length);
         if (cell instanceof Cell.Live live) {
@@ -243,7 +243,7 @@ public final class PackedCells {
             byte[] name = key.bytes();
             int at = bodyAt(layout(state));
             return (state & KEY_MASK) == name.length
-                    && keyKind(state) == key.kind().ordinal()
+                    && keyKind(state) == key.kind().code()
                     && Arrays.equals(packed, at, at + name.length, name, 0, name.length)
                     && cache(packed).equals(key.cache());
         }
@@ -298,7 +298,7 @@ public final class PackedCells {
         if (byCache != 0) {
             return byCache;
         }
-        int byKind = keyKind(state(packed)) - key.kind().ordinal();
+        int byKind = keyKind(state(packed)) - key.kind().code();
         if (byKind != 0) {
             return byKind;
         }

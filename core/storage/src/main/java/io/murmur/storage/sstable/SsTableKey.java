@@ -23,7 +23,7 @@ public final class SsTableKey {
         encoded[0] = (byte) (slot >>> 8);
         encoded[1] = (byte) slot;
         System.arraycopy(cache, 0, encoded, 2, cache.length);
-        encoded[2 + cache.length] = (byte) kind.ordinal();
+        encoded[2 + cache.length] = (byte) kind.code();
         System.arraycopy(bytes, 0, encoded, 2 + cache.length + 1, bytes.length);
         return encoded;
     }
