@@ -166,19 +166,19 @@ final class MerkleDiff {
      * counted in digests.
      */
     private void syncRangeTombstones(Runnable onDone) {
-        List<Key> marks = context.replicas().cachesWith(scope.minReplicas()).stream()
+        List<Key> rangeTombstones = context.replicas().cachesWith(scope.minReplicas()).stream()
                 .map(cache -> RangeTombstone.key(cache, scope.firstSlot(), scope.lastSlot()))
                 .sorted()
                 .toList();
         source.request(
-                (long) WireBytes.PER_SLOT_DIGEST * marks.size(),
+                (long) WireBytes.PER_SLOT_DIGEST * rangeTombstones.size(),
                 (id, deadlineNanos) ->
-                        new SyncRequest.Cells(id, scope.since(), deadlineNanos, scope.partition(), marks),
+                        new SyncRequest.Cells(id, scope.since(), deadlineNanos, scope.partition(), rangeTombstones),
                 SyncReply.Entries.class,
                 page -> syncRangeTombstones(
-                        marks,
+                        rangeTombstones,
                         page.entries().stream()
-                                .filter(entry -> marks.contains(entry.key()))
+                                .filter(entry -> rangeTombstones.contains(entry.key()))
                                 .toList(),
                         onDone));
     }
@@ -201,10 +201,10 @@ final class MerkleDiff {
                                     .map(entry -> new KeyDigest(entry.key(), Digest.of(entry.cell())))
                                     .toList(),
                             ours);
-                    List<KeyedCell> newerMarks = theirs.stream()
+                    List<KeyedCell> newerRangeTombstones = theirs.stream()
                             .filter(entry -> difference.toPull().contains(entry.key()))
                             .toList();
-                    // The marks of dropped caches were not requested, so the source may well have them.
+                    // The range tombstones of dropped caches were not requested, so the source may well have them.
                     List<Key> localOnly = difference.localOnly().stream()
                             .filter(requested::contains)
                             .toList();
@@ -212,7 +212,7 @@ final class MerkleDiff {
                         areClearsEqual = true;
                         onDone.run();
                     };
-                    replica.store(newerMarks, () -> {
+                    replica.store(newerRangeTombstones, () -> {
                         switch (mode) {
                             case CATCH_UP -> deleteStaleCells(localOnly, ours, done);
                             case REPAIR -> transfer.push(difference.toPush(), done);
@@ -323,8 +323,8 @@ final class MerkleDiff {
     }
 
     /**
-     * Fetches the range tombstones once more. A mark that reached only the source during the diff has hidden cells from it.
-     * Without that mark, this node would serve the older values that those cells replaced.
+     * Fetches the range tombstones once more. A range tombstone that reached only the source during the diff has hidden cells from it.
+     * Without that range tombstone, this node would serve the older values that those cells replaced.
      */
     private void completeCatchUp() {
         syncRangeTombstones(() -> end(new Result.Completed(purgeBoundaryMillis)));
@@ -494,7 +494,7 @@ final class MerkleDiff {
 
     /**
      * Writes tombstones for local-only cells older than the purge boundary. All replicas had every write up to that
-     * boundary, so these keys must have been deleted. Eviction marks are exempt, because even a new one has an old
+     * boundary, so these keys must have been deleted. Eviction range tombstones are exempt, because even a new one has an old
      * version.
      */
     private void deleteStaleCells(List<Key> localOnly, TreeMap<Key, Digest> ours, Runnable done) {

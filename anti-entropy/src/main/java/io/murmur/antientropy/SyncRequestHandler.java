@@ -437,8 +437,8 @@ final class SyncRequestHandler {
         private void heads(SyncRequest.Heads m) {
             Ring ring = environment.ring().current();
             int first = ring.firstSlot(m.partition());
-            Key mark = RangeTombstone.key(m.cache(), first, first + ring.slotsPerPartition() - 1);
-            environment.storage().read(mark, outcome -> {
+            Key rangeTombstone = RangeTombstone.key(m.cache(), first, first + ring.slotsPerPartition() - 1);
+            environment.storage().read(rangeTombstone, outcome -> {
                 switch (outcome) {
                     case ReadOutcome.Found found ->
                         heads(m, found.cell() instanceof Cell.Live clear ? clear.version() : null);

@@ -31,7 +31,7 @@ class RangeTombstoneSyncTest {
     private final int partition = Rings.partition(D_JOINS, D, 3);
     private final List<NodeId> owners = THREE.owners(partition);
     private final int firstSlot = THREE.firstSlot(partition);
-    private final Key mark = RangeTombstone.key("cache", firstSlot, firstSlot + THREE.slotsPerPartition() - 1);
+    private final Key rangeTombstone = RangeTombstone.key("cache", firstSlot, firstSlot + THREE.slotsPerPartition() - 1);
     private final SyncWorld sync = new SyncWorld(1, THREE, settings(), SyncWorld.SyncMutant.NONE);
 
     /** Returns settings that define the caches used by these tests. */
@@ -81,7 +81,7 @@ class RangeTombstoneSyncTest {
 
     @Test
     void repairTransfersRangeTombstoneFirst() {
-        sync.write(owners.get(1), mark, markAt(nowMillis()));
+        sync.write(owners.get(1), rangeTombstone, markAt(nowMillis()));
         keys().forEach(key -> sync.write(owners.get(2), key, live(5, 10)));
         sync.awaitWrites();
         List<RepairOutcome> outcomes = new ArrayList<>();
@@ -89,22 +89,22 @@ class RangeTombstoneSyncTest {
         sync.shard(owners.get(0)).repair(List.of(partition), outcomes::add);
         sync.await(() -> !outcomes.isEmpty(), Duration.ofMinutes(5));
 
-        assertThat(owners).allMatch(owner -> sync.storedCells(owner, partition).containsKey(mark));
+        assertThat(owners).allMatch(owner -> sync.storedCells(owner, partition).containsKey(rangeTombstone));
         List<List<Key>> cells = sentCells();
-        assertThat(cells.get(0)).containsExactly(mark);
-        assertThat(cells.get(1)).containsExactly(mark);
+        assertThat(cells.get(0)).containsExactly(rangeTombstone);
+        assertThat(cells.get(1)).containsExactly(rangeTombstone);
     }
 
     @Test
     void catchUpTransfersRangeTombstoneFirst() {
-        owners.forEach(owner -> sync.write(owner, mark, markAt(nowMillis())));
+        owners.forEach(owner -> sync.write(owner, rangeTombstone, markAt(nowMillis())));
         owners.forEach(owner -> keys().forEach(key -> sync.write(owner, key, live(5, 10))));
         sync.awaitWrites();
         sync.adoptAll(D_JOINS);
 
         sync.catchUp(D, partition);
 
-        assertThat(sentCells().get(0)).containsExactly(mark);
+        assertThat(sentCells().get(0)).containsExactly(rangeTombstone);
         assertThat(sync.storedCells(D, partition)).isEqualTo(sync.storedCells(owners.get(0), partition));
     }
 
@@ -116,15 +116,15 @@ class RangeTombstoneSyncTest {
         SyncWorld.Running running = sync.startCatchUp(D, partition);
         sync.await(() -> sentCells().size() > 1, Duration.ofMinutes(1));
 
-        sync.write(sync.sent.getFirst().to(), mark, RangeTombstone.evicting(5));
+        sync.write(sync.sent.getFirst().to(), rangeTombstone, RangeTombstone.evicting(5));
         sync.caughtUp(running, Duration.ofMinutes(1));
 
-        assertThat(sync.storedCells(D, partition)).containsKey(mark);
+        assertThat(sync.storedCells(D, partition)).containsKey(rangeTombstone);
     }
 
     @Test
     void keepsLocalOnlyEvictionMarkOlderThanPurgeBoundary() {
-        sync.write(D, mark, RangeTombstone.evicting(5));
+        sync.write(D, rangeTombstone, RangeTombstone.evicting(5));
         owners.forEach(owner ->
                 sync.storage(owner).raise(firstSlot, firstSlot + THREE.slotsPerPartition() - 1, nowMillis(), () -> {}));
         sync.awaitWrites();
@@ -132,13 +132,13 @@ class RangeTombstoneSyncTest {
 
         sync.catchUp(D, partition);
 
-        assertThat(sync.storedCells(D, partition)).containsEntry(mark, RangeTombstone.evicting(5));
+        assertThat(sync.storedCells(D, partition)).containsEntry(rangeTombstone, RangeTombstone.evicting(5));
     }
 
-    /** Without the mark, a new cache of the same name would show the entries of the dropped one. */
+    /** Without the range tombstone, a new cache of the same name would show the entries of the dropped one. */
     @Test
     void catchUpKeepsOldMarkOfDroppedCache() {
-        int lastSlot = RangeTombstone.lastSlot(mark);
+        int lastSlot = RangeTombstone.lastSlot(rangeTombstone);
         Key dropped = RangeTombstone.key("dropped", firstSlot, lastSlot);
         Cell cell = markAt(nowMillis() - 5_000);
         owners.forEach(owner -> sync.write(owner, dropped, cell));
@@ -155,7 +155,7 @@ class RangeTombstoneSyncTest {
     /** A failed clear that reached only a previous owner must not hide the current replicas' data. */
     @Test
     void deletesLocalOnlyRangeTombstoneOlderThanPurgeBoundary() {
-        sync.write(D, mark, markAt(nowMillis() - 5_000));
+        sync.write(D, rangeTombstone, markAt(nowMillis() - 5_000));
         owners.forEach(owner -> sync.write(owner, keys().get(0), live(5, 10)));
         sync.awaitWrites();
         owners.forEach(owner ->
@@ -165,6 +165,6 @@ class RangeTombstoneSyncTest {
 
         sync.catchUp(D, partition);
 
-        assertThat(sync.storedCells(D, partition)).doesNotContainKey(mark).containsKey(keys().get(0));
+        assertThat(sync.storedCells(D, partition)).doesNotContainKey(rangeTombstone).containsKey(keys().get(0));
     }
 }

@@ -72,7 +72,7 @@ class ClosedCacheTest {
         Ring ring = bench.ring;
         caches.adopt(ring.withCaches(List.of(CREATED), List.of("made")));
         int first = ring.firstSlot(ring.partitionOf(KEY.slot()));
-        Key mark = RangeTombstone.key("made", first, first + ring.slotsPerPartition() - 1);
+        Key rangeTombstone = RangeTombstone.key("made", first, first + ring.slotsPerPartition() - 1);
 
         assertRejected(replyTo(write(1)));
         bench.submit(new ClientRequest.Get(1, 1, bench.inFiveSeconds(), KEY, null));
@@ -81,7 +81,7 @@ class ClosedCacheTest {
                         256,
                         1,
                         bench.inFiveSeconds(),
-                        mark,
+                        rangeTombstone,
                         RangeTombstone.cell(ShardTestBench.version(WALL_MILLIS + 5, SECOND)))))
                 .isEqualTo(new PeerReply.WriteReply(256, 1, null));
     }

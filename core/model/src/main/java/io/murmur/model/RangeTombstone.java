@@ -3,17 +3,17 @@ package io.murmur.model;
 import java.util.Arrays;
 
 /**
- * Creates and recognizes range tombstones: range tombstones that record that a cache was cleared in a range of slots. A mark
+ * Creates and recognizes range tombstones: range tombstones that record that a cache was cleared in a range of slots. A range tombstone
  * is an ordinary cell under a special key, so it is replicated, hinted and repaired like any other. A replica hides,
- * and eventually drops, all cells in the range that are not newer than the mark. {@code Storage.read} returns a
- * tombstone with the mark's version for them.
+ * and eventually drops, all cells in the range that are not newer than the range tombstone. {@code Storage.read} returns a
+ * tombstone with the range tombstone's version for them.
  *
- * <p>The mark's key hashes to the first slot of the range, and uses a derived cache name that clients cannot use. Marks
+ * <p>The range tombstone's key hashes to the first slot of the range, and uses a derived cache name that clients cannot use. Range tombstones
  * never expire.
  */
 public final class RangeTombstone {
 
-    /** Appended to a cache's name to form the cache name of its marks. */
+    /** Appended to a cache's name to form the cache name of its range tombstones. */
     private static final char SUFFIX = '~';
 
     private static final byte[] EMPTY = {};
@@ -48,8 +48,8 @@ public final class RangeTombstone {
         if (!SystemCache.is(last.cache())) {
             return last;
         }
-        Key mark = key(last.cache(), last.slot(), last.slot());
-        return new Key(mark.cache(), Arrays.copyOf(mark.bytes(), LAST_SLOT_OFFSET));
+        Key rangeTombstone = key(last.cache(), last.slot(), last.slot());
+        return new Key(rangeTombstone.cache(), Arrays.copyOf(rangeTombstone.bytes(), LAST_SLOT_OFFSET));
     }
 
     /** Returns the cell of a range tombstone that hides all cells up to the given version. */
@@ -58,24 +58,24 @@ public final class RangeTombstone {
     }
 
     /**
-     * Returns a mark that evicts all cells up to a timestamp. Unlike a clear, it gives no ordering guarantee: a
-     * concurrent operation may behave as if the mark did not exist.
+     * Returns a range tombstone that evicts all cells up to a timestamp. Unlike a clear, it gives no ordering guarantee: a
+     * concurrent operation may behave as if the range tombstone did not exist.
      */
     public static Cell evicting(long upToTimestamp) {
         return cell(new Version(upToTimestamp, NodeId.GREATEST));
     }
 
-    /** Returns whether this key and version belong to an {@linkplain #evicting eviction mark}. */
+    /** Returns whether this key and version belong to an {@linkplain #evicting evicting range tombstone}. */
     public static boolean isEviction(Key key, Version version) {
         return isKey(key) && version.isSynthetic();
     }
 
     /** Returns whether the key belongs to a range tombstone. */
     public static boolean isKey(Key key) {
-        return hasMarkSuffix(key.cache());
+        return hasSuffix(key.cache());
     }
 
-    /** Returns the last slot that a mark covers. The first is the slot of its key. */
+    /** Returns the last slot that a range tombstone covers. The first is the slot of its key. */
     public static int lastSlot(Key key) {
         byte[] bytes = key.bytes();
         return bytes.length == LAST_SLOT_OFFSET + 2
@@ -89,10 +89,10 @@ public final class RangeTombstone {
 
     /** Strips the range tombstone suffix from a cache name, if present. */
     public static String cacheOf(String cache) {
-        return hasMarkSuffix(cache) ? cache.substring(0, cache.length() - 1) : cache;
+        return hasSuffix(cache) ? cache.substring(0, cache.length() - 1) : cache;
     }
 
-    private static boolean hasMarkSuffix(String cache) {
+    private static boolean hasSuffix(String cache) {
         return cache.charAt(cache.length() - 1) == SUFFIX;
     }
 }

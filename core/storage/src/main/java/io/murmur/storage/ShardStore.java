@@ -419,9 +419,9 @@ final class ShardStore implements Storage {
     }
 
     /** Notifies the store and the observer that a range tombstone has taken effect. */
-    private void onCleared(Key mark, boolean isEviction) {
+    private void onCleared(Key rangeTombstone, boolean isEviction) {
         whenCleared.accept(isEviction);
-        notifySlotsChanged(mark.slot(), RangeTombstone.lastSlot(mark));
+        notifySlotsChanged(rangeTombstone.slot(), RangeTombstone.lastSlot(rangeTombstone));
     }
 
     /** Notifies the observer that any key in these slots may have changed. */

@@ -65,8 +65,8 @@ class ClearTest {
     }
 
     private void clear(long millis) {
-        Cell mark = RangeTombstone.cell(version(millis));
-        assertThat(bench.write(MARK, mark)).isEqualTo(new WriteOutcome.Stored(mark));
+        Cell rangeTombstone = RangeTombstone.cell(version(millis));
+        assertThat(bench.write(MARK, rangeTombstone)).isEqualTo(new WriteOutcome.Stored(rangeTombstone));
     }
 
     private @Nullable Cell read(Key key) {
@@ -97,7 +97,7 @@ class ClearTest {
                     .extracting(KeyedCell::key)
                     .contains(MARK, NOT_CLEARED, OTHER)
                     .doesNotContain(CLEARED);
-            // The mark is recovered first from the log, then from a flushed SSTable, then from a compacted one.
+            // The range tombstone is recovered first from the log, then from a flushed SSTable, then from a compacted one.
             forceCompaction(100 * run);
             bench.powerCut();
         }
@@ -171,7 +171,7 @@ class ClearTest {
 
         for (int run = 0; run < 2; run++) {
             assertThat(read(CLEARED))
-                    .as("newer than the value on a replica that missed the mark")
+                    .as("newer than the value on a replica that missed the range tombstone")
                     .isEqualTo(new Cell.Tombstone(new Version(version(11).timestamp(), NodeId.GREATEST)));
             assertThat(read(NOT_CLEARED)).isEqualTo(live(12));
             bench.powerCut();

@@ -68,15 +68,15 @@ class GarbageTest {
         idle(3);
         assertThat(bench.store.counters().tableBytes()).isGreaterThan(LARGE_KEYS * (long) LARGE.length);
 
-        Key mark = RangeTombstone.key("cache", 0, Slots.COUNT - 1);
+        Key rangeTombstone = RangeTombstone.key("cache", 0, Slots.COUNT - 1);
         switch (removal) {
             case DELETE -> writeLargeKeys(() -> new Cell.Tombstone(nextVersion()));
             case SHRINK -> writeLargeKeys(() -> new Cell.Live(nextVersion(), Cell.NEVER, TypedValue.string(new byte[10])));
             case EVICT_BY_KEY ->
                 writeLargeKeys(
                         () -> new Cell.Live(nextVersion(), Cell.evictionTombstoneExpiry(afterLarge), TypedValue.EVICTED));
-            case CLEAR -> bench.write(mark, RangeTombstone.cell(afterLarge));
-            case EVICT_BY_AGE -> bench.write(mark, RangeTombstone.evicting(afterLarge.timestamp()));
+            case CLEAR -> bench.write(rangeTombstone, RangeTombstone.cell(afterLarge));
+            case EVICT_BY_AGE -> bench.write(rangeTombstone, RangeTombstone.evicting(afterLarge.timestamp()));
             case EXPIRE -> {}
         }
         List<Digest> before = digests();

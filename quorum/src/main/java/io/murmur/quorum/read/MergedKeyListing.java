@@ -83,14 +83,14 @@ record MergedKeyListing(
     }
 
     /**
-     * Returns the changed keys, preceded by {@code mark} if the cache was cleared since {@code sinceMillis}.
+     * Returns the changed keys, preceded by {@code rangeTombstone} if the cache was cleared since {@code sinceMillis}.
      *
-     * @param mark the range tombstone key of the listed slots
+     * @param rangeTombstone the range tombstone key of the listed slots
      */
-    KeysOutcome.ListedKeys changed(Key mark, long sinceMillis) {
+    KeysOutcome.ListedKeys changed(Key rangeTombstone, long sinceMillis) {
         List<Key> changed = new ArrayList<>();
-        if (cleared != null && cleared.wallMillis() >= sinceMillis && !RangeTombstone.isEviction(mark, cleared)) {
-            changed.add(mark);
+        if (cleared != null && cleared.wallMillis() >= sinceMillis && !RangeTombstone.isEviction(rangeTombstone, cleared)) {
+            changed.add(rangeTombstone);
         }
         heads.forEach(head -> changed.add(head.key()));
         return new KeysOutcome.ListedKeys(changed, end);

@@ -70,7 +70,7 @@ public final class CasAcceptor implements PaxosPromises {
     /** The highest timestamp of any cell or ballot received in each slot. */
     private final SlotMaximums latest;
 
-    /** The number of eviction marks received in each slot. */
+    /** The number of evicting range tombstones received in each slot. */
     private final int[] evictions = new int[Slots.COUNT];
 
     private long highestPromise;
@@ -167,13 +167,13 @@ public final class CasAcceptor implements PaxosPromises {
     }
 
     /**
-     * Returns the highest version received in the slots of a {@link RangeTombstone}, or null if the mark is higher. A mark
+     * Returns the highest version received in the slots of a {@link RangeTombstone}, or null if the range tombstone is higher. A range tombstone
      * that is not higher is stored but not acknowledged: earlier writes may survive it, and an atomic operation may
      * have missed it.
      */
     @Nullable
-    Version versionAboveMark(Key mark, Version version) {
-        long versionAboveMark = latest.of(mark.slot(), RangeTombstone.lastSlot(mark));
+    Version versionAboveMark(Key rangeTombstone, Version version) {
+        long versionAboveMark = latest.of(rangeTombstone.slot(), RangeTombstone.lastSlot(rangeTombstone));
         return Long.compareUnsigned(version.timestamp(), versionAboveMark) > 0
                 ? null
                 : new Version(versionAboveMark, NodeId.GREATEST);
@@ -290,7 +290,7 @@ public final class CasAcceptor implements PaxosPromises {
                 promises.replace(key, promise.withUnsettled(version));
             }
         } else if (RangeTombstone.isEviction(key, version)) {
-            // Eviction marks are too frequent to scan all promises for each one.
+            // Eviction range tombstones are too frequent to scan all promises for each one.
             for (int slot = key.slot(); slot <= RangeTombstone.lastSlot(key); slot++) {
                 evictions[slot]++;
             }

@@ -321,9 +321,9 @@ class CasProposerTest {
             bench.submit(new ClientRequest.Clear(9, 1, bench.inFiveSeconds(), KEY.cache(), null));
         } else {
             int firstSlot = bench.ring.firstSlot(bench.ring.partitionOf(KEY.slot()));
-            Key mark = RangeTombstone.key(KEY.cache(), firstSlot, firstSlot + bench.ring.slotsPerPartition() - 1);
+            Key rangeTombstone = RangeTombstone.key(KEY.cache(), firstSlot, firstSlot + bench.ring.slotsPerPartition() - 1);
             Cell cleared = RangeTombstone.cell(version(WALL_MILLIS + 1, SECOND));
-            bench.receive(SECOND, new Write(9, 1, bench.inFiveSeconds(), mark, cleared));
+            bench.receive(SECOND, new Write(9, 1, bench.inFiveSeconds(), rangeTombstone, cleared));
         }
         append("c");
 

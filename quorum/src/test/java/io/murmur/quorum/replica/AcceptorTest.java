@@ -405,9 +405,9 @@ class AcceptorTest {
         assertThat(read().settledState()).isEqualTo(SettledState.UNSETTLED);
     }
 
-    /** Writes an eviction mark and, like real storage, shows the key as a tombstone with the mark's version. */
+    /** Writes an evicting range tombstone and, like real storage, shows the key as a tombstone with the range tombstone's version. */
     private void evictByAge() {
-        Cell mark = RangeTombstone.evicting(EARLIER.timestamp());
+        Cell rangeTombstone = RangeTombstone.evicting(EARLIER.timestamp());
         bench.receive(
                 THIRD,
                 new PeerRequest.Write(
@@ -415,8 +415,8 @@ class AcceptorTest {
                         1,
                         bench.inFiveSeconds(),
                         RangeTombstone.key(KEY.cache(), KEY.slot(), KEY.slot()),
-                        mark));
-        bench.storage.held.put(KEY, new Cell.Tombstone(mark.version()));
+                        rangeTombstone));
+        bench.storage.held.put(KEY, new Cell.Tombstone(rangeTombstone.version()));
     }
 
     /** Otherwise a client could see the key as absent, and later see a value derived from the evicted one. */

@@ -47,7 +47,7 @@ class ClearsTest {
         return (PeerReply) bench.sent.get(0).message();
     }
 
-    private Write mark(Version version) {
+    private Write rangeTombstone(Version version) {
         return new Write(
                 256,
                 1,
@@ -61,12 +61,12 @@ class ClearsTest {
     void writesOneRangeTombstonePerPartitionAtQuorum() {
         clear("cache");
 
-        List<Write> marks = bench.sentTo(SECOND, Write.class);
-        assertThat(marks).hasSize(bench.ring.partitions());
-        assertThat(marks).allMatch(write -> RangeTombstone.isKey(write.key()));
+        List<Write> rangeTombstones = bench.sentTo(SECOND, Write.class);
+        assertThat(rangeTombstones).hasSize(bench.ring.partitions());
+        assertThat(rangeTombstones).allMatch(write -> RangeTombstone.isKey(write.key()));
         assertThat(bench.replies).isEmpty();
-        for (Write mark : marks) {
-            bench.receive(SECOND, new PeerReply.WriteReply(mark.id(), 1, null));
+        for (Write rangeTombstone : rangeTombstones) {
+            bench.receive(SECOND, new PeerReply.WriteReply(rangeTombstone.id(), 1, null));
         }
         assertThat(bench.result(Written.class).acknowledged()).isEqualTo(2);
         assertThat(bench.storage.held).hasSize(bench.ring.partitions());
@@ -77,8 +77,8 @@ class ClearsTest {
     void partialClearHasUnknownOutcome() {
         clear("cache");
 
-        List<Write> marks = bench.sentTo(SECOND, Write.class);
-        marks.stream().skip(1).forEach(mark -> bench.receive(SECOND, new PeerReply.WriteReply(mark.id(), 1, null)));
+        List<Write> rangeTombstones = bench.sentTo(SECOND, Write.class);
+        rangeTombstones.stream().skip(1).forEach(rangeTombstone -> bench.receive(SECOND, new PeerReply.WriteReply(rangeTombstone.id(), 1, null)));
         bench.advance(Duration.ofSeconds(5));
 
         assertThat(bench.failure(Failure.class)).isEqualTo(new Failure.Timeout(1, 2, Failure.Effect.UNKNOWN));
@@ -112,12 +112,12 @@ class ClearsTest {
         Version written = ShardTestBench.version(WALL_MILLIS + 5, THIRD);
         bench.receive(THIRD, new Write(512, 1, bench.inFiveSeconds(), KEY, live(WALL_MILLIS + 5, "before")));
 
-        PeerReply below = replyTo(mark(ShardTestBench.version(WALL_MILLIS, SECOND)));
+        PeerReply below = replyTo(rangeTombstone(ShardTestBench.version(WALL_MILLIS, SECOND)));
 
         assertThat(below).isInstanceOf(PeerReply.BallotRejected.class);
         Version reported = ((PeerReply.BallotRejected) below).version();
         assertThat(reported.timestamp()).isGreaterThanOrEqualTo(written.timestamp());
-        assertThat(replyTo(mark(new Version(reported.timestamp() + 1, SECOND))))
+        assertThat(replyTo(rangeTombstone(new Version(reported.timestamp() + 1, SECOND))))
                 .isEqualTo(new PeerReply.WriteReply(256, 1, null));
     }
 
@@ -126,7 +126,7 @@ class ClearsTest {
         Version ballot = ShardTestBench.version(WALL_MILLIS + 5, THIRD);
         bench.receive(THIRD, new Prepare(512, 1, bench.inFiveSeconds(), KEY, ballot, null));
 
-        assertThat(replyTo(mark(ShardTestBench.version(WALL_MILLIS, SECOND))))
+        assertThat(replyTo(rangeTombstone(ShardTestBench.version(WALL_MILLIS, SECOND))))
                 .isInstanceOf(PeerReply.BallotRejected.class);
     }
 
@@ -136,9 +136,9 @@ class ClearsTest {
         bench.receive(THIRD, new Write(512, 1, bench.inFiveSeconds(), KEY, live(WALL_MILLIS + 5, "before")));
         Version version = ShardTestBench.version(WALL_MILLIS, SECOND);
         IdempotencyKey old = new IdempotencyKey(version, bench.nanos() - 20_000_000, false);
-        Cell mark = RangeTombstone.cell(version);
+        Cell rangeTombstone = RangeTombstone.cell(version);
 
-        PeerReply reply = replyTo(new Write(256, 1, bench.inFiveSeconds(), markOf(KEY), mark, old));
+        PeerReply reply = replyTo(new Write(256, 1, bench.inFiveSeconds(), markOf(KEY), rangeTombstone, old));
 
         assertThat(((PeerReply.BallotRejected) reply).version().wallMillis()).isEqualTo(WALL_MILLIS + 25);
     }

@@ -244,8 +244,8 @@ enum Mutant {
         }
     },
 
-    /** Near caches are not notified of range tombstones and eviction marks. */
-    OMIT_MARKS_FROM_INVALIDATIONS("NearCacheBoundTest#evictionMarkInvalidatesCopy") {
+    /** Near caches are not notified of range tombstones and evicting range tombstones. */
+    OMIT_CLEARS_FROM_INVALIDATIONS("NearCacheBoundTest#evictionMarkInvalidatesCopy") {
         @Override
         Invalidations mutateInvalidations(Invalidations reply) {
             Map<Key, Version> versions = new HashMap<>(reply.versions());
@@ -1655,16 +1655,16 @@ enum Mutant {
         }
     },
 
-    /** A replica reports a key evicted by age as absent, without the version of the eviction mark. */
-    HIDE_EVICTION_MARKS(Scenario.BOUNDED) {
+    /** A replica reports a key evicted by age as absent, without the version of the evicting range tombstone. */
+    HIDE_EVICTION_BY_AGE(Scenario.BOUNDED) {
         @Override
         Storage mutateStorage(Storage storage) {
             return hidingCells(storage, (key, cell) -> isEvictedByAge(cell));
         }
     },
 
-    /** A replica stops reporting an eviction mark once the purge boundary has passed the mark's version. */
-    PURGE_EVICTION_MARKS(Scenario.ATOMIC_BOUNDED) {
+    /** A replica stops reporting an evicting range tombstone once the purge boundary has passed the range tombstone's version. */
+    PURGE_RANGE_TOMBSTONES(Scenario.ATOMIC_BOUNDED) {
         @Override
         Storage mutateStorage(Storage storage, IntToLongFunction purgeBoundaries) {
             return hidingCells(
@@ -1674,7 +1674,7 @@ enum Mutant {
         }
     },
 
-    /** An eviction mark bypasses the Paxos acceptor, so it counts as settled even if a higher ballot was promised. */
+    /** An evicting range tombstone bypasses the Paxos acceptor, so it counts as settled even if a higher ballot was promised. */
     EVICTION_BYPASSES_ACCEPTOR("EvictionRaceTest#mutantResurrectsTheCounter") {
         @Override
         boolean intercepts(PeerRequest request, Storage storage) {

@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * Injects evictions at the moments most likely to expose bugs. An eviction mark, which evicts all older values of a
+ * Injects evictions at the moments most likely to expose bugs. An evicting range tombstone, which evicts all older values of a
  * slot range, must be safe for any version and arrival time. Regular evictions rarely test this: they run at most once
  * per second, and tiny caches hold no values older than the purge boundary.
  */
@@ -23,16 +23,16 @@ final class SuddenEvictions {
     /** An eviction is injected with a probability of 1 in this number. */
     private static final int EVICTION_ODDS = 4;
 
-    /** Each replica misses the eviction mark with a probability of 1 in this number. */
+    /** Each replica misses the evicting range tombstone with a probability of 1 in this number. */
     private static final int MISS_ODDS = 4;
 
     /**
-     * The age of marks that must be older than the purge boundary. It exceeds the tombstone retention plus the repair
+     * The age of range tombstones that must be older than the purge boundary. It exceeds the tombstone retention plus the repair
      * interval.
      */
     private static final Duration OLD_MARK_AGE = Duration.ofSeconds(30);
 
-    /** The maximum delay of a Paxos accept request, long enough for an eviction mark and a read to overtake it. */
+    /** The maximum delay of a Paxos accept request, long enough for an evicting range tombstone and a read to overtake it. */
     private static final Duration MAX_ACCEPT_DELAY = Duration.ofMillis(20);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -58,7 +58,7 @@ final class SuddenEvictions {
                 .after(Duration.ofNanos(environment.random().nextLong(MAX_ACCEPT_DELAY.toNanos())), callback);
     }
 
-    /** Randomly sends an eviction mark to some replicas, without waiting for replies. */
+    /** Randomly sends an evicting range tombstone to some replicas, without waiting for replies. */
     private static void maybeEvict(Key key, long upToTimestamp, Ring ring, NodeEnvironment environment) {
         RandomGenerator random = environment.random();
         int partition = ring.partitionOf(key.slot());
@@ -66,7 +66,7 @@ final class SuddenEvictions {
             return;
         }
         int firstSlot = ring.firstSlot(partition);
-        PeerRequest.Write mark = new PeerRequest.Write(
+        PeerRequest.Write rangeTombstone = new PeerRequest.Write(
                 0,
                 ring.ownershipEpoch(partition),
                 environment.clock().monotonicNanos() + TIMEOUT.toNanos(),
@@ -75,7 +75,7 @@ final class SuddenEvictions {
         Replication replication = ring.replication(key.cache(), ClusterScenario.replicasOf(key));
         for (NodeId owner : new ReplicaPlan(ring, partition, replication, environment.id()).owners()) {
             if (random.nextInt(MISS_ODDS) != 0) {
-                environment.network().send(owner, mark);
+                environment.network().send(owner, rangeTombstone);
             }
         }
     }

@@ -150,8 +150,8 @@ class KeyWatcherTest {
     void wakesWhenCacheIsCleared() {
         Cluster cluster = new Cluster(Mutant.NONE);
         cluster.store(KEY, cluster.cell(Cell.NEVER), A, B, C);
-        Cell mark = RangeTombstone.cell(cluster.cell(Cell.NEVER).version());
-        cluster.store(RangeTombstone.key(KEY.cache(), KEY.slot(), KEY.slot()), mark, A, B, C);
+        Cell rangeTombstone = RangeTombstone.cell(cluster.cell(Cell.NEVER).version());
+        cluster.store(RangeTombstone.key(KEY.cache(), KEY.slot(), KEY.slot()), rangeTombstone, A, B, C);
 
         assertThat(cluster.wakeUpsDuring(RENEWAL)).isPositive();
     }

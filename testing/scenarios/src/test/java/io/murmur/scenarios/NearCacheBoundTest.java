@@ -123,7 +123,7 @@ class NearCacheBoundTest {
     @Test
     void evictionMarkInvalidatesCopy() {
         assertBoundHoldsUnless(
-                Mutant.OMIT_MARKS_FROM_INVALIDATIONS,
+                Mutant.OMIT_CLEARS_FROM_INVALIDATIONS,
                 cluster -> cluster.store(
                         RangeTombstone.key(KEY.cache(), KEY.slot(), KEY.slot()),
                         RangeTombstone.evicting(cluster.update.version().timestamp()),

@@ -41,14 +41,14 @@ public final class LocalCopies {
     /** The stored copies and the requests in flight. A list is accessed only inside the map's atomic methods. */
     private final ConcurrentMap<Key, List<Copy>> byKey = new ConcurrentHashMap<>();
 
-    /** The clears and evictions of each slot. Copies check them when used, so that a mark needs no scan. */
-    private final AtomicReferenceArray<@Nullable Mark> marks = new AtomicReferenceArray<>(Slots.COUNT);
+    /** The clears and evictions of each slot. Copies check them when used, so that a range tombstone needs no scan. */
+    private final AtomicReferenceArray<@Nullable Clear> rangeTombstones = new AtomicReferenceArray<>(Slots.COUNT);
 
     /** The sequence number of the latest change to a tag record in each slot. Tags that share a slot share it. */
     private final AtomicLongArray tagChanges = new AtomicLongArray(Slots.COUNT);
 
     private final AtomicLong lastTagChange = new AtomicLong();
-    private volatile long lastMark;
+    private volatile long lastClear;
     private volatile @Nullable Confirmation confirmation;
 
     private long log;
@@ -61,7 +61,7 @@ public final class LocalCopies {
     private long awaitedNanos;
 
     /** The highest version and the latest sequence number of a slot's range tombstones. */
-    private record Mark(Version version, long number) {}
+    private record Clear(Version version, long number) {}
 
     /** An interval whose changes have all been applied, and a cluster time that is not before its end. */
     private record Confirmation(long fromNanos, long untilNanos, long wallMillis) {}
@@ -87,7 +87,7 @@ public final class LocalCopies {
     public void apply(ClientReply.Invalidations reply, long sentNanos, long nowNanos) {
         reply.versions().forEach((key, version) -> {
             if (RangeTombstone.isKey(key)) {
-                addMark(key, version);
+                addRangeTombstone(key, version);
             } else if (TagRecord.isKey(key)) {
                 tagChanged(key);
             } else {
@@ -116,14 +116,14 @@ public final class LocalCopies {
         }
     }
 
-    private void addMark(Key key, Version version) {
-        Mark mark = new Mark(version, lastMark + 1);
+    private void addRangeTombstone(Key key, Version version) {
+        Clear rangeTombstone = new Clear(version, lastClear + 1);
         for (int slot = RangeTombstone.lastSlot(key); slot >= key.slot(); slot--) {
-            Mark previous = marks.get(slot);
+            Clear previous = rangeTombstones.get(slot);
             boolean isOlder = previous != null && previous.version().isAfter(version);
-            marks.set(slot, isOlder ? new Mark(previous.version(), mark.number()) : mark);
+            rangeTombstones.set(slot, isOlder ? new Clear(previous.version(), rangeTombstone.number()) : rangeTombstone);
         }
-        lastMark = mark.number();
+        lastClear = rangeTombstone.number();
     }
 
     /** Invalidates the copies of a key, including those whose request is in flight. */
@@ -171,7 +171,7 @@ public final class LocalCopies {
         /** The copy reflects all writes acknowledged before this time. */
         private volatile long sinceNanos;
 
-        private volatile long checkedMark = lastMark;
+        private volatile long checkedClear = lastClear;
         private volatile boolean isInvalid;
 
         /** The version of the result; until then, the highest version reported while the request is in flight. */
@@ -252,14 +252,14 @@ public final class LocalCopies {
 
         /** Returns false if the key or one of its tags is known to have changed. */
         public final boolean isValid() {
-            long last = lastMark;
-            long checked = checkedMark;
+            long last = lastClear;
+            long checked = checkedClear;
             if (checked != last) {
-                Mark mark = marks.get(key.slot());
-                if (mark != null && mark.number() > checked && mark.version().isAfter(version)) {
+                Clear rangeTombstone = rangeTombstones.get(key.slot());
+                if (rangeTombstone != null && rangeTombstone.number() > checked && rangeTombstone.version().isAfter(version)) {
                     invalidate();
                 }
-                checkedMark = last;
+                checkedClear = last;
             }
             if (tagSlots != null) {
                 for (int slot : tagSlots) {

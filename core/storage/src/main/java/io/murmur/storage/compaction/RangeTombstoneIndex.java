@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks, per cache and slot, the version up to which this replica's {@link RangeTombstone}s have cleared it. Cells up to
- * that version are hidden as soon as the mark is durable, and dropped by flushes and compactions.
+ * that version are hidden as soon as the range tombstone is durable, and dropped by flushes and compactions.
  *
  * <p>Rebuilt in memory at startup from the commit log and SSTable metadata ({@link SsTableCaches}). Thread-safe,
- * provided that only one thread adds the marks of a given slot.
+ * provided that only one thread adds the range tombstones of a given slot.
  */
 public final class RangeTombstoneIndex {
 
@@ -29,15 +29,15 @@ public final class RangeTombstoneIndex {
     /**
      * The range tombstone in effect for a range of slots.
      *
-     * @param mark the newest cell stored under the mark's key
-     * @param found the read result for hidden cells; empty if the mark itself was deleted
+     * @param rangeTombstone the newest cell stored under the range tombstone's key
+     * @param found the read result for hidden cells; empty if the range tombstone itself was deleted
      */
-    private record Bound(Cell mark, ReadOutcome.Found found) {
-        static Bound of(Cell mark) {
+    private record Bound(Cell rangeTombstone, ReadOutcome.Found found) {
+        static Bound of(Cell rangeTombstone) {
             return new Bound(
-                    mark,
-                    mark instanceof Cell.Live
-                            ? new ReadOutcome.Found(new Cell.Tombstone(mark.version()))
+                    rangeTombstone,
+                    rangeTombstone instanceof Cell.Live
+                            ? new ReadOutcome.Found(new Cell.Tombstone(rangeTombstone.version()))
                             : ReadOutcome.Found.NOTHING);
         }
     }
@@ -45,16 +45,16 @@ public final class RangeTombstoneIndex {
     /**
      * Adds a range tombstone.
      *
-     * @return whether it is the newest mark for any of its slots
+     * @return whether it is the newest range tombstone for any of its slots
      */
-    public boolean add(Key key, Cell mark) {
+    public boolean add(Key key, Cell rangeTombstone) {
         String cache = RangeTombstone.cacheOf(key.cache());
         AtomicReferenceArray<@Nullable Bound> bounds = boundsOf(cache);
-        Bound bound = Bound.of(mark);
+        Bound bound = Bound.of(rangeTombstone);
         boolean isNew = false;
         for (int slot = key.slot(); slot <= RangeTombstone.lastSlot(key); slot++) {
             Bound previous = bounds.get(slot);
-            if (previous == null || Cell.compare(mark, previous.mark) > 0) {
+            if (previous == null || Cell.compare(rangeTombstone, previous.rangeTombstone) > 0) {
                 bounds.set(slot, bound);
                 isNew = true;
             }
@@ -76,7 +76,7 @@ public final class RangeTombstoneIndex {
 
     /**
      * Returns the read result for a cleared key: a tombstone with the range tombstone's version, or an empty result if there
-     * is no mark.
+     * is no range tombstone.
      */
     public ReadOutcome.Found of(Key key) {
         AtomicReferenceArray<@Nullable Bound> bounds = byCache.get(key.cache());
@@ -103,17 +103,17 @@ public final class RangeTombstoneIndex {
      */
     boolean hidesAll(SsTable.Stats table) {
         return !table.caches().summaries().isEmpty()
-                && table.caches().marks().stream().allMatch(this::isSuperseded)
+                && table.caches().rangeTombstones().stream().allMatch(this::isSuperseded)
                 && table.caches().summaries().stream()
                         .filter(summary -> summary.cache().equals(RangeTombstone.cacheOf(summary.cache())))
                         .allMatch(summary -> hiddenSlots(summary, table) == slotCount(table));
     }
 
-    private boolean isSuperseded(KeyedCell mark) {
+    private boolean isSuperseded(KeyedCell rangeTombstone) {
         AtomicReferenceArray<@Nullable Bound> bounds =
-                byCache.get(RangeTombstone.cacheOf(mark.key().cache()));
-        Bound bound = bounds == null ? null : bounds.get(mark.key().slot());
-        return bound != null && Cell.compare(bound.mark, mark.cell()) > 0;
+                byCache.get(RangeTombstone.cacheOf(rangeTombstone.key().cache()));
+        Bound bound = bounds == null ? null : bounds.get(rangeTombstone.key().slot());
+        return bound != null && Cell.compare(bound.rangeTombstone, rangeTombstone.cell()) > 0;
     }
 
     private static int slotCount(SsTable.Stats table) {

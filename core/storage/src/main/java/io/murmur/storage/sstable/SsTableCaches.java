@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * Per-cache statistics and the {@link RangeTombstone}s of an SSTable. They let startup load range tombstones without reading data
  * files, and let compaction find SSTables with many cleared cells.
  */
-public record SsTableCaches(List<CacheSummary> summaries, List<KeyedCell> marks) {
+public record SsTableCaches(List<CacheSummary> summaries, List<KeyedCell> rangeTombstones) {
 
     /**
      * Statistics on the cells of one cache.
@@ -41,10 +41,10 @@ public record SsTableCaches(List<CacheSummary> summaries, List<KeyedCell> marks)
             out.writeLong(summary.entries);
             out.writeLong(summary.greatestTimestamp);
         }
-        out.writeInt(marks.size());
-        for (KeyedCell mark : marks) {
-            CellCodec.writeKey(out, mark.key());
-            CellCodec.writeCell(out, mark.cell());
+        out.writeInt(rangeTombstones.size());
+        for (KeyedCell rangeTombstone : rangeTombstones) {
+            CellCodec.writeKey(out, rangeTombstone.key());
+            CellCodec.writeCell(out, rangeTombstone.cell());
         }
     }
 
@@ -53,18 +53,18 @@ public record SsTableCaches(List<CacheSummary> summaries, List<KeyedCell> marks)
         for (int left = in.readInt(); left > 0; left--) {
             summaries.add(new CacheSummary(CellCodec.readKey(in).cache(), in.readLong(), in.readLong()));
         }
-        List<KeyedCell> marks = new ArrayList<>();
+        List<KeyedCell> rangeTombstones = new ArrayList<>();
         for (int left = in.readInt(); left > 0; left--) {
             Key key = CellCodec.readKey(in);
-            marks.add(new KeyedCell(key, CellCodec.readCell(in)));
+            rangeTombstones.add(new KeyedCell(key, CellCodec.readCell(in)));
         }
-        return new SsTableCaches(List.copyOf(summaries), List.copyOf(marks));
+        return new SsTableCaches(List.copyOf(summaries), List.copyOf(rangeTombstones));
     }
 
     /** Collects the statistics while an SSTable is written. */
     static final class Builder {
         private final Map<String, CacheSummary> summaries = new TreeMap<>();
-        private final List<KeyedCell> marks = new ArrayList<>();
+        private final List<KeyedCell> rangeTombstones = new ArrayList<>();
         private CacheSummary last = new CacheSummary("", 0, 0);
 
         void add(KeyedCell entry) {
@@ -76,14 +76,14 @@ public record SsTableCaches(List<CacheSummary> summaries, List<KeyedCell> marks)
             }
             last = last.with(entry.cell());
             if (RangeTombstone.isKey(entry.key())) {
-                marks.add(entry);
+                rangeTombstones.add(entry);
             }
         }
 
         SsTableCaches build() {
             summaries.put(last.cache, last);
             summaries.remove("");
-            return new SsTableCaches(List.copyOf(summaries.values()), List.copyOf(marks));
+            return new SsTableCaches(List.copyOf(summaries.values()), List.copyOf(rangeTombstones));
         }
     }
 }

@@ -237,7 +237,7 @@ public final class ChangeReporter implements CellObserver {
 
     /**
      * Invalidates the reported cells of these slots, but reports no change: lost cells exist on other replicas, purged
-     * cells were already absent, and a clear is reported through its mark.
+     * cells were already absent, and a clear is reported through its range tombstone.
      */
     @Override
     public void changed(int firstSlot, int lastSlot) {

@@ -87,10 +87,10 @@ class EvictorTest {
         runEviction();
 
         long youngest = timestampOf(keys.get(VALUES - 1));
-        assertThat(marksTo(SECOND)).isNotEmpty().allSatisfy(mark -> {
-            assertThat(mark.cell().version().timestamp()).isLessThan(youngest);
-            assertThat(mark.cell().version().timestamp()).isGreaterThanOrEqualTo(timestampOf(keys.get(0)));
-            assertThat(bench.storage.held).containsEntry(mark.key(), mark.cell());
+        assertThat(marksTo(SECOND)).isNotEmpty().allSatisfy(rangeTombstone -> {
+            assertThat(rangeTombstone.cell().version().timestamp()).isLessThan(youngest);
+            assertThat(rangeTombstone.cell().version().timestamp()).isGreaterThanOrEqualTo(timestampOf(keys.get(0)));
+            assertThat(bench.storage.held).containsEntry(rangeTombstone.key(), rangeTombstone.cell());
         });
         assertThat(marksTo(THIRD)).hasSameSizeAs(marksTo(SECOND));
     }
@@ -111,7 +111,7 @@ class EvictorTest {
 
         assertThat(later.sentTo(SECOND, PeerRequest.Write.class))
                 .isNotEmpty()
-                .allMatch(mark -> RangeTombstone.isKey(mark.key()));
+                .allMatch(rangeTombstone -> RangeTombstone.isKey(rangeTombstone.key()));
     }
 
     @Test
@@ -172,16 +172,16 @@ class EvictorTest {
     void skipsPartitionWithFailedRenewalUntilEvictionStalls() {
         Key used = storeValues(SELF).get(0);
         int firstSlot = bench.ring.firstSlot(bench.ring.partitionOf(used.slot()));
-        Key mark = RangeTombstone.key("small", firstSlot, firstSlot + bench.ring.slotsPerPartition() - 1);
+        Key rangeTombstone = RangeTombstone.key("small", firstSlot, firstSlot + bench.ring.slotsPerPartition() - 1);
         bench.storage.used.add(new AccessCounters.AccessCount(used, 1, true));
         runEviction();
 
         // The other replicas never answer, so each renewal times out.
         bench.advance(Duration.ofSeconds(25));
-        assertThat(bench.storage.held).doesNotContainKey(mark);
+        assertThat(bench.storage.held).doesNotContainKey(rangeTombstone);
 
         bench.advance(Duration.ofSeconds(10));
-        assertThat(bench.storage.held).containsKey(mark);
+        assertThat(bench.storage.held).containsKey(rangeTombstone);
     }
 
     @Test
