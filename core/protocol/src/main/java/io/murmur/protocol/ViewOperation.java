@@ -18,7 +18,7 @@ public record ViewOperation(Opcode type, List<ViewElement> elements, List<Long> 
     /** Maximum number of messages that one operation can receive. */
     public static final int MAX_RECEIVED = 100;
 
-    /** The longest wait of {@link Opcode#QUEUE_AWAIT}. Only the next one notices an expired visibility timeout. */
+    /** The longest wait of {@link Opcode#QUEUE_AWAIT}, which is not woken when a visibility timeout expires. */
     public static final int MAX_WAIT_MILLIS = 1000;
 
     /** The view that an operation belongs to. */

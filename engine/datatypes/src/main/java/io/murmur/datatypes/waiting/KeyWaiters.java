@@ -14,9 +14,7 @@ import java.util.function.Consumer;
  */
 public final class KeyWaiters {
 
-    /**
-     * The queues of each key. A queue has its waiters in arrival order, each with the minimum number of elements that it needs.
-     */
+    /** The queues of each key. Each has its waiters in arrival order, with the number of elements that they need. */
     private final Map<Key, Map<Object, Map<Runnable, Long>>> waiting = new ConcurrentHashMap<>();
 
     private final Consumer<Key> watch;

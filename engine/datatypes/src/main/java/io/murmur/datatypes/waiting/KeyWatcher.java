@@ -78,7 +78,7 @@ public final class KeyWatcher implements CellObserver {
         private final Map<NodeId, Version> versions = new HashMap<>();
 
         /** The replicas that have not reported since the last renewal. */
-        private final Set<NodeId> silent = new HashSet<>();
+        private Set<NodeId> silent = new HashSet<>();
 
         private List<NodeId> replicas = List.of();
 
@@ -91,8 +91,7 @@ public final class KeyWatcher implements CellObserver {
             CacheSettings cache = caches.getOrUnusedDatabase(key.cache());
             replicas = cache == null ? List.of() : plans.plan(key.slot(), cache).owners();
             versions.keySet().retainAll(replicas);
-            silent.clear();
-            silent.addAll(replicas);
+            silent = new HashSet<>(replicas);
             replicas.forEach(replica -> environment.network().send(replica, new Watch(key)));
             environment.timers().after(RENEWAL_INTERVAL, this::tick);
         }

@@ -81,7 +81,8 @@ public abstract class BlockingCall {
         return timeoutMillis == 0 || call.isStaged() || waiters.mayTake(queue, keys.get(keyIndex), wakeUp, elements);
     }
 
-    private void wake() {
+    /** Requests another attempt, which starts after any attempt in flight. Thread-safe. */
+    protected final void wake() {
         call.session().loop().execute(() -> {
             shouldPollAgain = true;
             if (!isPolling && nextTick != null && nextTick.cancel(false)) {

@@ -40,7 +40,7 @@ public final class RequestDecoder {
         boolean tryReserve(int bytes);
     }
 
-    /** Maximum length of an unterminated line; Redis' {@code PROTO_INLINE_MAX_SIZE}. */
+    /** Redis' maximum line length. Must not exceed {@link #LARGE_VALUE_BYTES}, because lines reserve no memory. */
     static final int MAX_LINE = 64 << 10;
 
     /** Estimated heap overhead per argument: an array header and a reference. */

@@ -39,6 +39,7 @@ public final class InMemoryKeyspace implements Keyspace {
     private final Map<List<String>, Key> listedKeys = new HashMap<>();
     private long versionCounter;
     private @Nullable String listError;
+    private Runnable beforeTransaction = () -> {};
 
     /** The size of each page of keys that was listed. */
     public final List<Integer> pages = new ArrayList<>();
@@ -51,6 +52,11 @@ public final class InMemoryKeyspace implements Keyspace {
     /** Runs an action just before the n-th next change of a key, counting from 1. */
     public void beforeChange(String key, int nth, Runnable action) {
         interruptions.put(key, new Interruption(nth, action));
+    }
+
+    /** Runs an action just before each later transaction. */
+    public void beforeTransaction(Runnable action) {
+        beforeTransaction = action;
     }
 
     /** Makes all later list and clear operations fail with this error. */
@@ -199,6 +205,7 @@ public final class InMemoryKeyspace implements Keyspace {
 
     @Override
     public <R> void transact(CommandCall call, List<byte[]> keys, TransactionBody<R> work, Consumer<R> callback) {
+        beforeTransaction.run();
         TreeSet<Key> all = new TreeSet<>();
         for (int index = 0; index < keys.size(); index++) {
             if (work.isLikelyToNeed(index)) {

@@ -357,6 +357,8 @@ final class BlockingCommands {
                         if (existing == 0) {
                             popAction.from(staged, key);
                         } else {
+                            // The new key may wake only earlier waiters, although this key still has elements.
+                            wake();
                             staged.reply(Reply.NIL);
                         }
                     }));

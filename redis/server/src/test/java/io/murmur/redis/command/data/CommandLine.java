@@ -27,10 +27,13 @@ import io.murmur.redis.session.QueuedCommands;
 import io.murmur.redis.session.ResolvedCommand;
 import io.murmur.redis.session.StubConnection;
 import io.netty.channel.DefaultEventLoop;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -75,7 +78,8 @@ public final class CommandLine {
                 .putAll(DataCommands.of(keys, databases, MAX_BYTES, waiters, key -> -1, new Random(3)))
                 .put(CommandFamily.STREAM, new StreamCommands(keys, waiters, MAX_BYTES))
                 .build());
-        session = new ClientSession(1, new DefaultEventLoop(), cache, new StubConnection() {
+        DefaultEventLoop loop = new DefaultEventLoop(new DefaultThreadFactory("command-line", true));
+        session = new ClientSession(1, loop, cache, new StubConnection() {
             @Override
             public boolean isAbandoned(long nowNanos) {
                 return hasGivenUp.getAsBoolean();
@@ -94,6 +98,18 @@ public final class CommandLine {
      */
     public String execute(String line) {
         return text(send(new CommandRequest(words(line).toArray(new byte[0][]))));
+    }
+
+    /** Starts a command that blocks, and returns once it waits to be woken. */
+    public CompletableFuture<String> block(String line) {
+        CompletableFuture<String> result = new CompletableFuture<>();
+        CommandRequest request = new CommandRequest(words(line).toArray(new byte[0][]));
+        CommandCall call =
+                new CommandCall(request, session, Levels.CACHE_DEFAULTS, reply -> result.complete(text(reply)));
+        session.loop().submit(() -> commands.of(request).handler().run(call)).syncUninterruptibly();
+        // Runs after the second attempt, which the command has scheduled without a delay.
+        session.loop().schedule(() -> {}, 0, TimeUnit.MILLISECONDS).syncUninterruptibly();
+        return result;
     }
 
     public Reply send(CommandRequest request) {

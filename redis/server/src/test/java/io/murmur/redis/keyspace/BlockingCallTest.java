@@ -5,11 +5,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.Key;
+import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.data.CommandLine;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-class BlockedCommandsTest {
+class BlockingCallTest {
+
+    @Test
+    void popTriesAgainIfAnEarlierKeyAppearsForAnotherWaiter() {
+        CommandLine worker = new CommandLine();
+        CommandLine producer = new CommandLine(worker.keyspace);
+        worker.waiters.add(CommandFamily.LIST, List.of(Key.of("test", "urgent")), () -> {}, 1);
+        CompletableFuture<String> popped = worker.block("BLPOP urgent normal 0");
+        assertThat(popped).isNotDone();
+
+        producer.execute("RPUSH normal job");
+        worker.keyspace.beforeTransaction(() -> producer.execute("RPUSH urgent other"));
+        worker.waiters.wake(Key.of("test", "normal"));
+
+        assertThat(popped).succeedsWithin(Duration.ofSeconds(10)).isEqualTo("[\"normal\", \"job\"]");
+    }
 
     @Test
     void consumerDoesNotQueueIfStreamHasEntriesForAllWaiters() {
