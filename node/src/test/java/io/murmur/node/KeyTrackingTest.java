@@ -25,6 +25,7 @@ class KeyTrackingTest {
     private TestCluster cluster;
     private RespClient writer;
     private RespClient reader;
+    private String cache;
 
     @SuppressWarnings("NullAway.Init")
     KeyTrackingTest() {}
@@ -34,7 +35,7 @@ class KeyTrackingTest {
         cluster = CLUSTER.get();
         writer = new RespClient(cluster.node("a").respPort());
         reader = new RespClient(cluster.node("b").respPort());
-        String cache = CLUSTER.newCache();
+        cache = CLUSTER.newCache();
         writer.run("MURMUR CACHE " + cache);
         reader.run("MURMUR CACHE " + cache);
         reader.run("HELLO 3");
@@ -180,6 +181,18 @@ class KeyTrackingTest {
             }
         }
         assertThat(received).containsExactly("order:1{t}", "user:1{t}", "user:2{t}");
+    }
+
+    @Test
+    void broadcastModeDoesNotReportStoredScripts() throws Exception {
+        reader.run("CLIENT TRACKING ON BCAST");
+        try (RespClient local = reader.newConnection()) {
+            local.run("MURMUR CACHE " + cache);
+            assertThat(local.run("SCRIPT LOAD return")).doesNotContain("(error)");
+            local.run("SET key 1");
+        }
+
+        assertThat(reader.receive()).isEqualTo(invalidation("key"));
     }
 
     @Test

@@ -349,7 +349,7 @@ public final class ClientSession {
     /** Records a completed write, for {@code WAIT} and {@code CLIENT TRACKING}. */
     public void recordWrite(Key key, Version version, int acknowledged) {
         writes.add(key, version, acknowledged);
-        if (isTracked.test(RangeTombstone.cacheOf(key.cache()))) {
+        if (key.isEntry() && isTracked.test(RangeTombstone.cacheOf(key.cache()))) {
             newWrites.add(new ChangeBackend.Write(key, version, acknowledged));
         }
     }
