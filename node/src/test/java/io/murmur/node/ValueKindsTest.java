@@ -8,6 +8,7 @@ import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.LoadingCache;
 import io.murmur.client.LoadingOptions;
+import io.murmur.client.MapView;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.NearCache;
 import io.murmur.client.RequestOptions;
@@ -187,6 +188,16 @@ class ValueKindsTest {
         execute("RPUSH", "list", "a");
         assertThat(execute("EXEC")).isEqualTo("[1]");
         assertThat(raw.get("k")).contains(LEASE);
+    }
+
+    @Test
+    void viewSeesPlaceholderAsAbsentKey() {
+        raw.put("k", TypedValue.CACHED_MISS);
+        MapView<String, String> map = cache.mapView("k", Codec.string(), Codec.string());
+
+        assertThat(map.get("field")).isEmpty();
+        map.put("field", "value");
+        assertThat(map.get("field")).contains("value");
     }
 
     @Test

@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 record ViewFunction(Arguments arguments, PageContext pages, long arrivalMillis, LongUnaryOperator initialExpiry)
         implements UpdateFunction<Result> {
     @Override
-    public Update<Result> apply(Cell.@Nullable Live current, long nowMillis) {
+    public Update<Result> apply(Cell.@Nullable Live stored, long nowMillis) {
+        Cell.Live current = stored == null || stored.value().isPlaceholder() ? null : stored;
         try {
             return switch (arguments.type().structure()) {
                 case MAP -> run(current, nowMillis, HashFields::of, MapOperations::apply);
