@@ -8,7 +8,6 @@ import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Limits;
 import io.murmur.node.transfer.PageLists;
-
 import io.murmur.protocol.ClientRequest.TransferStep;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -490,7 +490,7 @@ public sealed interface ClientRequest extends Message.Request {
         BEGIN,
         /** Stores a list of pages of an upload. */
         WRITE,
-        /** Ends an upload. The body has the expiry time in epoch milliseconds, and the root. */
+        /** Ends an upload. The body has the expiry time in epoch milliseconds, and the root's kind and bytes. */
         COMMIT,
         /** Delays the deletion of pages. The body is the collection id. */
         RETAIN,

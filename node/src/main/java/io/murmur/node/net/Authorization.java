@@ -76,7 +76,7 @@ sealed interface Authorization {
             case ClientRequest.Get get -> single(get, denial(get.key(), READ, user));
             case ClientRequest.Put put when put.key().kind() == KeyKind.SCRIPT && !SystemCache.is(put.key().cache()) ->
                 single(put, permissionDenial(put.key().cache(), ADMIN, user));
-            case ClientRequest.Put put -> single(put, denial(put.key(), List.of(writePermission(put.value())), user));
+            case ClientRequest.Put put -> single(put, denial(put.key(), toStore(put.value(), WRITE), user));
             case ClientRequest.Delete delete when TagRecord.isKey(delete.key()) ->
                 single(delete, denial(delete.key().cache(), WRITE, user));
             case ClientRequest.Delete delete -> single(delete, denial(delete.key(), WRITE, user));
@@ -115,21 +115,21 @@ sealed interface Authorization {
     private static List<Permission> requiredPermissions(AtomicOperation operation) {
         return switch (operation) {
             case AtomicOperation.PermitOperation ignored -> WRITE;
-            case AtomicOperation.Replace it -> List.of(writePermission(it.value()));
+            case AtomicOperation.Replace it -> toStore(it.value(), WRITE);
             case AtomicOperation.Expire ignored -> WRITE;
             case AtomicOperation.GetAndTouch ignored -> READ_AND_WRITE;
-            case AtomicOperation.PutIfAbsent it -> List.of(Permission.READ, writePermission(it.value()));
-            case AtomicOperation.CompareAndSet it -> List.of(Permission.READ, writePermission(it.value()));
+            case AtomicOperation.PutIfAbsent it -> toStore(it.value(), READ_AND_WRITE);
+            case AtomicOperation.CompareAndSet it -> toStore(it.value(), READ_AND_WRITE);
             case AtomicOperation.CompareAndRemove ignored -> READ_AND_WRITE;
-            case AtomicOperation.GetAndPut it -> List.of(Permission.READ, writePermission(it.value()));
+            case AtomicOperation.GetAndPut it -> toStore(it.value(), READ_AND_WRITE);
             case AtomicOperation.GetAndRemove ignored -> READ_AND_WRITE;
             case AtomicOperation.Increment ignored -> READ_AND_WRITE;
         };
     }
 
-    /** Returns the permission to store a value. Nodes trust the encoding of a collection, so only admins supply one. */
-    private static Permission writePermission(TypedValue value) {
-        return value.isCollection() ? Permission.ADMIN : Permission.WRITE;
+    /** Returns the permissions to store a value. Nodes trust the encoding of a collection, so only admins supply one. */
+    private static List<Permission> toStore(TypedValue value, List<Permission> usual) {
+        return value.isCollection() ? ADMIN : usual;
     }
 
     private static List<Permission> requiredPermissions(ViewOperation operation) {

@@ -22,9 +22,7 @@ public final class BackupValueResolver {
     public static Cell.@Nullable Live of(Key key, Cell cell, Cells others) throws IOException {
         TransactionLock lock = TransactionLock.of(cell);
         if (lock == null) {
-            boolean isClientValue =
-                    cell instanceof Cell.Live live && live.kind() != TypedValue.Kind.DECISION;
-            return isClientValue ? (Cell.Live) cell : null;
+            return cell instanceof Cell.Live live && live.kind() != TypedValue.Kind.DECISION ? live : null;
         }
         Cell decided = others.get(TransactionDecision.keyOf(key, lock));
         TransactionDecision decision = decided instanceof Cell.Live live ? TransactionDecision.of(live) : null;

@@ -58,8 +58,6 @@ final class Evictor {
      */
     private static final int MAX_USES_AFTER_RENEWAL = AccessCounters.MAX_USES - 2;
 
-    
-
     private final QuorumEnvironment environment;
     private final QuorumSettings settings;
     private final QuorumShard quorum;

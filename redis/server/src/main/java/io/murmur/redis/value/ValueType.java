@@ -56,11 +56,6 @@ public final class ValueType {
         };
     }
 
-    /** Returns the stored size of a value in bytes, including its pages. */
-    public static long storedBytes(Cell.Live found) {
-        return found.value().totalBytes();
-    }
-
     private static boolean isSmall(int size, Cell.Live found) {
         return size <= MAX_LISTPACK_ENTRIES && found.value().length() <= MAX_LISTPACK_BYTES;
     }

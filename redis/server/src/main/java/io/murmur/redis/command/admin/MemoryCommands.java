@@ -13,7 +13,6 @@ import io.murmur.redis.session.ClientInfo;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.KeyPositions;
-import io.murmur.redis.value.ValueType;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
@@ -97,7 +96,7 @@ public final class MemoryCommands implements CommandGroup {
                 call,
                 key,
                 found -> call.reply(
-                        found == null ? Reply.NIL : Reply.number(key.length + ValueType.storedBytes(found))));
+                        found == null ? Reply.NIL : Reply.number(key.length + found.value().totalBytes())));
     }
 
     private static MemoryUsage heap() {

@@ -22,7 +22,6 @@ import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.KeyPositions;
 import io.murmur.redis.value.RdbValueConverter;
-import io.murmur.redis.value.ValueType;
 import java.util.List;
 import java.util.Optional;
 
@@ -76,7 +75,7 @@ public final class DumpCommands implements CommandGroup {
     private record Loaded(RedisValue value, long bytes) {}
 
     private Loaded load(CommandCall call, Cell.Live cell) {
-        long bytes = ValueType.storedBytes(cell);
+        long bytes = cell.value().totalBytes();
         check(
                 bytes <= AtomicExecutor.MAX_BYTES,
                 "ERR DUMP is limited to values of " + (AtomicExecutor.MAX_BYTES >> 20)
