@@ -147,8 +147,7 @@ final class CachedSlotDigests implements SlotDigestProvider, CellObserver {
                         }
                         resume(to + 1);
                     }
-                    case SteppedScan.Result.Stopped ignored ->
-                        throw Invariants.fail("the digest scan stopped early");
+                    case SteppedScan.Result.Stopped ignored -> throw Invariants.fail("the digest scan stopped early");
                     case SteppedScan.Result.Cancelled ignored -> callback.accept(new Result.Cancelled());
                     case SteppedScan.Result.Refused refused ->
                         callback.accept(new Result.Refused(refused.fault(), refused.detail()));

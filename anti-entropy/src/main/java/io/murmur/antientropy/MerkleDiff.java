@@ -162,8 +162,8 @@ final class MerkleDiff {
     }
 
     /**
-     * Synchronizes the range tombstones. This precedes the comparison, so that cleared cells are neither transferred nor
-     * counted in digests.
+     * Synchronizes the range tombstones. This precedes the comparison, so that cleared cells are neither transferred
+     * nor counted in digests.
      */
     private void syncRangeTombstones(Runnable onDone) {
         List<Key> rangeTombstones = context.replicas().cachesWith(scope.minReplicas()).stream()
@@ -323,8 +323,8 @@ final class MerkleDiff {
     }
 
     /**
-     * Fetches the range tombstones once more. A range tombstone that reached only the source during the diff has hidden cells from it.
-     * Without that range tombstone, this node would serve the older values that those cells replaced.
+     * Fetches the range tombstones once more. A range tombstone that reached only the source during the diff has hidden
+     * cells from it. Without that range tombstone, this node would serve the older values that those cells replaced.
      */
     private void completeCatchUp() {
         syncRangeTombstones(() -> end(new Result.Completed(purgeBoundaryMillis)));
@@ -494,8 +494,8 @@ final class MerkleDiff {
 
     /**
      * Writes tombstones for local-only cells older than the purge boundary. All replicas had every write up to that
-     * boundary, so these keys must have been deleted. Eviction range tombstones are exempt, because even a new one has an old
-     * version.
+     * boundary, so these keys must have been deleted. Eviction range tombstones are exempt, because even a new one has
+     * an old version.
      */
     private void deleteStaleCells(List<Key> localOnly, TreeMap<Key, Digest> ours, Runnable done) {
         List<KeyedCell> tombstones = localOnly.stream()

@@ -373,7 +373,8 @@ final class SyncRequestHandler {
             writer.writeAll(m.entries(), counters, this::checkDeadline, taken -> {
                 switch (taken) {
                     case RepairWriter.Result.Stored ignored -> {
-                        counters.add(SyncCounter.PUSHED_ENTRIES_RECEIVED, m.entries().size());
+                        counters.add(
+                                SyncCounter.PUSHED_ENTRIES_RECEIVED, m.entries().size());
                         end(new SyncReply.PushAck(request.id(), epoch()));
                     }
                     case RepairWriter.Result.Refused refused ->

@@ -27,7 +27,10 @@ class DigestsTest {
     }
 
     private static Cell live(long timestamp, long expiresAtMillis, String value) {
-        return new Cell.Live(new Version(timestamp, NODE), expiresAtMillis, TypedValue.string(value.getBytes(StandardCharsets.UTF_8)));
+        return new Cell.Live(
+                new Version(timestamp, NODE),
+                expiresAtMillis,
+                TypedValue.string(value.getBytes(StandardCharsets.UTF_8)));
     }
 
     private static SlotDigest sum(List<KeyedCell> entries) {

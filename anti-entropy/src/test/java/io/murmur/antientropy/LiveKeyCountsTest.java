@@ -101,7 +101,8 @@ class LiveKeyCountsTest {
 
     @Test
     void spreadsLongScanOverSeveralRequests() {
-        Cell large = new Cell.Live(Version.ZERO, Cell.NEVER, TypedValue.string(new byte[(int) LiveKeyCounts.MAX_SCANNED_BYTES / 32]));
+        Cell large = new Cell.Live(
+                Version.ZERO, Cell.NEVER, TypedValue.string(new byte[(int) LiveKeyCounts.MAX_SCANNED_BYTES / 32]));
         KEYS.forEach(key -> write(key, large));
         assertThat(count("cache", 1)).isNull();
         assertThat(count("cache", 1)).isEqualTo(expected(1));

@@ -31,7 +31,8 @@ class RangeTombstoneSyncTest {
     private final int partition = Rings.partition(D_JOINS, D, 3);
     private final List<NodeId> owners = THREE.owners(partition);
     private final int firstSlot = THREE.firstSlot(partition);
-    private final Key rangeTombstone = RangeTombstone.key("cache", firstSlot, firstSlot + THREE.slotsPerPartition() - 1);
+    private final Key rangeTombstone =
+            RangeTombstone.key("cache", firstSlot, firstSlot + THREE.slotsPerPartition() - 1);
     private final SyncWorld sync = new SyncWorld(1, THREE, settings(), SyncWorld.SyncMutant.NONE);
 
     /** Returns settings that define the caches used by these tests. */
@@ -165,6 +166,8 @@ class RangeTombstoneSyncTest {
 
         sync.catchUp(D, partition);
 
-        assertThat(sync.storedCells(D, partition)).doesNotContainKey(rangeTombstone).containsKey(keys().get(0));
+        assertThat(sync.storedCells(D, partition))
+                .doesNotContainKey(rangeTombstone)
+                .containsKey(keys().get(0));
     }
 }

@@ -197,7 +197,8 @@ class RepairSessionTest {
         assertThat(outcome.completed()).containsExactly(partition);
         assertThat(outcome.keysPulled()).isEqualTo(1);
         assertThat(outcome.keysPushed()).isEqualTo(1);
-        assertThat(sync.shard(leader).statistics().get(SyncCounter.KEYS_REPAIRED_BY_ROUNDS)).isEqualTo(2);
+        assertThat(sync.shard(leader).statistics().get(SyncCounter.KEYS_REPAIRED_BY_ROUNDS))
+                .isEqualTo(2);
         long keys = sync.sent.stream()
                 .map(one -> one.message())
                 .filter(SyncReply.SlotVersionsReply.class::isInstance)
@@ -395,7 +396,8 @@ class RepairSessionTest {
     }
 
     private void writeMinuteOldCell(NodeId owner, Key key) {
-        sync.write(owner, key, new Cell.Live(writtenAt(nowMillis() - 60_000), Cell.NEVER, TypedValue.string(new byte[1])));
+        sync.write(
+                owner, key, new Cell.Live(writtenAt(nowMillis() - 60_000), Cell.NEVER, TypedValue.string(new byte[1])));
     }
 
     @Test
@@ -540,7 +542,8 @@ class RepairSessionTest {
                 assertThat(sync.shard(node).millisSinceCompleted(any)).isPresent();
             }
         }
-        assertThat(sync.shard(A).statistics().get(SyncCounter.LONGEST_UNSYNCED_MILLIS)).isLessThan(3_600_000);
+        assertThat(sync.shard(A).statistics().get(SyncCounter.LONGEST_UNSYNCED_MILLIS))
+                .isLessThan(3_600_000);
     }
 
     @Test

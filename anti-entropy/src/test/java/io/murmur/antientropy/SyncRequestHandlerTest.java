@@ -440,7 +440,8 @@ class SyncRequestHandlerTest {
         Key evicted = key(partition, 1);
         Version written = new Version(5_000L << 16, live(1, 1).version().node());
         storage.stored.put(
-                evicted, new Cell.Live(written.later(1_000), Cell.evictionTombstoneExpiry(written), TypedValue.EVICTED));
+                evicted,
+                new Cell.Live(written.later(1_000), Cell.evictionTombstoneExpiry(written), TypedValue.EVICTED));
 
         assertThat(headsOf(heads(evicted.cache(), null, 10, 5_000)).heads()).hasSize(1);
         assertThat(headsOf(heads(evicted.cache(), null, 10, 5_001)).heads()).isEmpty();

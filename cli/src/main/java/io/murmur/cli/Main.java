@@ -1,6 +1,5 @@
 package io.murmur.cli;
 
-import io.murmur.cli.common.Subcommand;
 import io.murmur.cli.admin.AbortCommand;
 import io.murmur.cli.admin.BackupCommand;
 import io.murmur.cli.admin.CacheCommand;
@@ -17,6 +16,7 @@ import io.murmur.cli.admin.RolloutCommand;
 import io.murmur.cli.admin.StatusCommand;
 import io.murmur.cli.admin.UpgradeCommand;
 import io.murmur.cli.admin.WatchCommand;
+import io.murmur.cli.common.Subcommand;
 import io.murmur.cli.demo.DemoCommand;
 import io.murmur.cli.shell.ShellCommand;
 import java.io.PrintWriter;

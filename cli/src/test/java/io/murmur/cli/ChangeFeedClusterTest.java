@@ -15,9 +15,9 @@ import io.murmur.client.MurmurClient;
 import io.murmur.client.RequestOptions;
 import io.murmur.cluster.AccessCounters;
 import io.murmur.cluster.Storage;
+import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RespClient;
 import io.murmur.model.Key;
-import io.murmur.fixtures.Await;
 import io.murmur.node.Http;
 import io.murmur.node.Node;
 import io.murmur.node.SharedCluster;
@@ -281,8 +281,9 @@ class ChangeFeedClusterTest {
         Await.until("two changes arrive", () -> received.size() == 2);
         assertThat(received.get(0)).isInstanceOf(ChangeEvent.SnapshotStart.class);
 
-        Cache<Key, byte[]> stored =
-                connected.get().cache(cacheName, Codec.of(Key::bytes, bytes -> new Key(cacheName, bytes)), Codec.bytes());
+        Cache<Key, byte[]> stored = connected
+                .get()
+                .cache(cacheName, Codec.of(Key::bytes, bytes -> new Key(cacheName, bytes)), Codec.bytes());
         Key group = ConsumerStateEntry.group(cacheName, "subscriber").key();
         byte[] before = stored.get(group).orElseThrow();
         Await.until(

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cli.demo.LocalCluster;
+import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RespClient;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
-import io.murmur.fixtures.Await;
 import io.murmur.node.RawConnection;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Handshake;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cli.demo.LocalCluster;
-import io.murmur.fixtures.RespClient;
 import io.murmur.fixtures.Await;
+import io.murmur.fixtures.RespClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -2,8 +2,8 @@ package io.murmur.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.model.Clock;
 import io.murmur.fixtures.Await;
+import io.murmur.model.Clock;
 import io.murmur.node.Http;
 import io.murmur.node.Node;
 import io.murmur.node.TestCluster;

@@ -3,8 +3,8 @@ package io.murmur.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.murmur.fixtures.RespClient;
 import io.murmur.fixtures.Await;
+import io.murmur.fixtures.RespClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

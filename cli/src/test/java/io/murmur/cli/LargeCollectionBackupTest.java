@@ -23,9 +23,9 @@ import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.fixtures.OriginalRedis;
 import io.murmur.fixtures.RespClient;
 import io.murmur.model.Cell;
-import io.murmur.model.TypedValue;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
+import io.murmur.model.TypedValue;
 import io.murmur.node.Node;
 import io.murmur.node.TestCluster;
 import io.murmur.node.transfer.PageLists;
@@ -302,7 +302,8 @@ class LargeCollectionBackupTest {
 
         transfers.send(TransferStep.WRITE, PageLists.encode(List.of(page))).join();
 
-        assertThat(Arrays.mismatch(transfers.read(List.of(page.name())).getFirst().content(), content))
+        assertThat(Arrays.mismatch(
+                        transfers.read(List.of(page.name())).getFirst().content(), content))
                 .isEqualTo(-1);
     }
 
@@ -335,8 +336,9 @@ class LargeCollectionBackupTest {
     }
 
     private StoredRoot root(String key) {
-        return StoredRoot.of(
-                client.cache("default", Codec.string(), BulkEntryWriter.RAW).get(key).orElseThrow());
+        return StoredRoot.of(client.cache("default", Codec.string(), BulkEntryWriter.RAW)
+                .get(key)
+                .orElseThrow());
     }
 
     private String murmur(String... words) {

@@ -129,7 +129,8 @@ class OldBackupsTest {
     }
 
     private void assertLargeCollections(int size, boolean hasStream) throws IOException {
-        List<String> elements = IntStream.range(0, size).mapToObj("%0100d"::formatted).toList();
+        List<String> elements =
+                IntStream.range(0, size).mapToObj("%0100d"::formatted).toList();
         assertThat(redis("LRANGE large-list 0 -1")).isEqualTo(elements.toString());
         assertThat(redis("ZRANGE large-zset 0 -1")).isEqualTo(elements.toString());
         assertThat(redis("SORT large-set ALPHA")).isEqualTo(elements.toString());
@@ -148,7 +149,8 @@ class OldBackupsTest {
     }
 
     private void assertCachedMiss(String key) {
-        assertThat(cache("java").loading(absent -> Optional.of("loaded")).get(key)).isEmpty();
+        assertThat(cache("java").loading(absent -> Optional.of("loaded")).get(key))
+                .isEmpty();
     }
 
     private void assertPendingDeletion() throws Exception {

@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.client.MurmurClient;
-import io.murmur.model.ring.Ring;
 import io.murmur.fixtures.Await;
+import io.murmur.model.ring.Ring;
 import io.murmur.node.Http;
 import io.murmur.node.Node;
 import io.murmur.node.SharedCluster;

@@ -1,8 +1,8 @@
 package io.murmur.cli;
 
 import io.murmur.cli.demo.LocalCluster;
-import io.murmur.fixtures.RespClient;
 import io.murmur.fixtures.Await;
+import io.murmur.fixtures.RespClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

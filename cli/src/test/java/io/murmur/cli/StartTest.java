@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.client.MurmurClient;
+import io.murmur.fixtures.Await;
 import io.murmur.model.Consistency;
 import io.murmur.model.Invariants;
 import io.murmur.model.NodeId;
-import io.murmur.fixtures.Await;
 import io.murmur.node.RawConnection;
 import io.murmur.node.Requests;
 import io.murmur.node.TestCluster;

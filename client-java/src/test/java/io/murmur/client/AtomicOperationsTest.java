@@ -164,7 +164,8 @@ class AtomicOperationsTest {
                 .containsExactly(
                         new AtomicOperation.PutIfAbsent(TypedValue.string(bytes("v")), 3000),
                         new AtomicOperation.Replace(TypedValue.string(bytes("v")), 3000),
-                        new AtomicOperation.CompareAndSet(TypedValue.string(bytes("v")), TypedValue.string(bytes("1")), 3000),
+                        new AtomicOperation.CompareAndSet(
+                                TypedValue.string(bytes("v")), TypedValue.string(bytes("1")), 3000),
                         new AtomicOperation.GetAndPut(TypedValue.string(bytes("2")), ClientRequest.TTL_NONE),
                         new AtomicOperation.Increment(1, 3000),
                         new AtomicOperation.Increment(1, ClientRequest.TTL_CACHE_DEFAULT));

@@ -58,7 +58,8 @@ class ChangeFeedTest {
     }
 
     private static Optional<Value> value(String text) {
-        return Optional.of(new Value(new Cell.Live(VERSION, Cell.NEVER, TypedValue.string(text.getBytes(UTF_8))), VERSION, 2));
+        return Optional.of(
+                new Value(new Cell.Live(VERSION, Cell.NEVER, TypedValue.string(text.getBytes(UTF_8))), VERSION, 2));
     }
 
     private static String text(ChangeEvent<String, Long> change) {

@@ -400,9 +400,7 @@ public final class FakeNode implements AutoCloseable {
             case AtomicOperation.Replace it ->
                 held == null ? unchanged(null) : changed(key, it.value(), it.timeToLiveMillis(), null);
             case AtomicOperation.CompareAndSet it ->
-                it.expected().equals(held)
-                        ? changed(key, it.value(), it.timeToLiveMillis(), null)
-                        : unchanged(live);
+                it.expected().equals(held) ? changed(key, it.value(), it.timeToLiveMillis(), null) : unchanged(live);
             case AtomicOperation.CompareAndRemove it ->
                 it.expected().equals(held) ? removed(key, null) : unchanged(live);
             case AtomicOperation.GetAndPut it -> changed(key, it.value(), it.timeToLiveMillis(), held);
@@ -413,7 +411,8 @@ public final class FakeNode implements AutoCloseable {
             case AtomicOperation.GetAndRemove ignored -> removed(key, held);
             case AtomicOperation.Increment it -> {
                 long before = held == null ? 0 : Long.parseLong(new String(held.bytes(), StandardCharsets.UTF_8));
-                TypedValue sum = TypedValue.string(Long.toString(before + it.delta()).getBytes(StandardCharsets.UTF_8));
+                TypedValue sum =
+                        TypedValue.string(Long.toString(before + it.delta()).getBytes(StandardCharsets.UTF_8));
                 yield changed(key, sum, it.timeToLiveMillis(), sum);
             }
         };

@@ -2,9 +2,9 @@ package io.murmur.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.fixtures.Await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.murmur.fixtures.Await;
 import io.murmur.security.SecretHash;
 import java.io.File;
 import java.io.IOException;

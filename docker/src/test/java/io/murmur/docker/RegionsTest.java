@@ -2,12 +2,12 @@ package io.murmur.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.fixtures.Await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
+import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RespClient;
 import java.io.IOException;
 import java.net.Socket;

@@ -2,13 +2,13 @@ package io.murmur.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.fixtures.Await;
 import io.murmur.client.BatchResult;
 import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.RequestOptions;
+import io.murmur.fixtures.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
  * ranges. It runs only on a member, and only while no ring change is in progress. Its work follows from the ring and
  * the stored data, so it needs no persistent state, and continues after a crash or missed epochs.
  *
- * <p>Range tombstones are handed over but not removed. They are small, and hide the cells that an interrupted removal leaves.
+ * <p>Range tombstones are handed over but not removed. They are small, and hide the cells that an interrupted removal
+ * leaves.
  *
  * <p>Use it only on the control loop, unless a method is documented as thread-safe.
  */

@@ -183,12 +183,7 @@ public final class EngineShard {
                 hints);
         this.replicaInspector = new ReplicaInspector(
                 new ReplicaInspector.Environment(
-                        environment.clock(),
-                        timers,
-                        network,
-                        calls,
-                        shardEnvironment.liveness(),
-                        rings),
+                        environment.clock(), timers, network, calls, shardEnvironment.liveness(), rings),
                 settings.inspectionTimeout());
         this.isAntiEntropyEnabled = testHooks.isAntiEntropyEnabled();
         this.views = new ViewCoordinator(loop, clock, quorumSettings, pages, waiters, this::coordinate);

@@ -98,7 +98,9 @@ final class ShardRouter {
         };
     }
 
-    /** Returns the shard that coordinates cross-slot transactions, so that all overlapping requests meet in one queue. */
+    /**
+     * Returns the shard that coordinates cross-slot transactions, so that all overlapping requests meet in one queue.
+     */
     EngineShard crossSlotShard() {
         return shards.getFirst();
     }

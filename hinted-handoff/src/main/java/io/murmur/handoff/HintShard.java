@@ -224,7 +224,9 @@ public final class HintShard implements Hints {
             counters.add(HintCounter.QUEUED_BYTES, hints.log().queue().bytes());
         }
         counters.add(HintCounter.DISK_BYTES, context.usage().diskBytes());
-        counters.add(HintCounter.PARTITIONS_TO_REPAIR, context.toRepair().partitions().size());
+        counters.add(
+                HintCounter.PARTITIONS_TO_REPAIR,
+                context.toRepair().partitions().size());
         return new HintStatistics(counters, context.drops().copy());
     }
 }

@@ -12,6 +12,7 @@ final class HintUsage {
     private long indexBytes;
     /** Bytes waiting to be written. */
     private long pendingBytes;
+
     private boolean diskIsFull;
 
     /**

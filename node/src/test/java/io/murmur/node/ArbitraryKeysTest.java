@@ -126,7 +126,8 @@ class ArbitraryKeysTest {
 
             while (!reported.containsAll(KEYS)) {
                 for (ChangeEvent<String, String> event : feed.poll(Duration.ofSeconds(1))) {
-                    if (event instanceof ChangeEvent.Put<String, String> put && !put.key().startsWith("{a}")) {
+                    if (event instanceof ChangeEvent.Put<String, String> put
+                            && !put.key().startsWith("{a}")) {
                         assertThat(put.value()).isEqualTo(put.key().equals("tagged") ? "value" : "mine");
                         reported.add(put.key());
                     }

@@ -95,7 +95,8 @@ class CacheOperationsTest {
     @Test
     void loadLeaseIsNotAValueAndDoesNotPassOnItsTtl() {
         List<String> keys = List.of("loaded", "added", "merged", "swapped", "counted");
-        Cache<String, TypedValue> raw = client.cache(cache.name(), Codec.string(), Codec.raw(TypedValue::kindCode, TypedValue::bytes, TypedValue::of));
+        Cache<String, TypedValue> raw = client.cache(
+                cache.name(), Codec.string(), Codec.raw(TypedValue::kindCode, TypedValue::bytes, TypedValue::of));
         TypedValue lease = TypedValue.placeholder(TypedValue.Kind.LOAD_LEASE, new UUID(1, 2));
         keys.forEach(key -> raw.put(key, lease, HOUR));
 

@@ -3,7 +3,6 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.murmur.fixtures.Await;
 import io.murmur.client.AuthenticationException;
 import io.murmur.client.Cache;
 import io.murmur.client.ConnectionException;
@@ -11,6 +10,7 @@ import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.RequestOptions;
 import io.murmur.client.UnauthorizedException;
+import io.murmur.fixtures.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,6 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.murmur.fixtures.Await;
 import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.ConditionalResult;
@@ -13,6 +12,7 @@ import io.murmur.client.ReadResult;
 import io.murmur.client.RequestOptions;
 import io.murmur.client.RequestTimeoutException;
 import io.murmur.client.UnavailableException;
+import io.murmur.fixtures.Await;
 import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;

@@ -46,7 +46,9 @@ class FailStopTest {
             client.send(fromClient);
             isSent.complete(null);
 
-            assertThat(client.receive()).as("a message before the connection closed").isNull();
+            assertThat(client.receive())
+                    .as("a message before the connection closed")
+                    .isNull();
             assertThatThrownBy(() -> cluster.stop("a")).hasRootCauseMessage("planted");
 
             cluster.start("a");
@@ -67,7 +69,9 @@ class FailStopTest {
 
             node.httpWorker().execute(() -> node.store().shard(0).read(Key.of("default", "key"), outcome -> {}));
 
-            assertThat(client.receive()).as("a message before the connection closed").isNull();
+            assertThat(client.receive())
+                    .as("a message before the connection closed")
+                    .isNull();
             assertThatThrownBy(() -> cluster.stop("a")).rootCause().hasMessageContaining("on another thread");
         }
     }

@@ -114,10 +114,12 @@ final class FrameFuzzer {
                         1,
                         deadline,
                         key,
-                        new AtomicOperation.CompareAndSet(TypedValue.string(new byte[] {1}), TypedValue.string(new byte[] {2}), 0),
+                        new AtomicOperation.CompareAndSet(
+                                TypedValue.string(new byte[] {1}), TypedValue.string(new byte[] {2}), 0),
                         true,
                         new IdempotencyKey(version, 0, true)),
-                new ClientReply.One(24, 1, new ClientReply.Changed(false, TypedValue.string(new byte[] {1, 2}), version)),
+                new ClientReply.One(
+                        24, 1, new ClientReply.Changed(false, TypedValue.string(new byte[] {1, 2}), version)),
                 new ClientReply.One(7, 1, new ClientReply.Written(version, 1, 2, 0)),
                 new ClientReply.One(21, 1, new ClientReply.Written(version, 1, 2, 0), trace(key, node)),
                 new ClientReply.Many(8, 1, List.of(new ClientReply.Value(live, version, 2))),

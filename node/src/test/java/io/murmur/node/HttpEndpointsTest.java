@@ -4,9 +4,9 @@ import static io.murmur.node.Http.json;
 import static io.murmur.node.Http.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.fixtures.Await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.client.MurmurClient;
+import io.murmur.fixtures.Await;
 import io.murmur.model.Key;
 import io.murmur.node.http.Route;
 import io.netty.handler.codec.http.HttpMethod;

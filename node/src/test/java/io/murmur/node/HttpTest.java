@@ -7,10 +7,10 @@ import static io.murmur.node.Http.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.fixtures.Await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
+import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RespClient;
 import java.io.IOException;
 import java.io.InputStream;

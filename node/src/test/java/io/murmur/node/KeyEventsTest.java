@@ -2,11 +2,11 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.fixtures.Await;
 import io.murmur.client.Cache;
 import io.murmur.client.ChangeFeed;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
+import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RespClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;

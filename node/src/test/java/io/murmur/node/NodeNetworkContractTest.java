@@ -1,9 +1,9 @@
 package io.murmur.node;
 
-import io.murmur.fixtures.Await;
 import io.murmur.cluster.Network;
 import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.engine.Receiver;
+import io.murmur.fixtures.Await;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;

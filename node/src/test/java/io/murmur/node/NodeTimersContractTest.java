@@ -1,7 +1,7 @@
 package io.murmur.node;
 
-import io.murmur.fixtures.Await;
 import io.murmur.cluster.Timers;
+import io.murmur.fixtures.Await;
 import io.murmur.model.Clock;
 import io.murmur.simulation.contract.TimersContract;
 import io.murmur.transport.SystemClock;

@@ -3,10 +3,10 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.murmur.fixtures.Await;
 import com.google.common.reflect.Reflection;
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.Fatal;
+import io.murmur.fixtures.Await;
 import io.murmur.membership.DiskRingStore;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;

@@ -27,7 +27,13 @@ public final class Requests {
 
     public static ClientRequest.Put put(long id, String key, byte[] value, Consistency level) {
         return new ClientRequest.Put(
-                id, 1, inFiveSeconds(), Key.of("default", key), TypedValue.string(value), ClientRequest.TTL_CACHE_DEFAULT, level);
+                id,
+                1,
+                inFiveSeconds(),
+                Key.of("default", key),
+                TypedValue.string(value),
+                ClientRequest.TTL_CACHE_DEFAULT,
+                level);
     }
 
     /** Returns a write at ALL whose deadline no test reaches. */

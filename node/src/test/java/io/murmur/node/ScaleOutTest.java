@@ -46,7 +46,8 @@ class ScaleOutTest {
                         TIMEOUT,
                         () -> former.engine().cleanup().freedBytes() > 0);
                 assertThat(former.store().counters().tableBytes()).isLessThan(KEYS * VALUE_BYTES * 3L / 4);
-                assertThat(former.store().counters().get(StoreCounter.DELETED_TABLES)).isPositive();
+                assertThat(former.store().counters().get(StoreCounter.DELETED_TABLES))
+                        .isPositive();
                 Await.until("a collection unmaps the deleted files", () -> {
                     System.gc();
                     return !isDeletedFileMapped();

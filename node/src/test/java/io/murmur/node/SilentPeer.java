@@ -1,9 +1,9 @@
 package io.murmur.node;
 
-import io.murmur.fixtures.Await;
 import io.murmur.cluster.message.ClockMessage;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
+import io.murmur.fixtures.Await;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Failure;

@@ -65,7 +65,8 @@ class SystemCacheLifecycleTest {
         shard.loop().execute(() -> shard.quorum().setFull(PARENT, true));
         CompletableFuture<ClientReply> reply = new CompletableFuture<>();
         long now = node.clock().monotonicNanos();
-        ClientRequest put = new ClientRequest.Put(1, 0, now + TIMEOUT_NANOS, KEY, TypedValue.string(VALUE), ClientRequest.TTL_NONE, null);
+        ClientRequest put = new ClientRequest.Put(
+                1, 0, now + TIMEOUT_NANOS, KEY, TypedValue.string(VALUE), ClientRequest.TTL_NONE, null);
         node.engine().call(put, now, Runnable::run, reply::complete);
         assertThat(((ClientReply.One) reply.join()).result()).isInstanceOf(ClientReply.Written.class);
         return node;
@@ -74,8 +75,8 @@ class SystemCacheLifecycleTest {
     /** Stores the entry atomically, and returns whether it existed. */
     private static boolean replaceEntry(Node node) {
         CompletableFuture<CasOutcome<Boolean>> outcome = new CompletableFuture<>();
-        UpdateFunction<Boolean> change =
-                (current, wallMillis) -> new UpdateFunction.Update.Put<>(TypedValue.string(VALUE), Cell.NEVER, current != null);
+        UpdateFunction<Boolean> change = (current, wallMillis) ->
+                new UpdateFunction.Update.Put<>(TypedValue.string(VALUE), Cell.NEVER, current != null);
         long now = node.clock().monotonicNanos();
         node.engine()
                 .update(KEY, Consistency.SERIAL, now, now + TIMEOUT_NANOS, change, Runnable::run, outcome::complete);

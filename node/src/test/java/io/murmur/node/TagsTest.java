@@ -3,7 +3,6 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.fixtures.Await;
 import io.murmur.client.AsyncLoadingCache;
 import io.murmur.client.Cache;
 import io.murmur.client.ChangeEvent;
@@ -16,6 +15,7 @@ import io.murmur.client.LoadingOptions;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.NearCache;
 import io.murmur.client.RequestOptions;
+import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RespClient;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TypedValue;
@@ -273,7 +273,8 @@ class TagsTest {
     @Test
     void rejectsEnvelopeFromClientAndTagsOnCollection() {
         TypedValue envelope = TagEnvelope.wrap(TypedValue.string(new byte[1]), List.of(new TagGeneration(TAG, 1)));
-        Cache<String, TypedValue> raw = client.cache(name, Codec.string(), Codec.raw(TypedValue::kindCode, TypedValue::bytes, TypedValue::of));
+        Cache<String, TypedValue> raw =
+                client.cache(name, Codec.string(), Codec.raw(TypedValue::kindCode, TypedValue::bytes, TypedValue::of));
 
         assertThatThrownBy(() -> raw.put("k", envelope)).hasMessageContaining("only nodes may write");
         assertThatThrownBy(() -> raw.putIfAbsent("k", envelope, TAGGED)).hasMessageContaining("only nodes may write");

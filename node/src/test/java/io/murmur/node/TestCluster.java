@@ -1,6 +1,5 @@
 package io.murmur.node;
 
-import io.murmur.fixtures.Await;
 import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.ConnectionException;
@@ -8,6 +7,7 @@ import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.UnavailableException;
 import io.murmur.cluster.ClockStatus;
+import io.murmur.fixtures.Await;
 import io.murmur.gossip.LivenessState;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.murmur.fixtures.Await;
 import io.murmur.client.AuthenticationException;
 import io.murmur.client.Cache;
 import io.murmur.client.Codec;
@@ -13,6 +12,7 @@ import io.murmur.client.MurmurException;
 import io.murmur.client.RequestOptions;
 import io.murmur.client.UnauthorizedException;
 import io.murmur.cluster.wire.PeerMessageCodec;
+import io.murmur.fixtures.Await;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Handshake;

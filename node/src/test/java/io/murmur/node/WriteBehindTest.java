@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.murmur.fixtures.Await;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -18,6 +17,7 @@ import io.murmur.client.InvalidRequestException;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.WriteBehind;
 import io.murmur.client.WriteBehindOptions;
+import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RespClient;
 import io.murmur.model.Key;
 import io.murmur.protocol.ChangePosition;
@@ -165,8 +165,7 @@ class WriteBehindTest {
     void mirrorModeLogsMissedRemovalsAfterLongDowntime() {
         ConsumerStateEntry<ConsumerGroupState> entry = ConsumerStateEntry.group("rows", "write-behind");
         ChangePosition longAgo = new ChangePosition(1, 1, 1, ClientReply.Keys.NO_SLOT, null, 0);
-        client.cache("rows", WIRE_KEYS, Codec.bytes())
-                .put(entry.key(), entry.encode(ConsumerGroupState.at(longAgo)));
+        client.cache("rows", WIRE_KEYS, Codec.bytes()).put(entry.key(), entry.encode(ConsumerGroupState.at(longAgo)));
         Logger logger = (Logger) LoggerFactory.getLogger(WriteBehind.class);
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();

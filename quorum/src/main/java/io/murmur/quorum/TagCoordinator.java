@@ -82,7 +82,8 @@ final class TagCoordinator {
         return one != null && other != null && one.value().equals(other.value());
     }
 
-    private UpdateFunction.Update<TypedValue> createOrExtend(Cell.@Nullable Live record, long minExpiry, long wallMillis) {
+    private UpdateFunction.Update<TypedValue> createOrExtend(
+            Cell.@Nullable Live record, long minExpiry, long wallMillis) {
         if (record != null && record.expiresAtMillis() >= minExpiry) {
             return new UpdateFunction.Update.Keep<>(record.value());
         }

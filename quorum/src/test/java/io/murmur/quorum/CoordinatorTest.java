@@ -45,7 +45,8 @@ class CoordinatorTest {
     @Test
     void rejectsUnknownCacheAndNamesIt() {
         bench.submit(new ClientRequest.Get(1, 1, bench.inFiveSeconds(), FOREIGN, null));
-        bench.submit(new ClientRequest.Put(2, 1, bench.inFiveSeconds(), FOREIGN, TypedValue.string(new byte[1]), 0, null));
+        bench.submit(
+                new ClientRequest.Put(2, 1, bench.inFiveSeconds(), FOREIGN, TypedValue.string(new byte[1]), 0, null));
         bench.submit(new ClientRequest.Delete(3, 1, bench.inFiveSeconds(), FOREIGN, null));
 
         assertThat(bench.replies)
@@ -84,7 +85,8 @@ class CoordinatorTest {
     void rejectsTtlOutOfRange() {
         for (long millis :
                 new long[] {-2, Long.MIN_VALUE, Duration.ofDays(40_000).toMillis(), Long.MAX_VALUE}) {
-            bench.submit(new ClientRequest.Put(1, 1, bench.inFiveSeconds(), KEY, TypedValue.string(new byte[1]), millis, null));
+            bench.submit(new ClientRequest.Put(
+                    1, 1, bench.inFiveSeconds(), KEY, TypedValue.string(new byte[1]), millis, null));
         }
 
         assertThat(bench.replies)

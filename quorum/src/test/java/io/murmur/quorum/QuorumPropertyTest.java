@@ -73,7 +73,9 @@ class QuorumPropertyTest {
                 case 0 -> null;
                 case 1 -> new Cell.Tombstone(version);
                 // Two cells with the same version, as after a node's clock went back across a restart.
-                case 2 -> new Cell.Live(version, Cell.NEVER, TypedValue.string(ShardTestBench.bytes("value" + random.nextInt(2))));
+                case 2 ->
+                    new Cell.Live(
+                            version, Cell.NEVER, TypedValue.string(ShardTestBench.bytes("value" + random.nextInt(2))));
                 default -> new Cell.Live(version, Cell.NEVER, TypedValue.string(ShardTestBench.bytes("value")));
             };
         }

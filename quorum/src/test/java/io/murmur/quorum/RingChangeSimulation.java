@@ -287,7 +287,14 @@ final class RingChangeSimulation {
             case 0, 1 -> new ClientRequest.Get(++calls, 1, deadline, key, readLevel);
             case 2 -> new ClientRequest.Delete(++calls, 1, deadline, key, writeLevel);
             default ->
-                new ClientRequest.Put(++calls, 1, deadline, key, TypedValue.string(ShardTestBench.bytes("value " + calls)), 0, writeLevel);
+                new ClientRequest.Put(
+                        ++calls,
+                        1,
+                        deadline,
+                        key,
+                        TypedValue.string(ShardTestBench.bytes("value " + calls)),
+                        0,
+                        writeLevel);
         };
         pending++;
         if (areLevelsLinearizable() && random.nextInt(3) == 0) {
@@ -308,8 +315,8 @@ final class RingChangeSimulation {
     /** Runs an atomic swap, and checks that no other swap replaced the same cell. */
     private void change(Node node, @Nullable Version before, long deadline) {
         byte[] value = ShardTestBench.bytes("change " + calls);
-        UpdateFunction<Optional<Cell.Live>> change =
-                (current, now) -> new UpdateFunction.Update.Put<>(TypedValue.string(value), Cell.NEVER, Optional.ofNullable(current));
+        UpdateFunction<Optional<Cell.Live>> change = (current, now) ->
+                new UpdateFunction.Update.Put<>(TypedValue.string(value), Cell.NEVER, Optional.ofNullable(current));
         if (random.nextInt(3) == 0) {
             runTransaction(node, value, before, deadline);
             return;

@@ -364,17 +364,36 @@ public class ShardTestBench {
     }
 
     public void put(String value, @Nullable Consistency level) {
-        submit(new ClientRequest.Put(++lastRequestId, 1, inFiveSeconds(), KEY, TypedValue.string(bytes(value)), 0, level));
+        submit(new ClientRequest.Put(
+                ++lastRequestId, 1, inFiveSeconds(), KEY, TypedValue.string(bytes(value)), 0, level));
     }
 
     public void putSloppy(String value, @Nullable Consistency level) {
         submit(new ClientRequest.Put(
-                ++lastRequestId, 1, inFiveSeconds(), KEY, TypedValue.string(bytes(value)), 0, level, true, false, null));
+                ++lastRequestId,
+                1,
+                inFiveSeconds(),
+                KEY,
+                TypedValue.string(bytes(value)),
+                0,
+                level,
+                true,
+                false,
+                null));
     }
 
     public void putTraced(String value, @Nullable Consistency level, boolean sloppy) {
         submit(new ClientRequest.Put(
-                ++lastRequestId, 1, inFiveSeconds(), KEY, TypedValue.string(bytes(value)), 0, level, sloppy, true, null));
+                ++lastRequestId,
+                1,
+                inFiveSeconds(),
+                KEY,
+                TypedValue.string(bytes(value)),
+                0,
+                level,
+                sloppy,
+                true,
+                null));
     }
 
     public void getTraced(@Nullable Consistency level) {

@@ -37,8 +37,8 @@ class StalledCoordinatorTest {
 
     static Stream<LongFunction<ClientRequest>> writes() {
         return Stream.of(
-                deadline ->
-                        new ClientRequest.Put(1, 1, deadline, ShardTestBench.KEY, TypedValue.string(new byte[1]), 0, Consistency.QUORUM),
+                deadline -> new ClientRequest.Put(
+                        1, 1, deadline, ShardTestBench.KEY, TypedValue.string(new byte[1]), 0, Consistency.QUORUM),
                 deadline -> new ClientRequest.Delete(1, 1, deadline, ShardTestBench.KEY, Consistency.QUORUM));
     }
 

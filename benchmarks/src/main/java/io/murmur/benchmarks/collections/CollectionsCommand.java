@@ -1,9 +1,9 @@
 package io.murmur.benchmarks.collections;
 
-import io.murmur.cli.common.Subcommand;
 import io.murmur.benchmarks.common.ClusterOptions;
 import io.murmur.benchmarks.common.ResultOptions;
 import io.murmur.benchmarks.common.Results;
+import io.murmur.cli.common.Subcommand;
 import io.murmur.cli.demo.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -95,11 +95,8 @@ public final class CollectionsCommand extends Subcommand {
     @Override
     public Integer call() throws IOException, InterruptedException {
         check();
-        Results page = new Results(
-                out(),
-                "Small and large collections",
-                String.join(" ", arguments()),
-                cluster.description());
+        Results page =
+                new Results(out(), "Small and large collections", String.join(" ", arguments()), cluster.description());
         CollectionsReport report = new CollectionsReport(page);
         try (LocalCluster nodes = cluster.start();
                 Jedis redis = connect(nodes)) {

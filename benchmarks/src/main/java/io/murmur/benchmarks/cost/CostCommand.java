@@ -1,6 +1,5 @@
 package io.murmur.benchmarks.cost;
 
-import io.murmur.cli.common.Subcommand;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import io.murmur.benchmarks.common.ClusterOptions;
@@ -8,6 +7,7 @@ import io.murmur.benchmarks.common.RedisProcesses;
 import io.murmur.benchmarks.common.RedisProcesses.Appending;
 import io.murmur.benchmarks.common.ResultOptions;
 import io.murmur.benchmarks.common.Results;
+import io.murmur.cli.common.Subcommand;
 import io.murmur.cli.demo.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;

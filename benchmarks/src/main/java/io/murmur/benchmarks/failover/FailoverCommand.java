@@ -1,12 +1,12 @@
 package io.murmur.benchmarks.failover;
 
-import io.murmur.cli.common.Subcommand;
 import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Multiset;
 import io.murmur.benchmarks.common.ResultOptions;
 import io.murmur.benchmarks.common.Results;
 import io.murmur.benchmarks.failover.Worker.Finding;
 import io.murmur.benchmarks.failover.WriteGapProbe.Gap;
+import io.murmur.cli.common.Subcommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;

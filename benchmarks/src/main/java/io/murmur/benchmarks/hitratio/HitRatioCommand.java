@@ -1,12 +1,12 @@
 package io.murmur.benchmarks.hitratio;
 
-import io.murmur.cli.common.Subcommand;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.murmur.benchmarks.common.ClusterOptions;
 import io.murmur.benchmarks.common.RedisProcesses;
 import io.murmur.benchmarks.common.ResultOptions;
 import io.murmur.benchmarks.common.Results;
+import io.murmur.cli.common.Subcommand;
 import io.murmur.cli.demo.AccessTrace;
 import io.murmur.cli.demo.LocalCluster;
 import io.murmur.client.Cache;

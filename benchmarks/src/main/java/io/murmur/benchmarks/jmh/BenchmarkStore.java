@@ -89,7 +89,8 @@ final class BenchmarkStore {
         new Burst(count, inFlight) {
             @Override
             void call(int index, IntConsumer callback) {
-                Cell cell = new Cell.Live(new Version(++timestamp, new NodeId(1, 1)), Cell.NEVER, TypedValue.string(value));
+                Cell cell =
+                        new Cell.Live(new Version(++timestamp, new NodeId(1, 1)), Cell.NEVER, TypedValue.string(value));
                 shardStore().write(key(first + index), cell, durability, outcome -> {
                     if (outcome instanceof WriteOutcome.Refused refused) {
                         fail(refused.toString());

@@ -66,9 +66,16 @@ public class CodecBenchmark {
             case GET -> new ClientRequest.Get(123_456, 1, deadlineNanos, key, Consistency.QUORUM);
             case PUT ->
                 new ClientRequest.Put(
-                        123_456, 1, deadlineNanos, key, TypedValue.string(value), ClientRequest.TTL_CACHE_DEFAULT, Consistency.QUORUM);
+                        123_456,
+                        1,
+                        deadlineNanos,
+                        key,
+                        TypedValue.string(value),
+                        ClientRequest.TTL_CACHE_DEFAULT,
+                        Consistency.QUORUM);
             case WRITE ->
-                new PeerRequest.Write(123_456, 1, deadlineNanos, key, new Cell.Live(version, Cell.NEVER, TypedValue.string(value)));
+                new PeerRequest.Write(
+                        123_456, 1, deadlineNanos, key, new Cell.Live(version, Cell.NEVER, TypedValue.string(value)));
             case WRITTEN -> new PeerReply.WriteReply(123_456, 1, null);
         };
         codec.write(message, out);

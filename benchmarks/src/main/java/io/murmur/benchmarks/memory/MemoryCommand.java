@@ -1,6 +1,5 @@
 package io.murmur.benchmarks.memory;
 
-import io.murmur.cli.common.Subcommand;
 import io.murmur.benchmarks.common.ClusterOptions;
 import io.murmur.benchmarks.common.MurmurTarget;
 import io.murmur.benchmarks.common.RedisProcesses;
@@ -11,6 +10,7 @@ import io.murmur.benchmarks.driver.LoadStatistics;
 import io.murmur.benchmarks.driver.Target;
 import io.murmur.benchmarks.driver.Workload;
 import io.murmur.benchmarks.driver.Workload.Operation;
+import io.murmur.cli.common.Subcommand;
 import io.murmur.cli.demo.LocalCluster;
 import io.murmur.client.Cache;
 import io.murmur.client.Codec;

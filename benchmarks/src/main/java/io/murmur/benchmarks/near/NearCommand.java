@@ -1,10 +1,10 @@
 package io.murmur.benchmarks.near;
 
-import io.murmur.cli.common.Subcommand;
 import com.google.common.collect.Lists;
 import io.murmur.benchmarks.common.ClusterOptions;
 import io.murmur.benchmarks.common.ResultOptions;
 import io.murmur.benchmarks.common.Results;
+import io.murmur.cli.common.Subcommand;
 import io.murmur.cli.demo.LocalCluster;
 import io.murmur.client.Cache;
 import io.murmur.client.Codec;
@@ -64,11 +64,7 @@ public final class NearCommand extends Subcommand {
         if (seconds < 1) {
             throw new IOException("--seconds must be at least 1");
         }
-        Results report = new Results(
-                out(),
-                "Near caches",
-                String.join(" ", arguments()),
-                cluster.description());
+        Results report = new Results(out(), "Near caches", String.join(" ", arguments()), cluster.description());
         report.header("Nodes down", "Reads/s", "Delay p50, ms", "Delay p99, ms", "Delay max, ms");
         boolean isMet = true;
         try (LocalCluster nodes = cluster.start();

@@ -1,12 +1,12 @@
 package io.murmur.benchmarks.peers;
 
-import io.murmur.cli.common.Subcommand;
 import io.murmur.benchmarks.common.Machine;
 import io.murmur.benchmarks.common.ResultOptions;
 import io.murmur.benchmarks.common.Revision;
 import io.murmur.benchmarks.driver.Workload.Distribution;
 import io.murmur.benchmarks.peers.Comparison.Settings;
 import io.murmur.benchmarks.peers.LoadSpec.DataSet;
+import io.murmur.cli.common.Subcommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -278,9 +278,7 @@ public final class PeersCommand extends Subcommand {
                         now.toString(),
                         Machine.current().toString(),
                         Revision.current(),
-                        "./murmur bench "
-                                + String.join(
-                                        " ", arguments()),
+                        "./murmur bench " + String.join(" ", arguments()),
                         details,
                         guarantees,
                         Contenders.unavailable()));

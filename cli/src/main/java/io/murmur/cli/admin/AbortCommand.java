@@ -1,7 +1,7 @@
 package io.murmur.cli.admin;
 
-import io.murmur.cli.common.Subcommand;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.murmur.cli.common.Subcommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;

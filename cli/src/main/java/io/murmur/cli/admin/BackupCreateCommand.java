@@ -1,12 +1,12 @@
 package io.murmur.cli.admin;
 
-import io.murmur.cli.common.Subcommand;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.murmur.cli.admin.ClusterSnapshots.Snapshot;
 import io.murmur.cli.backup.Backup;
 import io.murmur.cli.backup.BackupOwners;
 import io.murmur.cli.backup.BackupRepository;
+import io.murmur.cli.common.Subcommand;
 import io.murmur.engine.Cleanup;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.storage.sstable.SavedFile;

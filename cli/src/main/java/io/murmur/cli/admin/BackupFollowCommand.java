@@ -1,9 +1,9 @@
 package io.murmur.cli.admin;
 
-import io.murmur.cli.common.Subcommand;
 import io.murmur.cli.backup.BackupRepository;
 import io.murmur.cli.backup.ChangeArchiver;
 import io.murmur.cli.backup.TakenOverException;
+import io.murmur.cli.common.Subcommand;
 import io.murmur.client.InvalidRequestException;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;

@@ -1,9 +1,9 @@
 package io.murmur.cli.admin;
 
-import io.murmur.cli.common.Subcommand;
 import io.murmur.cli.backup.Backup;
 import io.murmur.cli.backup.BackupRepository;
 import io.murmur.cli.backup.ChangeArchive;
+import io.murmur.cli.common.Subcommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;

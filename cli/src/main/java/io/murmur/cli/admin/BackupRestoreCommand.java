@@ -1,6 +1,5 @@
 package io.murmur.cli.admin;
 
-import io.murmur.cli.common.Subcommand;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.cli.backup.Backup;
@@ -9,6 +8,7 @@ import io.murmur.cli.backup.BackupPageSource;
 import io.murmur.cli.backup.BackupRepository;
 import io.murmur.cli.backup.BulkEntryWriter;
 import io.murmur.cli.backup.ChangeArchive;
+import io.murmur.cli.common.Subcommand;
 import io.murmur.client.MurmurClient;
 import io.murmur.model.Database;
 import io.murmur.model.Key;
@@ -79,8 +79,7 @@ final class BackupRestoreCommand extends Subcommand {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (!Files.isDirectory(tempDirectory) || !Files.isWritable(tempDirectory)) {
-            throw new ParameterException(
-                    command(), "--temp-folder must be a writable directory, not " + tempDirectory);
+            throw new ParameterException(command(), "--temp-folder must be a writable directory, not " + tempDirectory);
         }
         PrintWriter out = out();
         BackupRepository backups = folder.open();
@@ -153,8 +152,7 @@ final class BackupRestoreCommand extends Subcommand {
     }
 
     /** Returns whether all tags are known to be valid. The change archive does not record invalidations. */
-    private boolean areValid(List<TagGeneration> tags, String cacheName, BackupCells backup)
-            throws IOException {
+    private boolean areValid(List<TagGeneration> tags, String cacheName, BackupCells backup) throws IOException {
         for (TagGeneration tag : tags) {
             if (targetTime != null || !TagRecord.matches(backup.get(TagRecord.key(cacheName, tag.tag())), tag)) {
                 return false;

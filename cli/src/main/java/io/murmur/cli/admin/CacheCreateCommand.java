@@ -1,7 +1,7 @@
 package io.murmur.cli.admin;
 
-import io.murmur.cli.common.Subcommand;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.cli.common.Subcommand;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

@@ -1,8 +1,8 @@
 package io.murmur.cli.admin;
 
-import io.murmur.cli.common.Subcommand;
 import io.murmur.cli.backup.BulkEntryWriter;
 import io.murmur.cli.backup.RdbImporter;
+import io.murmur.cli.common.Subcommand;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
@@ -73,8 +73,7 @@ public final class ImportCommand extends Subcommand {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (!Files.isDirectory(tempDirectory) || !Files.isWritable(tempDirectory)) {
-            throw new ParameterException(
-                    command(), "--temp-folder must be a writable directory, not " + tempDirectory);
+            throw new ParameterException(command(), "--temp-folder must be a writable directory, not " + tempDirectory);
         }
         PrintWriter out = out();
         Map<Long, Long> skippedByDatabase = new TreeMap<>();

@@ -1,10 +1,10 @@
 package io.murmur.cli.admin;
 
-import io.murmur.cli.common.Subcommand;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.cli.admin.RolloutPlan.Phase;
 import io.murmur.cli.admin.RolloutPlan.Pod;
 import io.murmur.cli.admin.RolloutPlan.Zone;
+import io.murmur.cli.common.Subcommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;

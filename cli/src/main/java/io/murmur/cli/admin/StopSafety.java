@@ -105,8 +105,7 @@ final class StopSafety {
     /** Prints which members could not be queried, if any. */
     void printUnanswered(PrintWriter out) {
         if (!unanswered.isEmpty()) {
-            out.println("Not confirmed by " + String.join(", ", unanswered)
-                    + " (unreachable HTTP port)");
+            out.println("Not confirmed by " + String.join(", ", unanswered) + " (unreachable HTTP port)");
         }
     }
 }

@@ -15,8 +15,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Extracts the pages of some roots from a {@link ChangeArchive} into a temporary file. Pages that have not changed since
- * the backup come from the backup. Not thread-safe. All methods block.
+ * Extracts the pages of some roots from a {@link ChangeArchive} into a temporary file. Pages that have not changed
+ * since the backup come from the backup. Not thread-safe. All methods block.
  */
 final class ArchivedPages implements BackupPageSource, AutoCloseable {
 

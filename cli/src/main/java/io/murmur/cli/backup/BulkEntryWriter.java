@@ -91,7 +91,8 @@ public final class BulkEntryWriter {
     /** Writes the value of a key of {@link io.murmur.model.KeyKind#SCRIPT}, which needs the admin permission. */
     public void writeScript(Key key, byte[] value) throws IOException, InterruptedException {
         Codec<Key> keys = Codec.of(Key::bytes, bytes -> key);
-        AsyncCache<Key, byte[]> scripts = client.cache(key.cache(), keys, Codec.bytes()).async();
+        AsyncCache<Key, byte[]> scripts =
+                client.cache(key.cache(), keys, Codec.bytes()).async();
         send(key.cache(), key.bytes(), value.length, entries -> scripts.put(key, value, LONG_TIMEOUT.noExpiry()));
     }
 
@@ -151,8 +152,7 @@ public final class BulkEntryWriter {
         throwIfFailed();
         availablePermits.acquire(permits);
         call.apply(caches.computeIfAbsent(
-                        cache,
-                        name -> client.cache(name, Codec.bytes(), RAW).async()))
+                        cache, name -> client.cache(name, Codec.bytes(), RAW).async()))
                 .whenComplete((result, thrown) -> {
                     if (cause(thrown) instanceof InvalidRequestException reason) {
                         recordRejected(key, String.valueOf(reason.getMessage()));

@@ -112,8 +112,8 @@ public final class ChangeArchive {
         }
 
         /**
-         * Applies the segments in order, after all earlier writes of {@code writer} have completed. Writes only the last
-         * state of each paged collection.
+         * Applies the segments in order, after all earlier writes of {@code writer} have completed. Writes only the
+         * last state of each paged collection.
          *
          * @param tempFolder a directory with space for the archived pages of those collections
          */

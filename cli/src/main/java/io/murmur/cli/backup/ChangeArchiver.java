@@ -153,7 +153,8 @@ public final class ChangeArchiver implements AutoCloseable {
     private void apply(ChangeEvent<byte[], TypedValue> change) {
         switch (change) {
             case ChangeEvent.Put<byte[], TypedValue> put -> buffer(put.key(), put.value(), put.tags(), put.expiresAt());
-            case ChangeEvent.Delete<byte[], TypedValue> removed -> buffer(removed.key(), null, Set.of(), Optional.empty());
+            case ChangeEvent.Delete<byte[], TypedValue> removed ->
+                buffer(removed.key(), null, Set.of(), Optional.empty());
             case ChangeEvent.SnapshotStart<byte[], TypedValue> ignored -> {
                 clearStates();
                 downloader.reset();

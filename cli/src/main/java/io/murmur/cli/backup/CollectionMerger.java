@@ -24,8 +24,8 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Combines the parts of a collection of any type with bounded memory, by an external merge sort of their trees. Each part
- * is a paged collection, and is kept in a temporary file. Not thread-safe. All methods block.
+ * Combines the parts of a collection of any type with bounded memory, by an external merge sort of their trees. Each
+ * part is a paged collection, and is kept in a temporary file. Not thread-safe. All methods block.
  */
 final class CollectionMerger implements AutoCloseable {
 

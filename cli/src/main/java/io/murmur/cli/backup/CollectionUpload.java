@@ -68,7 +68,10 @@ public final class CollectionUpload {
         return writeBatch()
                 .thenCompose(id -> client.send(
                         TransferStep.COMMIT,
-                        Bytes.concat(Longs.toByteArray(expiresAtMillis), kind, bare.withId(id).bytes())));
+                        Bytes.concat(
+                                Longs.toByteArray(expiresAtMillis),
+                                kind,
+                                bare.withId(id).bytes())));
     }
 
     private CompletableFuture<CollectionId> writeBatch() {
@@ -82,8 +85,7 @@ public final class CollectionUpload {
             List<Page> copies = pages.stream()
                     .map(page -> new Page(page.name().withCollection(id), page.content()))
                     .toList();
-            return client.send(TransferStep.WRITE, PageLists.encode(copies))
-                    .thenApply(reply -> id);
+            return client.send(TransferStep.WRITE, PageLists.encode(copies)).thenApply(reply -> id);
         });
     }
 }

@@ -66,7 +66,8 @@ public final class RdbImporter implements AutoCloseable {
                 throw partFailure;
             }
             if (merger == null) {
-                ExpiringValue stored = ExpiringValue.of(RdbValueConverter.fromRedis(value, PAGED_IF_LARGE), expiresAtMillis);
+                ExpiringValue stored =
+                        ExpiringValue.of(RdbValueConverter.fromRedis(value, PAGED_IF_LARGE), expiresAtMillis);
                 writer.write(cache, key, stored.value(), stored.expiresAtMillis(), BackupPageSource.NONE);
             } else if (expiresAtMillis > System.currentTimeMillis()) {
                 merger.add(RdbValueConverter.fromRedis(value, PAGED));

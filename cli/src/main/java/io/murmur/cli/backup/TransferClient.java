@@ -13,7 +13,6 @@ import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.model.Key;
 import io.murmur.node.transfer.PageLists;
-
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.ClientRequest.TransferStep;
 import java.time.Duration;

@@ -128,8 +128,7 @@ public final class DemoCommand extends Subcommand {
         AccessTrace trace = traceFile == null
                 ? AccessTrace.zipf(requests == null ? ZIPF_REQUESTS : requests, objects, ZIPF_SEED)
                 : AccessTrace.read(traceFile, requests == null ? Integer.MAX_VALUE : requests);
-        DemoOutput report =
-                new DemoOutput(out(), Boolean.getBoolean(DemoOutput.TERMINAL_PROPERTY));
+        DemoOutput report = new DemoOutput(out(), Boolean.getBoolean(DemoOutput.TERMINAL_PROPERTY));
         try (LocalCluster cluster =
                 new LocalCluster(data, basePort, FOUNDERS, NODES, List.of("--set", "shards=1"), List.of())) {
             Thread stop = new Thread(cluster::close, "stop-nodes");

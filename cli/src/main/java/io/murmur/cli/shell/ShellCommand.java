@@ -1,7 +1,7 @@
 package io.murmur.cli.shell;
 
-import io.murmur.cli.common.Subcommand;
 import io.murmur.cli.common.LoginOptions;
+import io.murmur.cli.common.Subcommand;
 import io.murmur.protocol.WireCredentials;
 import java.io.BufferedReader;
 import java.io.Console;

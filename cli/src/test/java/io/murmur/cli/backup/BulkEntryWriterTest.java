@@ -25,7 +25,8 @@ class BulkEntryWriterTest {
             writer.write("default", bytes, TypedValue.string(bytes), Cell.NEVER, BackupPageSource.NONE);
             assertThatThrownBy(writer::finish).isInstanceOf(IOException.class);
 
-            assertThatThrownBy(() -> writer.write("default", bytes, TypedValue.string(bytes), Cell.NEVER, BackupPageSource.NONE))
+            assertThatThrownBy(() ->
+                            writer.write("default", bytes, TypedValue.string(bytes), Cell.NEVER, BackupPageSource.NONE))
                     .isInstanceOf(IOException.class);
 
             assertThatThrownBy(writer::finish).isInstanceOf(IOException.class);

@@ -52,8 +52,7 @@ final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
         this.requests = requests;
         this.keyCodec = keyCodec;
         this.valueCodec = valueCodec;
-        this.codec = new CacheCodec<>(
-                requests.cacheName(), keyCodec, valueCodec, requests.router()::leadMillis);
+        this.codec = new CacheCodec<>(requests.cacheName(), keyCodec, valueCodec, requests.router()::leadMillis);
         this.plain = new KeyOperations<>(requests, codec);
         this.atomics = new AtomicOperations<>(requests, codec);
         this.batches = new BatchOperations<>(requests, codec);
@@ -283,8 +282,7 @@ final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
 
     @Override
     public <W> InternalCache<Key, W> stored(Codec<W> values) {
-        return new DefaultAsyncCache<>(
-                requests, Codec.of(Key::bytes, bytes -> new Key(name(), bytes)), values);
+        return new DefaultAsyncCache<>(requests, Codec.of(Key::bytes, bytes -> new Key(name(), bytes)), values);
     }
 
     @Override

@@ -36,8 +36,8 @@ public interface AccessCounters {
      * The access count of one value.
      *
      * @param uses 0 to {@link #MAX_USES}
-     * @param isPromoted whether the key was in demand before counting started: it replaced a value or an eviction tombstone, or
-     *     was read from an SSTable
+     * @param isPromoted whether the key was in demand before counting started: it replaced a value or an eviction
+     *     tombstone, or was read from an SSTable
      */
     record AccessCount(Key key, int uses, boolean isPromoted) {
 

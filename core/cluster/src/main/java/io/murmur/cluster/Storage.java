@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Reads respect arrival order.</b> A read waits for and sees all earlier writes of its key, except rejected ones.
  *
- * <p><b>A clear is also a cell.</b> Once a {@link io.murmur.model.RangeTombstone} is visible, the cells it covers are hidden
- * from reads, scans and writes. Reading such a key returns a tombstone with the range tombstone's version.
+ * <p><b>A clear is also a cell.</b> Once a {@link io.murmur.model.RangeTombstone} is visible, the cells it covers are
+ * hidden from reads, scans and writes. Reading such a key returns a tombstone with the range tombstone's version.
  *
  * <p>Methods and callbacks run on the shard's thread and never block. Each callback runs exactly once, possibly before
  * the method returns, unless the process exits first.

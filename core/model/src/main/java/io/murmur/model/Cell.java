@@ -70,8 +70,8 @@ public sealed interface Cell {
 
         @Override
         public String toString() {
-            return "Live[" + version + ", " + value
-                    + (expiresAtMillis == NEVER ? "" : ", expires " + expiresAtMillis) + "]";
+            return "Live[" + version + ", " + value + (expiresAtMillis == NEVER ? "" : ", expires " + expiresAtMillis)
+                    + "]";
         }
     }
 

@@ -44,7 +44,9 @@ public sealed interface Consistency {
         EACH_QUORUM,
         /** A majority of all replicas, linearizable with the key's atomic operations. */
         SERIAL,
-        /** A majority of the replicas in the coordinator's region, linearizable with that region's atomic operations. */
+        /**
+         * A majority of the replicas in the coordinator's region, linearizable with that region's atomic operations.
+         */
         LOCAL_SERIAL;
 
         @Override

@@ -25,8 +25,10 @@ public record Digest(Version version, int checksum) {
             CRC32C crc = new CRC32C();
             crc.update(live.bytes(), 0, live.bytes().length);
             // An empty value without expiry must not get checksum 0, which denotes a tombstone.
-            int checksum = (int) crc.getValue() + 31 * Long.hashCode(live.expiresAtMillis()) + 1
- + live.value().kindCode();
+            int checksum = (int) crc.getValue()
+                    + 31 * Long.hashCode(live.expiresAtMillis())
+                    + 1
+                    + live.value().kindCode();
             return new Digest(live.version(), checksum);
         }
         throw new IllegalStateException("unknown cell type: " + cell);

@@ -28,7 +28,8 @@ public final class ExpiredStub {
                 .putLong(originalExpiry(expired))
                 .putInt(Digest.of(expired).checksum())
                 .array();
-        return new Cell.Live(expired.version(), EXPIRY, new TypedValue(TypedValue.Kind.EXPIRED_STUB, bytes), expired.lastChange());
+        return new Cell.Live(
+                expired.version(), EXPIRY, new TypedValue(TypedValue.Kind.EXPIRED_STUB, bytes), expired.lastChange());
     }
 
     /** Returns whether a cell is a stub. */

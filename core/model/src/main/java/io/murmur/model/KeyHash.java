@@ -20,7 +20,9 @@ public final class KeyHash {
     /** Returns the hash of a key's cache, kind and bytes. */
     public static long of(Key key) {
         // String.hashCode is platform-independent and cached.
-        long hash = mix(((long) key.kind().code() << Integer.SIZE) | key.bytes().length, key.cache().hashCode());
+        long hash = mix(
+                ((long) key.kind().code() << Integer.SIZE) | key.bytes().length,
+                key.cache().hashCode());
         byte[] bytes = key.bytes();
         int at = 0;
         for (; at + Long.BYTES <= bytes.length; at += Long.BYTES) {

@@ -3,13 +3,13 @@ package io.murmur.model;
 import java.util.Arrays;
 
 /**
- * Creates and recognizes range tombstones: range tombstones that record that a cache was cleared in a range of slots. A range tombstone
- * is an ordinary cell under a special key, so it is replicated, hinted and repaired like any other. A replica hides,
- * and eventually drops, all cells in the range that are not newer than the range tombstone. {@code Storage.read} returns a
- * tombstone with the range tombstone's version for them.
+ * Creates and recognizes range tombstones: range tombstones that record that a cache was cleared in a range of slots. A
+ * range tombstone is an ordinary cell under a special key, so it is replicated, hinted and repaired like any other. A
+ * replica hides, and eventually drops, all cells in the range that are not newer than the range tombstone.
+ * {@code Storage.read} returns a tombstone with the range tombstone's version for them.
  *
- * <p>The range tombstone's key hashes to the first slot of the range, and uses a derived cache name that clients cannot use. Range tombstones
- * never expire.
+ * <p>The range tombstone's key hashes to the first slot of the range, and uses a derived cache name that clients cannot
+ * use. Range tombstones never expire.
  */
 public final class RangeTombstone {
 
@@ -40,7 +40,8 @@ public final class RangeTombstone {
 
     /**
      * Returns the key after which a scan resumes if it needs no cells of a {@link SystemCache}, which can fill
-     * gigabytes of one slot. For a key of a system cache, that is the position just before the system cache's range tombstone.
+     * gigabytes of one slot. For a key of a system cache, that is the position just before the system cache's range
+     * tombstone.
      *
      * @param last the last key that was scanned
      */
@@ -58,8 +59,8 @@ public final class RangeTombstone {
     }
 
     /**
-     * Returns a range tombstone that evicts all cells up to a timestamp. Unlike a clear, it gives no ordering guarantee: a
-     * concurrent operation may behave as if the range tombstone did not exist.
+     * Returns a range tombstone that evicts all cells up to a timestamp. Unlike a clear, it gives no ordering
+     * guarantee: a concurrent operation may behave as if the range tombstone did not exist.
      */
     public static Cell evicting(long upToTimestamp) {
         return cell(new Version(upToTimestamp, NodeId.GREATEST));

@@ -36,7 +36,8 @@ public final class TagRecord {
 
     /** Returns the value of a record with the given generation. */
     public static TypedValue value(long generation) {
-        return TypedValue.string(ByteBuffer.allocate(Long.BYTES).putLong(generation).array());
+        return TypedValue.string(
+                ByteBuffer.allocate(Long.BYTES).putLong(generation).array());
     }
 
     /** Returns the generation in a record's value. */

@@ -8,8 +8,8 @@
  *       time.
  *   <li>{@link Cell}: a value or a tombstone, and how two of them merge. {@link Digest}: a cell's fingerprint.
  *   <li>{@link TypedValue}: a value and its kind. {@link RangeTombstone}, {@link ExpiredStub}: special cells.
- *   <li>{@link CacheSettings} with {@link Consistency}, {@link Durability}, {@link CacheSizeLimit} and {@link KeyEvent}: the
- *       definition of a cache. {@link Limits}: the maximum sizes of keys and values.
+ *   <li>{@link CacheSettings} with {@link Consistency}, {@link Durability}, {@link CacheSizeLimit} and
+ *       {@link KeyEvent}: the definition of a cache. {@link Limits}: the maximum sizes of keys and values.
  *   <li>{@link Counters}: the statistics of a component.
  * </ul>
  */

@@ -28,7 +28,9 @@ class CellTest {
         Arbitrary<byte[]> bytes = Arbitraries.of((byte) 0, (byte) 1, (byte) -1)
                 .array(byte[].class)
                 .ofMaxSize(2);
-        Arbitrary<TypedValue> values = Combinators.combine(Arbitraries.of(TypedValue.Kind.STRING, TypedValue.Kind.HASH), bytes).as(TypedValue::new);
+        Arbitrary<TypedValue> values = Combinators.combine(
+                        Arbitraries.of(TypedValue.Kind.STRING, TypedValue.Kind.HASH), bytes)
+                .as(TypedValue::new);
         Arbitrary<Long> expiries = Arbitraries.of(0L, 5L, Cell.NEVER);
         return Arbitraries.frequencyOf(
                 Tuple.of(1, versions.map(Tombstone::new)),

@@ -16,7 +16,8 @@ class InvariantsTest {
     @Test
     void futureCannotHideFailureFromHandler() {
         Invariants.runWithHandler(handled::add, () -> {
-            var future = CompletableFuture.runAsync(() -> Invariants.check(false, "%s is above %s", 2, 1), Runnable::run);
+            var future =
+                    CompletableFuture.runAsync(() -> Invariants.check(false, "%s is above %s", 2, 1), Runnable::run);
             assertThat(future).isCompletedExceptionally();
         });
 

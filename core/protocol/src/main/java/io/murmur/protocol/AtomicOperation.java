@@ -77,8 +77,8 @@ public sealed interface AtomicOperation {
 
     /**
      * Adds {@code delta} to a counter and returns the sum. As with Redis' INCR, the counter is a signed 64-bit decimal
-     * string without leading zeros, and an absent key or a placeholder counts as 0. Any other value, or an overflow, is a
-     * bad request.
+     * string without leading zeros, and an absent key or a placeholder counts as 0. Any other value, or an overflow, is
+     * a bad request.
      *
      * @param timeToLiveMillis the TTL of a new counter; an existing counter keeps its expiry time
      */

@@ -2,7 +2,6 @@ package io.murmur.protocol;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
-import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TypedValue;
@@ -148,8 +147,8 @@ public sealed interface ClientReply extends Message.Reply {
      *     epoch; used when switching journals
      * @param isContiguous false if the journal does not cover the requested position; the reply then has no keys and
      *     gives a new starting position
-     * @param keys the changed keys, possibly with duplicates; includes a {@link io.murmur.model.RangeTombstone} key if the
-     *     cache was cleared
+     * @param keys the changed keys, possibly with duplicates; includes a {@link io.murmur.model.RangeTombstone} key if
+     *     the cache was cleared
      * @param values for each key, the result of a QUORUM read made after the request arrived, or empty if the consumer
      *     must read it
      */

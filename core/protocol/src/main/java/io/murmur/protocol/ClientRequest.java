@@ -371,9 +371,9 @@ public sealed interface ClientRequest extends Message.Request {
      * @param after the exclusive start key, or null to start at the first key
      * @param limit the approximate maximum number of keys, at least 1
      * @param changedSinceMillis 0 lists all keys that have a value. Otherwise lists the keys written, deleted or
-     *     expired since this time, in milliseconds since the Unix epoch, and a {@link io.murmur.model.RangeTombstone} key if
-     *     the cache was cleared. Returns only {@link io.murmur.model.RangeTombstone#purgedTombstonesKey} if tombstones of
-     *     that age may have been purged
+     *     expired since this time, in milliseconds since the Unix epoch, and a {@link io.murmur.model.RangeTombstone}
+     *     key if the cache was cleared. Returns only {@link io.murmur.model.RangeTombstone#purgedTombstonesKey} if
+     *     tombstones of that age may have been purged
      * @param prefix the bytes that the returned keys start with, or null for all keys. Other keys may count towards
      *     {@code limit}
      */

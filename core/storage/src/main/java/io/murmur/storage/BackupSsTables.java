@@ -39,7 +39,10 @@ public final class BackupSsTables implements AutoCloseable {
     private BackupSsTables(List<SsTable> tables, Ownership ownership) {
         this.tables = tables;
         this.ownership = ownership;
-        tables.forEach(table -> table.stats().caches().rangeTombstones().forEach(rangeTombstone -> clears.add(rangeTombstone.key(), rangeTombstone.cell())));
+        tables.forEach(table -> table.stats()
+                .caches()
+                .rangeTombstones()
+                .forEach(rangeTombstone -> clears.add(rangeTombstone.key(), rangeTombstone.cell())));
     }
 
     /** Returns the name of an SSTable's data file or metadata file. SSTable numbers start at 1. */

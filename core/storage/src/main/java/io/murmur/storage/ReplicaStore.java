@@ -105,7 +105,10 @@ public final class ReplicaStore implements AutoCloseable {
         }
         // Load range tombstones first, because log replay may flush memtables.
         for (SsTable table : tables.tables()) {
-            table.stats().caches().rangeTombstones().forEach(rangeTombstone -> clears.add(rangeTombstone.key(), rangeTombstone.cell()));
+            table.stats()
+                    .caches()
+                    .rangeTombstones()
+                    .forEach(rangeTombstone -> clears.add(rangeTombstone.key(), rangeTombstone.cell()));
         }
         LogReplay.Replayed replayed = LogReplay.replay(
                 disk,

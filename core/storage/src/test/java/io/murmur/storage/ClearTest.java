@@ -97,7 +97,8 @@ class ClearTest {
                     .extracting(KeyedCell::key)
                     .contains(MARK, NOT_CLEARED, OTHER)
                     .doesNotContain(CLEARED);
-            // The range tombstone is recovered first from the log, then from a flushed SSTable, then from a compacted one.
+            // The range tombstone is recovered first from the log, then from a flushed SSTable, then from a compacted
+            // one.
             forceCompaction(100 * run);
             bench.powerCut();
         }

@@ -63,7 +63,8 @@ class GarbageTest {
         writeLargeKeys(() -> new Cell.Live(nextVersion(), EXPIRY, TypedValue.string(LARGE)));
         Version afterLarge = nextVersion();
         for (int i = 0; i < 1_000; i++) {
-            bench.write(key(LARGE_KEYS + i), new Cell.Live(nextVersion(), Cell.NEVER, TypedValue.string(new byte[100])));
+            bench.write(
+                    key(LARGE_KEYS + i), new Cell.Live(nextVersion(), Cell.NEVER, TypedValue.string(new byte[100])));
         }
         idle(3);
         assertThat(bench.store.counters().tableBytes()).isGreaterThan(LARGE_KEYS * (long) LARGE.length);
@@ -71,10 +72,11 @@ class GarbageTest {
         Key rangeTombstone = RangeTombstone.key("cache", 0, Slots.COUNT - 1);
         switch (removal) {
             case DELETE -> writeLargeKeys(() -> new Cell.Tombstone(nextVersion()));
-            case SHRINK -> writeLargeKeys(() -> new Cell.Live(nextVersion(), Cell.NEVER, TypedValue.string(new byte[10])));
+            case SHRINK ->
+                writeLargeKeys(() -> new Cell.Live(nextVersion(), Cell.NEVER, TypedValue.string(new byte[10])));
             case EVICT_BY_KEY ->
-                writeLargeKeys(
-                        () -> new Cell.Live(nextVersion(), Cell.evictionTombstoneExpiry(afterLarge), TypedValue.EVICTED));
+                writeLargeKeys(() ->
+                        new Cell.Live(nextVersion(), Cell.evictionTombstoneExpiry(afterLarge), TypedValue.EVICTED));
             case CLEAR -> bench.write(rangeTombstone, RangeTombstone.cell(afterLarge));
             case EVICT_BY_AGE -> bench.write(rangeTombstone, RangeTombstone.evicting(afterLarge.timestamp()));
             case EXPIRE -> {}
@@ -160,7 +162,9 @@ class GarbageTest {
         Random random = new Random(1);
         byte[] value = new byte[20_000];
         for (int i = 0; i < 4_000; i++) {
-            bench.write(key(i < 1_000 ? i : random.nextInt(1_000)), new Cell.Live(nextVersion(), Cell.NEVER, TypedValue.string(value)));
+            bench.write(
+                    key(i < 1_000 ? i : random.nextInt(1_000)),
+                    new Cell.Live(nextVersion(), Cell.NEVER, TypedValue.string(value)));
             idle(i % 100 == 0 ? minutesPerRound : 0);
         }
         return bench.faults.tableBytesWritten();

@@ -32,7 +32,9 @@ class IdleFlushTest {
     }
 
     private static void write(SeededStore bench, String key, int bytes) {
-        bench.write(Key.of("cache", key), new Cell.Live(new Version(1, new NodeId(1, 1)), Cell.NEVER, TypedValue.string(new byte[bytes])));
+        bench.write(
+                Key.of("cache", key),
+                new Cell.Live(new Version(1, new NodeId(1, 1)), Cell.NEVER, TypedValue.string(new byte[bytes])));
     }
 
     private static void advance(SeededStore bench, int halfIntervals) {

@@ -120,7 +120,8 @@ final class KilledProcess {
         int chosen = number;
         long writeTimestamp = timestamp[0] += SHARDS;
         Durability durability = number % 2 == 0 ? Durability.FSYNC : Durability.INTERVAL;
-        Cell cell = new Cell.Live(new Version(writeTimestamp, NODE), Cell.NEVER, TypedValue.string(value(number, writeTimestamp)));
+        Cell cell = new Cell.Live(
+                new Version(writeTimestamp, NODE), Cell.NEVER, TypedValue.string(value(number, writeTimestamp)));
         store.shard(shard).write(key(number), cell, durability, outcome -> {
             if (outcome instanceof WriteOutcome.Stored) {
                 report(ACKNOWLEDGED, chosen, writeTimestamp);

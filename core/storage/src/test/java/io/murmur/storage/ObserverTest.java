@@ -195,10 +195,12 @@ class ObserverTest {
 
         // The cell is not newer than the SSTables, so their filters are needed for both the observer and the outcome.
         bench.write(key(3), live(5, 10));
-        assertThat(bench.store.counters().get(StoreCounter.BLOOM_SKIPS) - skipsBefore).isEqualTo(2);
+        assertThat(bench.store.counters().get(StoreCounter.BLOOM_SKIPS) - skipsBefore)
+                .isEqualTo(2);
 
         // The value is too large for the row cache.
         bench.read(key(1));
-        assertThat(bench.store.counters().get(StoreCounter.BLOOM_SKIPS) - skipsBefore).isEqualTo(2 + 1);
+        assertThat(bench.store.counters().get(StoreCounter.BLOOM_SKIPS) - skipsBefore)
+                .isEqualTo(2 + 1);
     }
 }

@@ -210,7 +210,10 @@ final class PurgeScenario {
         }
         byte[] value = new byte[random.nextInt(200)];
         random.nextBytes(value);
-        return new Cell.Live(version, random.nextInt(3) == 0 ? nowMillis + random.nextInt(60) : Cell.NEVER, TypedValue.string(value));
+        return new Cell.Live(
+                version,
+                random.nextInt(3) == 0 ? nowMillis + random.nextInt(60) : Cell.NEVER,
+                TypedValue.string(value));
     }
 
     /** Raises a shard's purge boundary, at most to the oldest unacknowledged write. */

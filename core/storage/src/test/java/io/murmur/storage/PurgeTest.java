@@ -482,7 +482,9 @@ class PurgeTest {
                 bench.threads.runUntilIdle();
             }
 
-            assertThat(bench.store.counters().get(StoreCounter.PURGED)).as("%d steps", steps).isEqualTo(15);
+            assertThat(bench.store.counters().get(StoreCounter.PURGED))
+                    .as("%d steps", steps)
+                    .isEqualTo(15);
         }
         assertThat(failed).isPositive();
     }

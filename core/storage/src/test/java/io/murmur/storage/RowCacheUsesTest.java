@@ -37,7 +37,10 @@ class RowCacheUsesTest {
     private void write(String key, long timestamp, String value) {
         store(
                 Key.of("cache", key),
-                new Cell.Live(new Version(timestamp, NODE), Cell.NEVER, TypedValue.string(value.getBytes(StandardCharsets.UTF_8))));
+                new Cell.Live(
+                        new Version(timestamp, NODE),
+                        Cell.NEVER,
+                        TypedValue.string(value.getBytes(StandardCharsets.UTF_8))));
     }
 
     private void read(String key) {

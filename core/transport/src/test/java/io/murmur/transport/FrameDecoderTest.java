@@ -222,7 +222,9 @@ class FrameDecoderTest {
 
     private byte[] largeFrame() {
         return frames(List.of(new PeerReply.ReadReply(
-                1, 1, new Cell.Live(new Version(1, new NodeId(1, 2)), Cell.NEVER, TypedValue.string(new byte[100_000])))));
+                1,
+                1,
+                new Cell.Live(new Version(1, new NodeId(1, 2)), Cell.NEVER, TypedValue.string(new byte[100_000])))));
     }
 
     private void assertRejected(ByteBuf bytes, String reason) {

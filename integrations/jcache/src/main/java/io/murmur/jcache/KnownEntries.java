@@ -148,7 +148,8 @@ final class KnownEntries {
     }
 
     private static Difference difference(@Nullable Known before, @Nullable Stored now) {
-        byte[] value = now == null || !now.value().isString() ? null : now.value().bytes();
+        byte[] value =
+                now == null || !now.value().isString() ? null : now.value().bytes();
         if (before == null) {
             return new Difference(EventType.CREATED, value, null);
         }
@@ -176,7 +177,10 @@ final class KnownEntries {
     private @Nullable Known known(@Nullable Stored stored) {
         return stored == null || !stored.value().isString()
                 ? null
-                : new Known(digest(stored.value().bytes()), keepsValues ? stored.value().bytes() : null, stored.expiresAt());
+                : new Known(
+                        digest(stored.value().bytes()),
+                        keepsValues ? stored.value().bytes() : null,
+                        stored.expiresAt());
     }
 
     private static long digest(byte[] bytes) {

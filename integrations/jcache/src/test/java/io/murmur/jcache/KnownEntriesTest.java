@@ -34,7 +34,8 @@ class KnownEntriesTest {
     void doesNotReportLoadLeaseAsRemoval() {
         known.change(KEY, value("loaded"), () -> true);
         known.startPoll();
-        Stored lease = new Stored(TypedValue.placeholder(TypedValue.Kind.LOAD_LEASE, UUID.randomUUID()), Optional.empty());
+        Stored lease =
+                new Stored(TypedValue.placeholder(TypedValue.Kind.LOAD_LEASE, UUID.randomUUID()), Optional.empty());
 
         assertThat(known.compare(KEY, lease, () -> lease)).isNull();
         assertThat(known.keys()).containsExactly(KEY);

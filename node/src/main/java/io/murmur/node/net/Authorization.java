@@ -74,14 +74,16 @@ sealed interface Authorization {
     static Authorization of(ClientRequest request, @Nullable User user) {
         return switch (request) {
             case ClientRequest.Get get -> single(get, denial(get.key(), READ, user));
-            case ClientRequest.Put put when put.key().kind() == KeyKind.SCRIPT && !SystemCache.is(put.key().cache()) ->
+            case ClientRequest.Put put
+            when put.key().kind() == KeyKind.SCRIPT && !SystemCache.is(put.key().cache()) ->
                 single(put, permissionDenial(put.key().cache(), ADMIN, user));
             case ClientRequest.Put put -> single(put, denial(put.key(), toStore(put.value(), WRITE), user));
-            case ClientRequest.Delete delete when TagRecord.isKey(delete.key()) ->
+            case ClientRequest.Delete delete
+            when TagRecord.isKey(delete.key()) ->
                 single(delete, denial(delete.key().cache(), WRITE, user));
             case ClientRequest.Delete delete -> single(delete, denial(delete.key(), WRITE, user));
-            case ClientRequest.AtomicUpdate update when isOnPermits(update) ->
-                single(update, permissionDenial(Caches.LOCKS, WRITE, user));
+            case ClientRequest.AtomicUpdate update
+            when isOnPermits(update) -> single(update, permissionDenial(Caches.LOCKS, WRITE, user));
             case ClientRequest.AtomicUpdate update ->
                 single(update, denial(update.key(), requiredPermissions(update.operation()), user));
             case ClientRequest.View view ->
@@ -106,7 +108,8 @@ sealed interface Authorization {
     }
 
     private static boolean isOnPermits(ClientRequest.AtomicUpdate update) {
-        return update.operation() instanceof AtomicOperation.PermitOperation && update.key().isEntryOf(Caches.LOCKS);
+        return update.operation() instanceof AtomicOperation.PermitOperation
+                && update.key().isEntryOf(Caches.LOCKS);
     }
 
     /**
@@ -127,7 +130,9 @@ sealed interface Authorization {
         };
     }
 
-    /** Returns the permissions to store a value. Nodes trust the encoding of a collection, so only admins supply one. */
+    /**
+     * Returns the permissions to store a value. Nodes trust the encoding of a collection, so only admins supply one.
+     */
     private static List<Permission> toStore(TypedValue value, List<Permission> usual) {
         return value.isCollection() ? ADMIN : usual;
     }

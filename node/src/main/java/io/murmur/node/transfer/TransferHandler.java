@@ -84,8 +84,7 @@ public final class TransferHandler {
             case RETAIN ->
                 operation.retain(key, level, checked(CollectionId.read(body)), RETENTION, deadline, this::complete);
             case READ ->
-                operation.readSomePages(
-                        key, names(body), MAX_READ_BYTES, deadline, replyWith(PageLists::encode));
+                operation.readSomePages(key, names(body), MAX_READ_BYTES, deadline, replyWith(PageLists::encode));
             case READ_ONE ->
                 operation.readSomePages(
                         key,
@@ -140,13 +139,17 @@ public final class TransferHandler {
     private <R> Consumer<CasOutcome<R>> replyWith(Function<R, byte[]> encoder) {
         return outcome -> reply(
                 switch (outcome) {
-                    case CasOutcome.Done<R> done -> new ClientReply.Changed(true, TypedValue.string(encoder.apply(done.result())), null);
+                    case CasOutcome.Done<R> done ->
+                        new ClientReply.Changed(true, TypedValue.string(encoder.apply(done.result())), null);
                     case CasOutcome.Failed<R> failed -> new ClientReply.Failed(failed.failure());
                 });
     }
 
     private void complete(@Nullable Failure failure) {
-        reply(failure == null ? new ClientReply.Changed(true, TypedValue.string(EMPTY), null) : new ClientReply.Failed(failure));
+        reply(
+                failure == null
+                        ? new ClientReply.Changed(true, TypedValue.string(EMPTY), null)
+                        : new ClientReply.Failed(failure));
     }
 
     private void reply(ClientReply.Result result) {

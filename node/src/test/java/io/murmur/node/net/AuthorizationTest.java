@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
-import io.murmur.model.TypedValue;
 import io.murmur.model.SystemCache;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Caches;
 import io.murmur.protocol.AtomicOperation;
@@ -55,7 +55,8 @@ class AuthorizationTest {
     }
 
     private static Authorization put(String cache) {
-        return Authorization.of(new ClientRequest.Put(1, 1, 0, Key.of(cache, "key"), TypedValue.string(new byte[0]), 0, null), USER);
+        return Authorization.of(
+                new ClientRequest.Put(1, 1, 0, Key.of(cache, "key"), TypedValue.string(new byte[0]), 0, null), USER);
     }
 
     private static Authorization delete(String cache) {
@@ -99,7 +100,8 @@ class AuthorizationTest {
     @Test
     void limitsRequestsByKindOfKeyEvenWithoutSecurity() {
         assertThat(allowedRequests(Key.of("own", KeyKind.ENTRY, "key"), null)).hasSize(9);
-        assertThat(allowedRequests(Key.of("own", KeyKind.DECISION, "key"), null)).isEmpty();
+        assertThat(allowedRequests(Key.of("own", KeyKind.DECISION, "key"), null))
+                .isEmpty();
         assertThat(allowedRequests(Key.of("own", KeyKind.TAG, "key"), null)).containsExactly("Delete");
         assertThat(allowedRequests(Key.of("own", KeyKind.SCRIPT, "key"), null)).containsExactly("Put");
         for (KeyKind kind : List.of(KeyKind.REFRESH_LEASE, KeyKind.CONSUMER_STATE)) {
@@ -112,8 +114,10 @@ class AuthorizationTest {
     @Test
     void internalRecordsNeedPermissionsOnTheirCache() {
         assertThat(allowedRequests(Key.of("own", KeyKind.SCRIPT, "key"), USER)).containsExactly("Put");
-        assertThat(allowedRequests(Key.of("writable", KeyKind.SCRIPT, "key"), USER)).isEmpty();
-        assertThat(allowedRequests(Key.of("readable", KeyKind.TAG, "key"), USER)).isEmpty();
+        assertThat(allowedRequests(Key.of("writable", KeyKind.SCRIPT, "key"), USER))
+                .isEmpty();
+        assertThat(allowedRequests(Key.of("readable", KeyKind.TAG, "key"), USER))
+                .isEmpty();
         assertThat(allowedRequests(Key.of("readable", KeyKind.CONSUMER_STATE, "key"), USER))
                 .containsExactly("Get", "GetAll");
     }
@@ -274,15 +278,16 @@ class AuthorizationTest {
     @Test
     void forwardsOnlyPermittedWritesOfBatch() {
         ClientRequest.PutEntry mine = new ClientRequest.PutEntry(Key.of("own", "1"), TypedValue.string(new byte[] {1}));
-        ClientRequest.PutEntry others = new ClientRequest.PutEntry(Key.of("readable", "2"), TypedValue.string(new byte[] {2}));
+        ClientRequest.PutEntry others =
+                new ClientRequest.PutEntry(Key.of("readable", "2"), TypedValue.string(new byte[] {2}));
         IdempotencyKey origin = new IdempotencyKey(new Version(1, new NodeId(1, 2)), 8, true);
-        ClientRequest.PutAll all = new ClientRequest.PutAll(
-                7, 3, 9, List.of(others, mine), 5, null, true, origin, List.of());
+        ClientRequest.PutAll all =
+                new ClientRequest.PutAll(7, 3, 9, List.of(others, mine), 5, null, true, origin, List.of());
 
         Authorization.PartlyAllowed some = (Authorization.PartlyAllowed) Authorization.of(all, USER);
 
-        assertThat(some.request()).isEqualTo(new ClientRequest.PutAll(
-                7, 3, 9, List.of(mine), 5, null, true, origin, List.of()));
+        assertThat(some.request())
+                .isEqualTo(new ClientRequest.PutAll(7, 3, 9, List.of(mine), 5, null, true, origin, List.of()));
     }
 
     @Test

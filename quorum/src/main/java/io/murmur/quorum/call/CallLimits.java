@@ -74,7 +74,8 @@ public final class CallLimits {
     /** Returns why an atomic operation may not replace {@code current} with {@code value}, or null if it may. */
     public @Nullable Failure replacementRejection(Key key, TypedValue value, Cell.@Nullable Live current) {
         // A full cache still accepts a change that does not grow the value, such as a new TTL.
-        boolean isNoLarger = current != null && value.length() <= current.value().length();
+        boolean isNoLarger =
+                current != null && value.length() <= current.value().length();
         // The page store checks roots, whose length does not show whether the collection grows.
         boolean isRoot = value.isPaged() && value.length() <= Limits.VALUE_CEILING_BYTES;
         if (isNoLarger || isRoot || isExempt(key.cache(), value)) {
@@ -135,9 +136,7 @@ public final class CallLimits {
         }
         // Write-behind writes neither leases nor Redis collections, and both depend on their expiry times.
         TypedValue value = TagEnvelope.unwrap(next).value();
-        return value.isPlaceholder()
-                        || value.isCollection()
-                        || previous.value().equals(next.value())
+        return value.isPlaceholder() || value.isCollection() || previous.value().equals(next.value())
                 ? next
                 : new Cell.Live(next.version(), Cell.NEVER, next.value(), next.lastChange());
     }

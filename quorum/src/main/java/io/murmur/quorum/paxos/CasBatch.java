@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  * effect.
  *
  * <p>A client that gets no reply retries through another node with the same operation id. With each cell, replicas
- * record the operations that produced it ({@link ProposalRecord#operations}) and their results. The prepare phase asks whether
- * the current cell includes any queued operation. Such an operation gets its original result and is not applied again.
- * A retry records its result even if it changes nothing, because the previous attempt could otherwise still take
+ * record the operations that produced it ({@link ProposalRecord#operations}) and their results. The prepare phase asks
+ * whether the current cell includes any queued operation. Such an operation gets its original result and is not applied
+ * again. A retry records its result even if it changes nothing, because the previous attempt could otherwise still take
  * effect. The outcome is unknown if a plain write has replaced a cell that may contain the operation
  * ({@link PeerReply.History}), or if the replicas no longer have its result.
  */

@@ -212,7 +212,9 @@ public final class CasCoordinator {
         return ofKey == null ? null : ofKey.getLast().last();
     }
 
-    /** Forgets the ballot that was prepared in advance for {@code key}, or for all keys that a range tombstone covers. */
+    /**
+     * Forgets the ballot that was prepared in advance for {@code key}, or for all keys that a range tombstone covers.
+     */
     public void dropPreparedBallot(Key key) {
         shared.preparedBallots().drop(key);
     }

@@ -138,7 +138,8 @@ record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl,
 
     /** Returns whether a result is large and need not be recorded, because the client can repeat the operation. */
     private boolean isOmittedFromRetries(TypedValue value) {
-        return operation instanceof AtomicOperation.GetAndTouch && 1 + value.length() > PeerReply.MAX_SMALL_RESULT_BYTES;
+        return operation instanceof AtomicOperation.GetAndTouch
+                && 1 + value.length() > PeerReply.MAX_SMALL_RESULT_BYTES;
     }
 
     private static byte[] encoded(byte type, TypedValue rest) {

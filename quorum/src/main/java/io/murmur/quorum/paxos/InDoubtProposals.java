@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The next prepare phase, which this shard starts with a higher ballot, decides whether such a proposal takes
  * effect. It does if the majority's newest cell is the proposed cell or is derived from it. Otherwise its operations
- * are applied again. Replicas record each cell's parent ({@link ProposalRecord}); if they no longer have that ancestry, the
- * outcome is unknown.
+ * are applied again. Replicas record each cell's parent ({@link ProposalRecord}); if they no longer have that ancestry,
+ * the outcome is unknown.
  */
 final class InDoubtProposals {
 

@@ -89,7 +89,9 @@ record MergedKeyListing(
      */
     KeysOutcome.ListedKeys changed(Key rangeTombstone, long sinceMillis) {
         List<Key> changed = new ArrayList<>();
-        if (cleared != null && cleared.wallMillis() >= sinceMillis && !RangeTombstone.isEviction(rangeTombstone, cleared)) {
+        if (cleared != null
+                && cleared.wallMillis() >= sinceMillis
+                && !RangeTombstone.isEviction(rangeTombstone, cleared)) {
             changed.add(rangeTombstone);
         }
         heads.forEach(head -> changed.add(head.key()));

@@ -167,9 +167,9 @@ public final class CasAcceptor implements PaxosPromises {
     }
 
     /**
-     * Returns the highest version received in the slots of a {@link RangeTombstone}, or null if the range tombstone is higher. A range tombstone
-     * that is not higher is stored but not acknowledged: earlier writes may survive it, and an atomic operation may
-     * have missed it.
+     * Returns the highest version received in the slots of a {@link RangeTombstone}, or null if the range tombstone is
+     * higher. A range tombstone that is not higher is stored but not acknowledged: earlier writes may survive it, and
+     * an atomic operation may have missed it.
      */
     @Nullable
     Version versionAboveMark(Key rangeTombstone, Version version) {

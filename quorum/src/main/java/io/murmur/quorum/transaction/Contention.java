@@ -72,7 +72,8 @@ final class Contention {
         }
         // Cross-slot requests have no slot in common, so all nodes use the host of slot 0.
         NodeId host = hosts.select(
-                record.isCrossSlot() ? List.of(Key.inSlot(record.key().cache(), KeyKind.ENTRY, 0, "host")) : keys, record.level());
+                record.isCrossSlot() ? List.of(Key.inSlot(record.key().cache(), KeyKind.ENTRY, 0, "host")) : keys,
+                record.level());
         if (host == null) {
             return false;
         }

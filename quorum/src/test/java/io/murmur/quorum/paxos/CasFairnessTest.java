@@ -201,7 +201,8 @@ class CasFairnessTest {
             UpdateFunction<Integer> add = (current, now) -> {
                 int next =
                         current == null ? 1 : 1 + Integer.parseInt(new String(current.bytes(), StandardCharsets.UTF_8));
-                return new UpdateFunction.Update.Put<>(TypedValue.string(ShardTestBench.bytes(Integer.toString(next))), Cell.NEVER, next);
+                return new UpdateFunction.Update.Put<>(
+                        TypedValue.string(ShardTestBench.bytes(Integer.toString(next))), Cell.NEVER, next);
             };
             shard.update(ShardTestBench.KEY, started + 1_000_000_000L, add, outcome -> {
                 longestNanos = Math.max(longestNanos, nanos - started);

@@ -54,8 +54,8 @@ class CasProposerTest {
 
     /** Appends to the value atomically. The operation's result is the previous value. */
     private void append(String letters) {
-        change((current, now) ->
-                new UpdateFunction.Update.Put<>(TypedValue.string(bytes(text(current) + letters)), Cell.NEVER, text(current)));
+        change((current, now) -> new UpdateFunction.Update.Put<>(
+                TypedValue.string(bytes(text(current) + letters)), Cell.NEVER, text(current)));
     }
 
     private void readAtomically() {
@@ -165,8 +165,8 @@ class CasProposerTest {
         bench.shard.update(
                 KEY,
                 bench.nanos() + Duration.ofSeconds(20).toNanos(),
-                (current, now) ->
-                        new UpdateFunction.Update.Put<>(TypedValue.string(bytes(text(current) + letters)), Cell.NEVER, text(current)),
+                (current, now) -> new UpdateFunction.Update.Put<>(
+                        TypedValue.string(bytes(text(current) + letters)), Cell.NEVER, text(current)),
                 outcomes::add);
     }
 
@@ -262,7 +262,8 @@ class CasProposerTest {
 
         assertThat(done(2).result()).isEqualTo("ab");
         assertThat(bench.sentTo(SECOND, Prepare.class)).hasSize(prepares);
-        assertThat(bench.shard.statistics().get(QuorumCounter.CHANGES_IN_ONE_TRIP)).isEqualTo(1);
+        assertThat(bench.shard.statistics().get(QuorumCounter.CHANGES_IN_ONE_TRIP))
+                .isEqualTo(1);
     }
 
     @Test
@@ -321,7 +322,8 @@ class CasProposerTest {
             bench.submit(new ClientRequest.Clear(9, 1, bench.inFiveSeconds(), KEY.cache(), null));
         } else {
             int firstSlot = bench.ring.firstSlot(bench.ring.partitionOf(KEY.slot()));
-            Key rangeTombstone = RangeTombstone.key(KEY.cache(), firstSlot, firstSlot + bench.ring.slotsPerPartition() - 1);
+            Key rangeTombstone =
+                    RangeTombstone.key(KEY.cache(), firstSlot, firstSlot + bench.ring.slotsPerPartition() - 1);
             Cell cleared = RangeTombstone.cell(version(WALL_MILLIS + 1, SECOND));
             bench.receive(SECOND, new Write(9, 1, bench.inFiveSeconds(), rangeTombstone, cleared));
         }
@@ -372,7 +374,8 @@ class CasProposerTest {
 
     @Test
     void replacesRecentlyExpiredValueWithTombstone() {
-        Cell expired = new Cell.Live(version(WALL_MILLIS - 100, SECOND), WALL_MILLIS - 10, TypedValue.string(bytes("a")));
+        Cell expired =
+                new Cell.Live(version(WALL_MILLIS - 100, SECOND), WALL_MILLIS - 10, TypedValue.string(bytes("a")));
         bench.storage.held.put(KEY, expired);
 
         readAtomically();
@@ -385,7 +388,8 @@ class CasProposerTest {
 
     @Test
     void longExpiredValueNeedsNoTombstone() {
-        Cell expired = new Cell.Live(version(WALL_MILLIS - 9_000, SECOND), WALL_MILLIS - 8_000, TypedValue.string(bytes("a")));
+        Cell expired =
+                new Cell.Live(version(WALL_MILLIS - 9_000, SECOND), WALL_MILLIS - 8_000, TypedValue.string(bytes("a")));
         bench.storage.held.put(KEY, expired);
 
         readAtomically();

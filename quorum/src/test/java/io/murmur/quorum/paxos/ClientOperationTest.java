@@ -87,7 +87,8 @@ class ClientOperationTest {
 
     @Test
     void compareAndSetRequiresExactMatch() {
-        AtomicOperation operation = new AtomicOperation.CompareAndSet(TypedValue.string(bytes("old")), TypedValue.string(bytes("new")), TTL);
+        AtomicOperation operation = new AtomicOperation.CompareAndSet(
+                TypedValue.string(bytes("old")), TypedValue.string(bytes("new")), TTL);
 
         assertSame(step(operation, held("old")), put("new", null));
         assertSame(step(operation, held("OLD")), notApplied("OLD"));
@@ -98,8 +99,14 @@ class ClientOperationTest {
     @Test
     void emptyExpectedValueDoesNotMatchAbsentKey() {
         assertSame(
-                step(new AtomicOperation.CompareAndSet(TypedValue.string(bytes("")), TypedValue.string(bytes("new")), TTL), null), NOT_APPLIED_TO_ABSENT_KEY);
-        assertSame(step(new AtomicOperation.CompareAndRemove(TypedValue.string(bytes(""))), null), NOT_APPLIED_TO_ABSENT_KEY);
+                step(
+                        new AtomicOperation.CompareAndSet(
+                                TypedValue.string(bytes("")), TypedValue.string(bytes("new")), TTL),
+                        null),
+                NOT_APPLIED_TO_ABSENT_KEY);
+        assertSame(
+                step(new AtomicOperation.CompareAndRemove(TypedValue.string(bytes(""))), null),
+                NOT_APPLIED_TO_ABSENT_KEY);
     }
 
     @Test
@@ -152,9 +159,11 @@ class ClientOperationTest {
     void updatesCanKeepTheExpiryTime() {
         for (AtomicOperation update : List.of(
                 new AtomicOperation.Replace(TypedValue.string(bytes("new")), TTL_KEEP),
-                new AtomicOperation.CompareAndSet(TypedValue.string(bytes("old")), TypedValue.string(bytes("new")), TTL_KEEP),
+                new AtomicOperation.CompareAndSet(
+                        TypedValue.string(bytes("old")), TypedValue.string(bytes("new")), TTL_KEEP),
                 new AtomicOperation.GetAndPut(TypedValue.string(bytes("new")), TTL_KEEP))) {
-            assertThat(expiryWithDefaultTtl(update, expiring(TypedValue.string(bytes("old"))))).isEqualTo(WALL_MILLIS + 42);
+            assertThat(expiryWithDefaultTtl(update, expiring(TypedValue.string(bytes("old")))))
+                    .isEqualTo(WALL_MILLIS + 42);
             assertThat(expiryWithDefaultTtl(update, held("old"))).isEqualTo(Cell.NEVER);
         }
         assertThat(expiryWithDefaultTtl(new AtomicOperation.GetAndPut(TypedValue.string(bytes("new")), TTL_KEEP), null))
@@ -164,7 +173,10 @@ class ClientOperationTest {
     @Test
     void placeholderHasNoValueOrTtlToUpdate() {
         UUID id = new UUID(1, 2);
-        for (TypedValue placeholder : List.of(TypedValue.placeholder(TypedValue.Kind.LOAD_LEASE, id), TypedValue.placeholder(TypedValue.Kind.PENDING_DELETION, id), TypedValue.CACHED_MISS)) {
+        for (TypedValue placeholder : List.of(
+                TypedValue.placeholder(TypedValue.Kind.LOAD_LEASE, id),
+                TypedValue.placeholder(TypedValue.Kind.PENDING_DELETION, id),
+                TypedValue.CACHED_MISS)) {
             for (AtomicOperation write : List.of(
                     new AtomicOperation.CompareAndSet(placeholder, TypedValue.string(bytes("new")), TTL_KEEP),
                     new AtomicOperation.GetAndPut(TypedValue.string(bytes("new")), TTL_KEEP),
@@ -216,9 +228,11 @@ class ClientOperationTest {
 
     @Test
     void incrementStartsAtZeroAndSetsTtlOnlyForAbsentKey() {
-        assertSame(plus(3, null), new Update.Put<>(TypedValue.string(bytes("3")), WALL_MILLIS + TTL, result(true, "3")));
+        assertSame(
+                plus(3, null), new Update.Put<>(TypedValue.string(bytes("3")), WALL_MILLIS + TTL, result(true, "3")));
 
-        Cell.Live expiring = new Cell.Live(new Version(1, new NodeId(0, 1)), WALL_MILLIS + 42, TypedValue.string(bytes("7")));
+        Cell.Live expiring =
+                new Cell.Live(new Version(1, new NodeId(0, 1)), WALL_MILLIS + 42, TypedValue.string(bytes("7")));
         assertSame(
                 step(new AtomicOperation.Increment(1, TTL), expiring),
                 new Update.Put<>(TypedValue.string(bytes("8")), WALL_MILLIS + 42, result(true, "8")));
@@ -288,7 +302,8 @@ class ClientOperationTest {
         assertThat(notApplied.value()).isEqualTo(TypedValue.string(bytes("-2")));
         assertThat(notApplied.version()).isEqualTo(second.version());
         assertThat(removed.value()).isEqualTo(TypedValue.string(bytes("-2")));
-        assertThat(changed(new AtomicOperation.Replace(TypedValue.string(bytes("x")), 0)).applied())
+        assertThat(changed(new AtomicOperation.Replace(TypedValue.string(bytes("x")), 0))
+                        .applied())
                 .isFalse();
     }
 

@@ -209,7 +209,8 @@ class FastPathTest {
 
     @Test
     void preparesIfTheValueHasJustExpired() {
-        bench.storage.held.put(KEY, new Cell.Live(LOCAL.version(), WALL_MILLIS - 1, TypedValue.string(bytes("expired"))));
+        bench.storage.held.put(
+                KEY, new Cell.Live(LOCAL.version(), WALL_MILLIS - 1, TypedValue.string(bytes("expired"))));
         read();
         assertPreparing();
     }

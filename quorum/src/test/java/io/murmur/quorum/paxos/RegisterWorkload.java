@@ -134,7 +134,13 @@ final class RegisterWorkload extends FaultyNodes {
         if (chance < plainShare) {
             Call call = start("put" + number, true, node);
             ClientRequest put = new ClientRequest.Put(
-                    number, 1, deadline, ShardTestBench.KEY, TypedValue.string(ShardTestBench.bytes(call.word)), 0, Consistency.QUORUM);
+                    number,
+                    1,
+                    deadline,
+                    ShardTestBench.KEY,
+                    TypedValue.string(ShardTestBench.bytes(call.word)),
+                    0,
+                    Consistency.QUORUM);
             node.shard.coordinate(put, reply -> {
                 ClientReply.Result result = ((ClientReply.One) reply).result();
                 if (result instanceof ClientReply.Written written) {

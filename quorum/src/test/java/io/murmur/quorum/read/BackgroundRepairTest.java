@@ -47,7 +47,8 @@ class BackgroundRepairTest {
         bench.respond(THIRD, NEW);
         assertThat(bench.lastTo(SECOND, Write.class).cell()).isEqualTo(NEW);
         assertThat(bench.sentTo(THIRD, Write.class)).isEmpty();
-        assertThat(bench.shard.statistics().get(QuorumCounter.BACKGROUND_REPAIRS)).isEqualTo(1);
+        assertThat(bench.shard.statistics().get(QuorumCounter.BACKGROUND_REPAIRS))
+                .isEqualTo(1);
         assertNoPendingWork();
     }
 
@@ -76,7 +77,8 @@ class BackgroundRepairTest {
         assertThat(bench.storage.held.get(KEY)).isEqualTo(NEW);
         assertThat(bench.lastTo(SECOND, Write.class).cell()).isEqualTo(NEW);
         assertThat(bench.sentTo(THIRD, Write.class)).isEmpty();
-        assertThat(bench.shard.statistics().get(QuorumCounter.BACKGROUND_REPAIRS)).isEqualTo(2);
+        assertThat(bench.shard.statistics().get(QuorumCounter.BACKGROUND_REPAIRS))
+                .isEqualTo(2);
         assertNoPendingWork();
     }
 
@@ -160,7 +162,8 @@ class BackgroundRepairTest {
 
         assertThat(some.replies).hasSize(2_000).allMatch(reply -> reply instanceof ClientReply.One);
         assertThat(sampled).isBetween(150, 250);
-        assertThat(sampling(0).shard.statistics().get(QuorumCounter.BACKGROUND_REPAIRS)).isZero();
+        assertThat(sampling(0).shard.statistics().get(QuorumCounter.BACKGROUND_REPAIRS))
+                .isZero();
         ShardTestBench none = sampling(0);
         none.get(Consistency.ONE);
         assertThat(none.sent).isEqualTo(List.of());

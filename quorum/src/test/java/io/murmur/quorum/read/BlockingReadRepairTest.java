@@ -43,7 +43,8 @@ class BlockingReadRepairTest {
 
         assertThat(bench.replies).isEmpty();
         assertThat(bench.sentTo(SECOND, Read.class)).hasSize(1);
-        assertThat(bench.shard.statistics().get(QuorumCounter.DIGEST_MISMATCHES)).isEqualTo(1);
+        assertThat(bench.shard.statistics().get(QuorumCounter.DIGEST_MISMATCHES))
+                .isEqualTo(1);
     }
 
     @Test
@@ -90,7 +91,8 @@ class BlockingReadRepairTest {
         assertThat(bench.replies).isEmpty();
         bench.acknowledge(THIRD);
         assertThat(bench.result(Value.class).responses()).isEqualTo(3);
-        assertThat(bench.shard.statistics().get(QuorumCounter.DIGEST_MISMATCHES)).isEqualTo(1);
+        assertThat(bench.shard.statistics().get(QuorumCounter.DIGEST_MISMATCHES))
+                .isEqualTo(1);
     }
 
     /** The digest's checksum distinguishes cells with the same version, but only their bytes order them. */

@@ -93,7 +93,9 @@ class ReadsTest {
     @Test
     void inMemoryValueExpires() {
         Cell.Live cell = new Cell.Live(
-                ShardTestBench.version(WALL_MILLIS, THIRD), WALL_MILLIS + 10, TypedValue.string(ShardTestBench.bytes("value")));
+                ShardTestBench.version(WALL_MILLIS, THIRD),
+                WALL_MILLIS + 10,
+                TypedValue.string(ShardTestBench.bytes("value")));
         bench.storage.isInMemory = true;
         bench.storage.held.put(KEY, cell);
 
@@ -110,7 +112,8 @@ class ReadsTest {
         bench.respond(THIRD, null);
 
         assertThat(bench.result()).isEqualTo(new Value(null, null, 3));
-        assertThat(bench.shard.statistics().get(QuorumCounter.DIGEST_MISMATCHES)).isZero();
+        assertThat(bench.shard.statistics().get(QuorumCounter.DIGEST_MISMATCHES))
+                .isZero();
     }
 
     @Test
@@ -126,7 +129,9 @@ class ReadsTest {
     @Test
     void valueIsVisibleUntilExpiry() {
         Cell.Live cell = new Cell.Live(
-                ShardTestBench.version(WALL_MILLIS, THIRD), WALL_MILLIS + 10, TypedValue.string(ShardTestBench.bytes("value")));
+                ShardTestBench.version(WALL_MILLIS, THIRD),
+                WALL_MILLIS + 10,
+                TypedValue.string(ShardTestBench.bytes("value")));
         bench.storage.held.put(KEY, cell);
 
         bench.advance(Duration.ofMillis(9));

@@ -405,7 +405,10 @@ class AcceptorTest {
         assertThat(read().settledState()).isEqualTo(SettledState.UNSETTLED);
     }
 
-    /** Writes an evicting range tombstone and, like real storage, shows the key as a tombstone with the range tombstone's version. */
+    /**
+     * Writes an evicting range tombstone and, like real storage, shows the key as a tombstone with the range
+     * tombstone's version.
+     */
     private void evictByAge() {
         Cell rangeTombstone = RangeTombstone.evicting(EARLIER.timestamp());
         bench.receive(

@@ -241,7 +241,8 @@ class IdempotentRetryTest {
         put(version, false);
 
         Cell sent = bench.lastTo(THIRD, Write.class).cell();
-        assertThat(sent).isEqualTo(new Cell.Live(version, NOW - 7 + 1_000, TypedValue.string(ShardTestBench.bytes("value"))));
+        assertThat(sent)
+                .isEqualTo(new Cell.Live(version, NOW - 7 + 1_000, TypedValue.string(ShardTestBench.bytes("value"))));
     }
 
     @Test
@@ -380,7 +381,8 @@ class IdempotentRetryTest {
     @Test
     void retriedOperationReturnsOriginalResult() {
         Version operationId = version(NOW, SECOND);
-        Cell.Live sum = new Cell.Live(version(NOW - 1, THIRD), Cell.NEVER, TypedValue.string(ShardTestBench.bytes("5")));
+        Cell.Live sum =
+                new Cell.Live(version(NOW - 1, THIRD), Cell.NEVER, TypedValue.string(ShardTestBench.bytes("5")));
         bench.storage.held.put(KEY, sum);
         increment(operationId, true);
         Prepare prepare = bench.lastTo(SECOND, Prepare.class);
@@ -407,7 +409,8 @@ class IdempotentRetryTest {
     @Test
     void doesNotReapplyOperationWithUnknownHistory() {
         Version operationId = version(NOW, SECOND);
-        Cell.Live plain = new Cell.Live(version(NOW - 1, THIRD), Cell.NEVER, TypedValue.string(ShardTestBench.bytes("5")));
+        Cell.Live plain =
+                new Cell.Live(version(NOW - 1, THIRD), Cell.NEVER, TypedValue.string(ShardTestBench.bytes("5")));
         bench.storage.held.put(KEY, plain);
         increment(operationId, true);
 
@@ -432,7 +435,9 @@ class IdempotentRetryTest {
         incrementInTwoPhases(version(NOW + 1, SECOND));
         increment(version(NOW + 2, SECOND), false);
         Accept ahead = bench.lastTo(SECOND, Accept.class);
-        assertThat(ahead.cell()).extracting(cell -> ((Cell.Live) cell).value()).isEqualTo(TypedValue.string(ShardTestBench.bytes("3")));
+        assertThat(ahead.cell())
+                .extracting(cell -> ((Cell.Live) cell).value())
+                .isEqualTo(TypedValue.string(ShardTestBench.bytes("3")));
         bench.receive(SECOND, new PeerReply.Accepted(ahead.id(), 1));
 
         Version late = version(NOW + 100, SECOND);
@@ -447,7 +452,8 @@ class IdempotentRetryTest {
      */
     @Test
     void operationWithIdDoesNotReuseReadOnlyBallot() {
-        Cell.Live held = new Cell.Live(version(NOW - 1, THIRD), Cell.NEVER, TypedValue.string(ShardTestBench.bytes("5")));
+        Cell.Live held =
+                new Cell.Live(version(NOW - 1, THIRD), Cell.NEVER, TypedValue.string(ShardTestBench.bytes("5")));
         bench.storage.held.put(KEY, held);
         bench.shard.update(
                 KEY, bench.inFiveSeconds(), (current, now) -> new UpdateFunction.Update.Keep<>(1), ignored -> {});
@@ -477,7 +483,8 @@ class IdempotentRetryTest {
     @Test
     void preparesAgainWhenOneReplicaKnowsOperationId() {
         Version operationId = version(NOW, SECOND);
-        Cell.Live plain = new Cell.Live(version(NOW - 1, THIRD), Cell.NEVER, TypedValue.string(ShardTestBench.bytes("5")));
+        Cell.Live plain =
+                new Cell.Live(version(NOW - 1, THIRD), Cell.NEVER, TypedValue.string(ShardTestBench.bytes("5")));
         bench.storage.held.put(KEY, plain);
         increment(operationId, false);
         Prepare first = bench.lastTo(SECOND, Prepare.class);

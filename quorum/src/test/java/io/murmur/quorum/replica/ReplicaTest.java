@@ -127,7 +127,8 @@ class ReplicaTest {
 
         assertThat(reply()).isEqualTo(new Refused(256, 7, new Failure.StaleRing(7, Effect.NONE)));
         assertThat(bench.storage.writes).isZero();
-        assertThat(bench.shard.statistics().get(QuorumCounter.REPLICA_REJECTIONS)).isEqualTo(1);
+        assertThat(bench.shard.statistics().get(QuorumCounter.REPLICA_REJECTIONS))
+                .isEqualTo(1);
     }
 
     /** The request's quorum need not intersect current quorums, even though this node is a replica in both rings. */
@@ -233,7 +234,8 @@ class ReplicaTest {
 
     @Test
     void limitsParkedRequestsByBytes() {
-        Cell large = new Cell.Live(ShardTestBench.version(WALL_MILLIS, SECOND), Cell.NEVER, TypedValue.string(new byte[8 << 20]));
+        Cell large = new Cell.Live(
+                ShardTestBench.version(WALL_MILLIS, SECOND), Cell.NEVER, TypedValue.string(new byte[8 << 20]));
         for (long bytes = 0; bytes + (8 << 20) <= ParkedRequests.MAX_BYTES; bytes += 8 << 20) {
             bench.receive(SECOND, new Write(256, 2, bench.inFiveSeconds(), KEY, large));
         }

@@ -159,7 +159,8 @@ class DecisionPauseTest {
         Paused(Duration timeout) {
             super(1, 0);
             nodes.values().forEach(node -> node.shard.decisionPause().start(timeout, () -> {}));
-            Cell.Live next = new Cell.Live(new Version(1, ShardTestBench.SELF), Cell.NEVER, TypedValue.string(new byte[1]));
+            Cell.Live next =
+                    new Cell.Live(new Version(1, ShardTestBench.SELF), Cell.NEVER, TypedValue.string(new byte[1]));
             long started = time.nanos();
             randomNode()
                     .shard

@@ -114,7 +114,8 @@ final class LedgerWorkload extends FaultyNodes {
             Key key = keys.get(0);
             UpdateFunction<List<List<String>>> add = (current, now) -> {
                 List<String> before = words(current);
-                return new UpdateFunction.Update.Put<>(TypedValue.string(with(before, call.word)), Cell.NEVER, List.of(before));
+                return new UpdateFunction.Update.Put<>(
+                        TypedValue.string(with(before, call.word)), Cell.NEVER, List.of(before));
             };
             node.shard.update(key, deadline, add, outcome -> end(call, outcome));
         }

@@ -108,8 +108,10 @@ class TransactionPropertyTest {
         public void start() {
             long deadline = time.nanos() + 1_000_000_000L;
             TransactionFunction<List<Boolean>> change = (current, now) -> {
-                Cell.Live changed =
-                        new Cell.Live(new Version(1, ShardTestBench.SELF), Cell.NEVER, TypedValue.string(ShardTestBench.bytes("changed")));
+                Cell.Live changed = new Cell.Live(
+                        new Version(1, ShardTestBench.SELF),
+                        Cell.NEVER,
+                        TypedValue.string(ShardTestBench.bytes("changed")));
                 List<Boolean> found = new ArrayList<>();
                 current.forEach(cell -> found.add(cell instanceof Cell.Live));
                 return new TransactionFunction.Changed<>(List.of(changed, changed), found);
@@ -121,7 +123,13 @@ class TransactionPropertyTest {
             });
             Node writer = randomNode();
             ClientRequest put = new ClientRequest.Put(
-                    1, 1, deadline, KEYS.get(0), TypedValue.string(ShardTestBench.bytes("written")), 0, Consistency.QUORUM);
+                    1,
+                    1,
+                    deadline,
+                    KEYS.get(0),
+                    TypedValue.string(ShardTestBench.bytes("written")),
+                    0,
+                    Consistency.QUORUM);
             writer.shard.coordinate(put, written -> {
                 assertThat(((ClientReply.One) written).result()).isInstanceOf(ClientReply.Written.class);
                 ClientRequest get = new ClientRequest.Get(2, 1, deadline, KEYS.get(1), Consistency.SERIAL);
@@ -169,7 +177,8 @@ class TransactionPropertyTest {
                 TransactionFunction<Integer> change = (current, now) -> {
                     Cell.Live before = Cell.visible(current.get(0), now);
                     int length = before == null ? 0 : before.value().length();
-                    Cell.Live next = new Cell.Live(new Version(1, node.id), Cell.NEVER, TypedValue.string(new byte[length + added]));
+                    Cell.Live next = new Cell.Live(
+                            new Version(1, node.id), Cell.NEVER, TypedValue.string(new byte[length + added]));
                     return new TransactionFunction.Changed<>(List.of(next, next), length);
                 };
                 // Too short for the transactions to run without batching.
@@ -222,8 +231,8 @@ class TransactionPropertyTest {
                     maxBatchSize = Math.max(maxBatchSize, batchSize);
                     time.freeze(applyTime);
                     batchMillis = now;
-                    Cell.Live next =
-                            new Cell.Live(new Version(1, node.id), Cell.NEVER, TypedValue.string(ShardTestBench.bytes("changed")));
+                    Cell.Live next = new Cell.Live(
+                            new Version(1, node.id), Cell.NEVER, TypedValue.string(ShardTestBench.bytes("changed")));
                     return new TransactionFunction.Changed<>(List.of(next, next), batchSize);
                 };
                 node.shard.transact(

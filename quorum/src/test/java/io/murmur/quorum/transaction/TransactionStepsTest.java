@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
-import io.murmur.model.TypedValue;
 import io.murmur.model.KeyKind;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.quorum.ShardTestBench;
 import io.murmur.quorum.paxos.TransactionLock;
@@ -61,7 +61,9 @@ class TransactionStepsTest {
         assertThat(new TransactionDecision(SECOND, next, Map.of()).value().bytes())
                 .hasSizeLessThanOrEqualTo((int) TransactionDecision.maxEncodedBytes(next));
         for (int length = 0; length < 100_000; length = 1 + 3 * length) {
-            next.put(Key.of("cache", "k".repeat(length % 5_000)), new Cell.Live(SECOND, -1, TypedValue.string(new byte[length])));
+            next.put(
+                    Key.of("cache", "k".repeat(length % 5_000)),
+                    new Cell.Live(SECOND, -1, TypedValue.string(new byte[length])));
             assertThat(new TransactionDecision(SECOND, next, Map.of()).value().bytes())
                     .hasSizeLessThanOrEqualTo((int) TransactionDecision.maxEncodedBytes(next));
         }

@@ -78,7 +78,10 @@ class ClearsTest {
         clear("cache");
 
         List<Write> rangeTombstones = bench.sentTo(SECOND, Write.class);
-        rangeTombstones.stream().skip(1).forEach(rangeTombstone -> bench.receive(SECOND, new PeerReply.WriteReply(rangeTombstone.id(), 1, null)));
+        rangeTombstones.stream()
+                .skip(1)
+                .forEach(rangeTombstone ->
+                        bench.receive(SECOND, new PeerReply.WriteReply(rangeTombstone.id(), 1, null)));
         bench.advance(Duration.ofSeconds(5));
 
         assertThat(bench.failure(Failure.class)).isEqualTo(new Failure.Timeout(1, 2, Failure.Effect.UNKNOWN));

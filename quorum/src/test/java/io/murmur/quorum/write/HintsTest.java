@@ -328,7 +328,8 @@ class HintsTest {
         isolated.put("value", Consistency.ANY);
 
         assertThat(isolated.failure(Failure.Timeout.class)).isEqualTo(new Failure.Timeout(0, 1, Effect.UNKNOWN));
-        assertThat(isolated.shard.statistics().get(QuorumCounter.HINTS_REJECTED)).isEqualTo(3);
+        assertThat(isolated.shard.statistics().get(QuorumCounter.HINTS_REJECTED))
+                .isEqualTo(3);
     }
 
     @Test

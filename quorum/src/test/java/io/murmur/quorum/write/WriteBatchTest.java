@@ -48,7 +48,14 @@ class WriteBatchTest {
     /** Submits a put without ending the event-loop iteration. */
     private void put(int number, int valueBytes, Consistency level) {
         bench.shard.coordinate(
-                new ClientRequest.Put(number, 1, bench.inFiveSeconds(), key(number), TypedValue.string(new byte[valueBytes]), 0, level),
+                new ClientRequest.Put(
+                        number,
+                        1,
+                        bench.inFiveSeconds(),
+                        key(number),
+                        TypedValue.string(new byte[valueBytes]),
+                        0,
+                        level),
                 bench.replies::add);
     }
 

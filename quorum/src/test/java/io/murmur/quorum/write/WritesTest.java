@@ -127,7 +127,13 @@ class WritesTest {
     @Test
     void honoursCallerDeadline() {
         bench.submit(new ClientRequest.Put(
-                1, 1, bench.inFiveSeconds() - 4_900_000_000L, KEY, TypedValue.string(new byte[1]), 0, Consistency.QUORUM));
+                1,
+                1,
+                bench.inFiveSeconds() - 4_900_000_000L,
+                KEY,
+                TypedValue.string(new byte[1]),
+                0,
+                Consistency.QUORUM));
 
         bench.advance(Duration.ofMillis(100));
 
@@ -153,7 +159,13 @@ class WritesTest {
     @Test
     void expiredWriteSendsNothing() {
         bench.submit(new ClientRequest.Put(
-                1, 1, bench.inFiveSeconds() - 5_000_000_000L, KEY, TypedValue.string(new byte[1]), 0, Consistency.QUORUM));
+                1,
+                1,
+                bench.inFiveSeconds() - 5_000_000_000L,
+                KEY,
+                TypedValue.string(new byte[1]),
+                0,
+                Consistency.QUORUM));
 
         assertThat(bench.failure(Failure.Timeout.class)).isEqualTo(new Failure.Timeout(0, 2, Effect.NONE));
         assertThat(bench.sent).isEmpty();
@@ -290,7 +302,8 @@ class WritesTest {
 
     @Test
     void restampPreservesExpiry() {
-        bench.submit(new ClientRequest.Put(1, 1, bench.inFiveSeconds(), KEY, TypedValue.string(new byte[1]), 60_000, Consistency.ALL));
+        bench.submit(new ClientRequest.Put(
+                1, 1, bench.inFiveSeconds(), KEY, TypedValue.string(new byte[1]), 60_000, Consistency.ALL));
         bench.advance(Duration.ofMillis(10));
 
         bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 300, SECOND));

@@ -262,7 +262,11 @@ class ArchitectureTest {
     @Test
     void jacksonIsUsedOnlyForJsonFilesHttpAndJsonCodecs() {
         noClasses()
-                .that(not(resideInAnyPackage("io.murmur.node..", "io.murmur.cli..", "io.murmur.security..", "io.murmur.benchmarks.."))
+                .that(not(resideInAnyPackage(
+                                "io.murmur.node..",
+                                "io.murmur.cli..",
+                                "io.murmur.security..",
+                                "io.murmur.benchmarks.."))
                         .and(DescribedPredicate.describe(
                                 "are not JSON codecs",
                                 type -> !type.getName()

@@ -50,7 +50,8 @@ class LayersTest {
 
     private static DescribedPredicate<JavaClass> inAnyOf(Set<String> folders) {
         return DescribedPredicate.describe(
-                "are in " + folders, type -> folders.contains(FOLDER_OF_PACKAGE.getOrDefault(type.getPackageName(), "")));
+                "are in " + folders,
+                type -> folders.contains(FOLDER_OF_PACKAGE.getOrDefault(type.getPackageName(), "")));
     }
 
     private static ArchRule usesOnlyLayersBelow(String folder, int layer) {
@@ -78,7 +79,9 @@ class LayersTest {
 
     @Test
     void detectsDependencyOnAHigherLayer() {
-        assertThat(usesOnlyLayersBelow("engine", 1).evaluate(ArchitectureTest.MURMUR).hasViolation())
+        assertThat(usesOnlyLayersBelow("engine", 1)
+                        .evaluate(ArchitectureTest.MURMUR)
+                        .hasViolation())
                 .isTrue();
     }
 

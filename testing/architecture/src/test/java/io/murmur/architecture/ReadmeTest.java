@@ -122,8 +122,9 @@ class ReadmeTest {
                     header = List.of();
                     continue;
                 }
-                List<String> values =
-                        Stream.of(line.substring(1).split("\\|")).map(String::strip).toList();
+                List<String> values = Stream.of(line.substring(1).split("\\|"))
+                        .map(String::strip)
+                        .toList();
                 if (header.isEmpty()) {
                     header = values;
                 }
@@ -172,7 +173,9 @@ class ReadmeTest {
                 boolean isBest = figures.stream().noneMatch(other -> sign * other > sign * figure);
                 long rounded = figure < 10_000 ? Math.round(figure) : 100 * Math.round(figure / 100);
                 String text = String.format(Locale.ROOT, isBest ? "**%,d**" : "%,d", rounded);
-                row.append(' ').append(Double.isNaN(figure) ? "not measured" : text).append(" |");
+                row.append(' ')
+                        .append(Double.isNaN(figure) ? "not measured" : text)
+                        .append(" |");
             }
             return row + "\n";
         }

@@ -36,9 +36,10 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * A workload on paged lists in different slots: insertions, reads, moves of elements, and renames. Each change replaces the
- * id of its list's last writer, so the history of a key must be that of a linearizable register. In even seeds, lists are
- * also trimmed, replaced, deleted, cleared and given a TTL. Otherwise every element must remain, unless caches evict.
+ * A workload on paged lists in different slots: insertions, reads, moves of elements, and renames. Each change replaces
+ * the id of its list's last writer, so the history of a key must be that of a linearizable register. In even seeds,
+ * lists are also trimmed, replaced, deleted, cleared and given a TTL. Otherwise every element must remain, unless
+ * caches evict.
  */
 final class CollectionWorkload extends AbstractWorkload {
     private static final Duration SWEEP_TIMEOUT = Duration.ofMinutes(2);

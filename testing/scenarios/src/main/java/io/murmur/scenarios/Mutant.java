@@ -570,8 +570,7 @@ enum Mutant {
         @Override
         Message mutateSentMessage(Message message) {
             return message instanceof DigestsCompared compared
-                    ? new DigestsCompared(
-                            compared.id(), compared.epoch(), compared.matching() | compared.others(), 0)
+                    ? new DigestsCompared(compared.id(), compared.epoch(), compared.matching() | compared.others(), 0)
                     : message;
         }
     },
@@ -1663,7 +1662,10 @@ enum Mutant {
         }
     },
 
-    /** A replica stops reporting an evicting range tombstone once the purge boundary has passed the range tombstone's version. */
+    /**
+     * A replica stops reporting an evicting range tombstone once the purge boundary has passed the range tombstone's
+     * version.
+     */
     PURGE_RANGE_TOMBSTONES(Scenario.ATOMIC_BOUNDED) {
         @Override
         Storage mutateStorage(Storage storage, IntToLongFunction purgeBoundaries) {
@@ -1674,7 +1676,10 @@ enum Mutant {
         }
     },
 
-    /** An evicting range tombstone bypasses the Paxos acceptor, so it counts as settled even if a higher ballot was promised. */
+    /**
+     * An evicting range tombstone bypasses the Paxos acceptor, so it counts as settled even if a higher ballot was
+     * promised.
+     */
     EVICTION_BYPASSES_ACCEPTOR("EvictionRaceTest#mutantResurrectsTheCounter") {
         @Override
         boolean intercepts(PeerRequest request, Storage storage) {

@@ -53,7 +53,9 @@ enum Scenario {
     COLLECTIONS(
             "--collections",
             seed -> new Setup(CollectionWorkload::new, seed % 3 == 0 ? PAGED_BYTES : PAGED, mixed(seed))),
-    TAGS("--tags", seed -> new Setup(TagWorkload::new, seed % 4 == 0 ? evicting(seed) : bySeed(seed), changingIn(5, seed))),
+    TAGS(
+            "--tags",
+            seed -> new Setup(TagWorkload::new, seed % 4 == 0 ? evicting(seed) : bySeed(seed), changingIn(5, seed))),
     REGIONS("--regions", seed -> new Setup(RegionWorkload.FACTORY, SimulationProfile.REGIONAL, changingIn(5, seed))),
     LOCKS("--locks", seed -> new Setup(LockWorkload::new, SimulationProfile.BRIEF, changingIn(3, seed))),
     QUEUES("--queues", seed -> new Setup(QueueWorkload::new, SimulationProfile.QUEUES, changingIn(3, seed))),

@@ -133,7 +133,8 @@ final class SimulationCommand implements Callable<Integer> {
         Set<String> words = commandLine.getParseResult().matchedOptions().stream()
                 .filter(option -> !option.longestName().equals("--bug"))
                 .flatMap(option -> option.type() == String.class
-                        ? Stream.of(option.longestName(), option.<String>getValue().toUpperCase(Locale.ROOT))
+                        ? Stream.of(
+                                option.longestName(), option.<String>getValue().toUpperCase(Locale.ROOT))
                         : Stream.of(option.longestName()))
                 .collect(Collectors.toSet());
         if (words.isEmpty()) {

@@ -14,9 +14,9 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * Injects evictions at the moments most likely to expose bugs. An evicting range tombstone, which evicts all older values of a
- * slot range, must be safe for any version and arrival time. Regular evictions rarely test this: they run at most once
- * per second, and tiny caches hold no values older than the purge boundary.
+ * Injects evictions at the moments most likely to expose bugs. An evicting range tombstone, which evicts all older
+ * values of a slot range, must be safe for any version and arrival time. Regular evictions rarely test this: they run
+ * at most once per second, and tiny caches hold no values older than the purge boundary.
  */
 final class SuddenEvictions {
 
@@ -27,12 +27,15 @@ final class SuddenEvictions {
     private static final int MISS_ODDS = 4;
 
     /**
-     * The age of range tombstones that must be older than the purge boundary. It exceeds the tombstone retention plus the repair
-     * interval.
+     * The age of range tombstones that must be older than the purge boundary. It exceeds the tombstone retention plus
+     * the repair interval.
      */
     private static final Duration OLD_MARK_AGE = Duration.ofSeconds(30);
 
-    /** The maximum delay of a Paxos accept request, long enough for an evicting range tombstone and a read to overtake it. */
+    /**
+     * The maximum delay of a Paxos accept request, long enough for an evicting range tombstone and a read to overtake
+     * it.
+     */
     private static final Duration MAX_ACCEPT_DELAY = Duration.ofMillis(20);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);

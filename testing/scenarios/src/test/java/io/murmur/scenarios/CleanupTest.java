@@ -396,7 +396,14 @@ class CleanupTest {
             byte[] bytes = {(byte) value};
             assertThat(send(
                             node,
-                            new ClientRequest.Put(++lastId, 0, deadline(), key, TypedValue.string(bytes), ClientRequest.TTL_NONE, level)))
+                            new ClientRequest.Put(
+                                    ++lastId,
+                                    0,
+                                    deadline(),
+                                    key,
+                                    TypedValue.string(bytes),
+                                    ClientRequest.TTL_NONE,
+                                    level)))
                     .isInstanceOf(ClientReply.Written.class);
         }
 
@@ -417,7 +424,10 @@ class CleanupTest {
                     .map(key -> new Key(SystemCache.of(parent), key.bytes()))
                     .toList();
             for (Key key : keys) {
-                assertThat(call(node, deadline -> new ClientRequest.Put(0, 0, deadline, key, TypedValue.string(new byte[1]), 0, level)))
+                assertThat(call(
+                                node,
+                                deadline -> new ClientRequest.Put(
+                                        0, 0, deadline, key, TypedValue.string(new byte[1]), 0, level)))
                         .isInstanceOf(ClientReply.Written.class);
             }
             return keys;

@@ -256,12 +256,17 @@ class ClockErrorsTest {
         }
 
         void takeLease() {
-            assertWritten(
-                    call(A, new ClientRequest.Put(1, 0, deadline(), LEASE, TypedValue.string(new byte[1]), 90_000, Consistency.ALL)));
+            assertWritten(call(
+                    A,
+                    new ClientRequest.Put(
+                            1, 0, deadline(), LEASE, TypedValue.string(new byte[1]), 90_000, Consistency.ALL)));
         }
 
         ClientReply.Result put(NodeId node, Consistency level) {
-            return call(node, new ClientRequest.Put(1, 0, deadline(), KEY, TypedValue.string(new byte[1]), ClientRequest.TTL_NONE, level));
+            return call(
+                    node,
+                    new ClientRequest.Put(
+                            1, 0, deadline(), KEY, TypedValue.string(new byte[1]), ClientRequest.TTL_NONE, level));
         }
 
         ClientReply.Result getLease(NodeId node) {

@@ -158,7 +158,8 @@ class ConflictingSettingsTest {
 
         private boolean acquire(NodeId node, Key lock) {
             long deadline = client.clock().monotonicNanos() + TIMEOUT.toNanos();
-            AtomicOperation operation = new AtomicOperation.PutIfAbsent(TypedValue.string(new byte[1]), ClientRequest.TTL_NONE);
+            AtomicOperation operation =
+                    new AtomicOperation.PutIfAbsent(TypedValue.string(new byte[1]), ClientRequest.TTL_NONE);
             client.network().send(node, new ClientRequest.AtomicUpdate(++lastId, 0, deadline, lock, operation));
             assertThat(world.runUntil(() -> !replies.isEmpty(), TIMEOUT)).isTrue();
             return ((ClientReply.One) replies.remove()).result() instanceof ClientReply.Changed changed

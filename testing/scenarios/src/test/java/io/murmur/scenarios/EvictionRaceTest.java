@@ -102,7 +102,8 @@ class EvictionRaceTest {
             int firstSlot = RING.firstSlot(RING.partitionOf(COUNTER.slot()));
             Key key = RangeTombstone.key(COUNTER.cache(), firstSlot, firstSlot + RING.slotsPerPartition() - 1);
             Cell rangeTombstone = RangeTombstone.evicting(version.timestamp());
-            client.network().send(REPLICA, new PeerRequest.Write(++lastId, RING.epoch(), deadline(), key, rangeTombstone));
+            client.network()
+                    .send(REPLICA, new PeerRequest.Write(++lastId, RING.epoch(), deadline(), key, rangeTombstone));
             // The mutant does not reply to evicting range tombstones.
             world.run(Duration.ofMillis(500));
             replies.clear();

@@ -204,11 +204,13 @@ class FinalizationTest {
     }
 
     private String useNewFeature() {
-        world.runInProcess(A, process -> ((MurmurProcess) process)
-                .engine()
-                .change(
-                        new RingChange.TestOnly(A),
-                        (ring, rejection) -> results.add(rejection == null ? "accepted" : rejection)));
+        world.runInProcess(
+                A,
+                process -> ((MurmurProcess) process)
+                        .engine()
+                        .change(
+                                new RingChange.TestOnly(A),
+                                (ring, rejection) -> results.add(rejection == null ? "accepted" : rejection)));
         return awaitResult();
     }
 

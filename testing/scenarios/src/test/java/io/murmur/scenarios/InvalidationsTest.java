@@ -172,10 +172,12 @@ class InvalidationsTest {
         /** Records the notifications of all nodes from now on. */
         Cluster track() {
             for (NodeId node : NODES) {
-                await(node, (process, done) -> process.engine().withChangeTracker(tracker -> {
-                    tracker.setListener(new Recorder(node));
-                    tracker.track(CACHE, done);
-                }));
+                await(
+                        node,
+                        (process, done) -> process.engine().withChangeTracker(tracker -> {
+                            tracker.setListener(new Recorder(node));
+                            tracker.track(CACHE, done);
+                        }));
             }
             return this;
         }
@@ -192,10 +194,11 @@ class InvalidationsTest {
             for (NodeId node : NODES) {
                 await(node, (process, done) -> {
                     EngineShard shard = process.engine().shardOf(KEY);
-                    shard.loop().run(() -> process.engine()
-                            .store()
-                            .shard(shard.index())
-                            .write(KEY, cell, Durability.FSYNC, outcome -> done.run()));
+                    shard.loop()
+                            .run(() -> process.engine()
+                                    .store()
+                                    .shard(shard.index())
+                                    .write(KEY, cell, Durability.FSYNC, outcome -> done.run()));
                 });
             }
         }
@@ -217,7 +220,8 @@ class InvalidationsTest {
             await(A, (process, done) -> {
                 EngineShard shard = process.engine().shardOf(KEY);
                 shard.loop()
-                        .run(() -> shard.quorum().update(KEY, deadline(process), new RootSteps.Read(true), succeeded(done)));
+                        .run(() -> shard.quorum()
+                                .update(KEY, deadline(process), new RootSteps.Read(true), succeeded(done)));
             });
         }
 

@@ -46,8 +46,7 @@ class KeyCountsAndPatternsTest {
     @Test
     void countsKeysThatEachReplicaHasOnlyPartly() {
         assertThat(countDivergedKeys(Mutant.NONE)).isEqualTo(3);
-        assertThat(countDivergedKeys(Mutant.COMPARE_ONLY_KEY_COUNTS))
-                .isEqualTo(2);
+        assertThat(countDivergedKeys(Mutant.COMPARE_ONLY_KEY_COUNTS)).isEqualTo(2);
     }
 
     private static long countDivergedKeys(Mutant mutant) {
@@ -100,14 +99,17 @@ class KeyCountsAndPatternsTest {
     @Test
     void findsMatchesBehindManyOtherEntries() {
         assertThat(listMatches(Mutant.NONE)).containsExactly(key("m*1"));
-        assertThat(listMatches(Mutant.END_LISTING_AT_UNMATCHED_KEY))
-                .doesNotContain(key("m*1"));
+        assertThat(listMatches(Mutant.END_LISTING_AT_UNMATCHED_KEY)).doesNotContain(key("m*1"));
     }
 
     private static List<Key> listMatches(Mutant mutant) {
         Cluster cluster = new Cluster(mutant);
         for (int i = 0; i < 6; i++) {
-            cluster.write(key("a" + i), new Cell.Live(cluster.nextVersion(), Cell.NEVER, TypedValue.string(new byte[50_000])), B, C);
+            cluster.write(
+                    key("a" + i),
+                    new Cell.Live(cluster.nextVersion(), Cell.NEVER, TypedValue.string(new byte[50_000])),
+                    B,
+                    C);
         }
         cluster.put("m*1", B, C);
         cluster.put("m*2", A, B, C);

@@ -56,7 +56,9 @@ class KeyWatcherTest {
         }
 
         assertThat(cluster.wakeUps).isZero();
-        assertThat(cluster.messages).as("a watch and a report per replica and second").isEqualTo(2 * 3 * 2);
+        assertThat(cluster.messages)
+                .as("a watch and a report per replica and second")
+                .isEqualTo(2 * 3 * 2);
     }
 
     @Test
@@ -191,7 +193,8 @@ class KeyWatcherTest {
             MEMBERS.forEach(member -> world.addNode(member.id(), member.name()));
             world.publish(ring(1, A, B, C));
             world.conditions(new NetworkConditions(0, 0, 200, 200, 0, 200));
-            clock = world.addClient(new NodeId(9, 9), "writer", (from, reply) -> {}).clock();
+            clock = world.addClient(new NodeId(9, 9), "writer", (from, reply) -> {})
+                    .clock();
             world.startAll();
             world.run(SETTLE);
             onNode(D, engine -> engine.waiters().add("lists", KEYS, waiter, 1));

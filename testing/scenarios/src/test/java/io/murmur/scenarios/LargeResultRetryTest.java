@@ -46,7 +46,8 @@ class LargeResultRetryTest {
     void failedConditionStaysFailedWhenItLaterHolds() {
         SingleKeyClient client = new SingleKeyClient(Mutant.NONE);
         client.apply(set(FIRST), null);
-        AtomicOperation operation = new AtomicOperation.CompareAndSet(TypedValue.string(SECOND), TypedValue.string(THIRD), TTL_NONE);
+        AtomicOperation operation =
+                new AtomicOperation.CompareAndSet(TypedValue.string(SECOND), TypedValue.string(THIRD), TTL_NONE);
         IdempotencyKey delayed = client.newOrigin();
         assertResult(client.attempt(operation, retryOf(delayed)), false, FIRST);
         client.apply(set(SECOND), null);
@@ -60,7 +61,8 @@ class LargeResultRetryTest {
     void operationWithEvictedResultIsNotApplied() {
         SingleKeyClient client = new SingleKeyClient(Mutant.NONE);
         client.apply(set(FIRST), null);
-        AtomicOperation operation = new AtomicOperation.CompareAndSet(TypedValue.string(SECOND), TypedValue.string(THIRD), TTL_NONE);
+        AtomicOperation operation =
+                new AtomicOperation.CompareAndSet(TypedValue.string(SECOND), TypedValue.string(THIRD), TTL_NONE);
         IdempotencyKey delayed = client.newOrigin();
         assertResult(client.attempt(operation, retryOf(delayed)), false, FIRST);
         byte[] largest = value(4, PeerReply.MAX_RESULT_BYTES - 1);

@@ -74,7 +74,8 @@ class LockedKeyListingTest {
         Version ballot = Version.before(coordinator.clock().wallMillis());
         long deadline = coordinator.clock().monotonicNanos() + TIMEOUT.toNanos();
         for (Key key : List.of(ABSENT, PRESENT)) {
-            Cell.Live previous = key.equals(ABSENT) ? null : new Cell.Live(ballot, Cell.NEVER, TypedValue.string(new byte[] {1}));
+            Cell.Live previous =
+                    key.equals(ABSENT) ? null : new Cell.Live(ballot, Cell.NEVER, TypedValue.string(new byte[] {1}));
             Cell lock = new Cell.Live(ballot, Cell.NEVER, new TransactionLock(ballot, previous, null).value());
             List<PeerReply.ProposalRecord> ancestry = List.of(new PeerReply.ProposalRecord(ballot, null, List.of()));
             coordinator

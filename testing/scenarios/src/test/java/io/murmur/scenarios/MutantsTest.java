@@ -76,7 +76,8 @@ class MutantsTest {
     @MethodSource("killedBySeed")
     @Tag("soak")
     void storedSeedPassesWithoutTheMutant(Mutant mutant) {
-        assertThat(mutant.whileDisabled(() -> mutant.scenario().with(mutant).run(SEEDS.get(mutant.name()), Transcript.NONE))
+        assertThat(mutant.whileDisabled(
+                                () -> mutant.scenario().with(mutant).run(SEEDS.get(mutant.name()), Transcript.NONE))
                         .violations())
                 .isEmpty();
     }
@@ -151,6 +152,10 @@ class MutantsTest {
     }
 
     private static boolean fails(Mutant mutant, long seed) {
-        return !mutant.scenario().with(mutant).run(seed, Transcript.NONE).violations().isEmpty();
+        return !mutant.scenario()
+                .with(mutant)
+                .run(seed, Transcript.NONE)
+                .violations()
+                .isEmpty();
     }
 }

@@ -394,7 +394,14 @@ class RegionLossTest {
             byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
             assertThat(call(
                             node,
-                            new ClientRequest.Put(++lastId, 0, deadline(), KEY, TypedValue.string(bytes), ClientRequest.TTL_NONE, level)))
+                            new ClientRequest.Put(
+                                    ++lastId,
+                                    0,
+                                    deadline(),
+                                    KEY,
+                                    TypedValue.string(bytes),
+                                    ClientRequest.TTL_NONE,
+                                    level)))
                     .as("seed %d", seed)
                     .isInstanceOf(ClientReply.Written.class);
         }
@@ -421,7 +428,8 @@ class RegionLossTest {
             for (NodeId observer : observers) {
                 Engine engine = Objects.requireNonNull(engines.get(observer));
                 var membership = engine.queryCluster(view -> engine.membership());
-                await(() -> membership.isDone() && nodes.stream().allMatch(membership.join().view()::isDead));
+                await(() -> membership.isDone()
+                        && nodes.stream().allMatch(membership.join().view()::isDead));
             }
         }
 

@@ -296,7 +296,9 @@ class RegionRulesTest {
     private static Cell incremented(Cell cell) {
         int count = cell instanceof Cell.Live live ? Integer.parseInt(new String(live.bytes(), UTF_8)) : 0;
         return new Cell.Live(
-                cell.version(), Cell.NEVER, TypedValue.string(Integer.toString(count + 1).getBytes(UTF_8)));
+                cell.version(),
+                Cell.NEVER,
+                TypedValue.string(Integer.toString(count + 1).getBytes(UTF_8)));
     }
 
     private static final class Cluster {
@@ -404,7 +406,17 @@ class RegionRulesTest {
             call(
                     coordinator,
                     deadline -> new ClientRequest.Put(
-                            0, 0, deadline, KEY, TypedValue.string("7".getBytes(UTF_8)), ttlMillis, null, false, false, null, tags));
+                            0,
+                            0,
+                            deadline,
+                            KEY,
+                            TypedValue.string("7".getBytes(UTF_8)),
+                            ttlMillis,
+                            null,
+                            false,
+                            false,
+                            null,
+                            tags));
         }
 
         List<CasOutcome<Boolean>> startIncrementBoth(Consistency level, Runnable onCommit) {

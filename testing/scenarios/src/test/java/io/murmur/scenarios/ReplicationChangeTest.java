@@ -244,7 +244,14 @@ class ReplicationChangeTest {
         void put(NodeId coordinator, Key key, Consistency level) {
             send(
                     coordinator,
-                    new ClientRequest.Put(++lastId, 0, deadline(), key, TypedValue.string(new byte[1]), ClientRequest.TTL_NONE, level));
+                    new ClientRequest.Put(
+                            ++lastId,
+                            0,
+                            deadline(),
+                            key,
+                            TypedValue.string(new byte[1]),
+                            ClientRequest.TTL_NONE,
+                            level));
         }
 
         boolean isFound(Key key) {

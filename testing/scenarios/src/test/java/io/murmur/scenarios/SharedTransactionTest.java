@@ -439,7 +439,8 @@ class SharedTransactionTest {
             onShard(
                     GUEST,
                     (shard, deadline) -> shard.coordinate(
-                            new ClientRequest.Put(1, RING.epoch(), deadline, key, TypedValue.string(value), 0, Consistency.QUORUM),
+                            new ClientRequest.Put(
+                                    1, RING.epoch(), deadline, key, TypedValue.string(value), 0, Consistency.QUORUM),
                             replies::add));
             await(() -> !replies.isEmpty());
             return ((ClientReply.One) replies.getFirst()).result();

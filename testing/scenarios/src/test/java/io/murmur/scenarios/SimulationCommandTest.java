@@ -74,7 +74,8 @@ class SimulationCommandTest {
 
         List<String> seeds = selection.seeds();
         long last = Long.parseLong(seeds.getLast());
-        long first = seeds.size() == 1 ? 1 : seeds.getFirst().equals("replay") ? last : Long.parseLong(seeds.getFirst());
+        long first =
+                seeds.size() == 1 ? 1 : seeds.getFirst().equals("replay") ? last : Long.parseLong(seeds.getFirst());
         assertThat(selection.scenario()).isEqualTo(selection.mutant().scenario());
         assertThat(KillingSeeds.load().get(selection.mutant().name())).isBetween(first, last);
     }

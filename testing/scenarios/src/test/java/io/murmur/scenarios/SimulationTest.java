@@ -86,8 +86,8 @@ class SimulationTest {
 
     private static void assertPasses(Run run, int firstSeed, int lastSeed) {
         ByteArrayOutputStream output = new ByteArrayOutputStream();
-        SeedRunner seeds =
-                new SeedRunner(run.toString(), run.scenario().with(NONE), new PrintStream(output, true, StandardCharsets.UTF_8));
+        SeedRunner seeds = new SeedRunner(
+                run.toString(), run.scenario().with(NONE), new PrintStream(output, true, StandardCharsets.UTF_8));
 
         int failed = seeds.run(firstSeed, lastSeed);
 

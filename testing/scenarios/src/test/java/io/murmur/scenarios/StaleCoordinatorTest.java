@@ -45,7 +45,8 @@ class StaleCoordinatorTest {
     private static final NodeId CLIENT = new NodeId(9, 9);
     private static final Key LOCK = Key.of(ClusterScenario.CACHE.name(), "lock");
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    private static final AtomicOperation ACQUIRE = new AtomicOperation.PutIfAbsent(TypedValue.string(new byte[] {2}), 0);
+    private static final AtomicOperation ACQUIRE =
+            new AtomicOperation.PutIfAbsent(TypedValue.string(new byte[] {2}), 0);
     private static final AtomicOperation REPLACE = new AtomicOperation.Replace(TypedValue.string(new byte[] {2}), 0);
 
     @Test

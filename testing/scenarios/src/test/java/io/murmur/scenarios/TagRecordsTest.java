@@ -104,7 +104,8 @@ class TagRecordsTest {
                 0,
                 deadline,
                 KEY,
-                new AtomicOperation.Replace(TypedValue.string(VALUE), Duration.ofHours(1).toMillis())));
+                new AtomicOperation.Replace(
+                        TypedValue.string(VALUE), Duration.ofHours(1).toMillis())));
         cluster.world.run(Duration.ofMinutes(3));
         return cluster.get(KEY).cell() != null;
     }
@@ -189,7 +190,17 @@ class TagRecordsTest {
         void put(Key key, Duration ttl) {
             List<TagGeneration> tags = acquire(ttl);
             call(deadline -> new ClientRequest.Put(
-                    0, 0, deadline, key, TypedValue.string(VALUE), ttl.toMillis(), Consistency.QUORUM, false, false, null, tags));
+                    0,
+                    0,
+                    deadline,
+                    key,
+                    TypedValue.string(VALUE),
+                    ttl.toMillis(),
+                    Consistency.QUORUM,
+                    false,
+                    false,
+                    null,
+                    tags));
         }
 
         void invalidate() {

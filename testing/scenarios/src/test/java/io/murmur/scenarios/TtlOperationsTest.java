@@ -28,7 +28,10 @@ class TtlOperationsTest {
         SingleKeyClient client = new SingleKeyClient(mutant);
         client.apply(new AtomicOperation.PutIfAbsent(TypedValue.string(new byte[1]), TTL.toMillis()), null);
         client.apply(new AtomicOperation.Replace(TypedValue.string(new byte[2]), AtomicOperation.TTL_KEEP), null);
-        client.apply(new AtomicOperation.CompareAndSet(TypedValue.string(new byte[2]), TypedValue.string(new byte[3]), AtomicOperation.TTL_KEEP), null);
+        client.apply(
+                new AtomicOperation.CompareAndSet(
+                        TypedValue.string(new byte[2]), TypedValue.string(new byte[3]), AtomicOperation.TTL_KEEP),
+                null);
         client.apply(new AtomicOperation.GetAndPut(TypedValue.string(new byte[4]), AtomicOperation.TTL_KEEP), null);
         return isPresentAfterTtl(client);
     }

@@ -43,7 +43,12 @@ final class AtomicClient extends ScriptedClient<AtomicClient.Call, RegisterOpera
             String name,
             BiConsumer<Key, RegisterOperation> history,
             ClientScript<Call, RegisterOperation> script) {
-        super(context.world(), name, script, context.coordinators(), context.settings().allowsRetries());
+        super(
+                context.world(),
+                name,
+                script,
+                context.coordinators(),
+                context.settings().allowsRetries());
         this.history = history;
         this.skewMillis = random.nextLong(-100, 100);
     }

@@ -306,8 +306,7 @@ public final class ChangeScenario {
             } else if (!isWorkloadDone && hasStaleLeave && allReceiveRingUpdates() && ring.transition() == null) {
                 List<Member> members = ring.members();
                 if (members.size() > REPLICAS) {
-                    leaveWithStaleRing(
-                            pick(operatorRandom, members).id());
+                    leaveWithStaleRing(pick(operatorRandom, members).id());
                 } else {
                     startSpare(null);
                 }

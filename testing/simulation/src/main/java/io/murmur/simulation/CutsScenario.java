@@ -157,7 +157,13 @@ public final class CutsScenario {
         require(
                 node,
                 new ClientRequest.Put(
-                        ++lastId, epoch, deadline, key, TypedValue.string(value), ClientRequest.TTL_NONE, Consistency.QUORUM));
+                        ++lastId,
+                        epoch,
+                        deadline,
+                        key,
+                        TypedValue.string(value),
+                        ClientRequest.TTL_NONE,
+                        Consistency.QUORUM));
         require(node, new ClientRequest.Get(++lastId, epoch, deadline, key, Consistency.QUORUM));
     }
 

@@ -101,7 +101,9 @@ public final class LockWorkload extends AbstractWorkload {
                     if (result instanceof ClientReply.Changed changed) {
                         callback.accept(new Reply.Decided(PermitResult.of(changed), wasRetried));
                     } else {
-                        String reason = result instanceof ClientReply.Failed it ? it.failure().name() : "no reply";
+                        String reason = result instanceof ClientReply.Failed it
+                                ? it.failure().name()
+                                : "no reply";
                         world.count("requests failed: " + reason);
                         callback.accept(new Reply.Failed(new IllegalStateException(reason), false, true));
                     }

@@ -92,8 +92,7 @@ public final class PlainWorkload implements Workload {
     private void startNearCache() {
         RandomGenerator random = context.world().newRandom();
         Supplier<NodeId> anyNode = () -> pick(random, context.coordinators().get());
-        String cache =
-                pick(random, workload.keys()).cache();
+        String cache = pick(random, workload.keys()).cache();
         List<Key> keys = workload.keys().stream()
                 .filter(key -> key.cache().equals(cache))
                 .toList();

@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * Runs an {@link AtomicWorkload} in one of two regions, whose history must be linearizable. In addition to the usual faults,
- * the regions are cut off from each other repeatedly, and a client reads the same keys in the other region.
+ * Runs an {@link AtomicWorkload} in one of two regions, whose history must be linearizable. In addition to the usual
+ * faults, the regions are cut off from each other repeatedly, and a client reads the same keys in the other region.
  */
 public final class RegionWorkload implements Workload {
 
@@ -51,9 +51,7 @@ public final class RegionWorkload implements Workload {
     }
 
     private static List<NodeId> inRegion(List<NodeId> nodes, boolean isHome) {
-        return nodes.stream()
-                .filter(node -> (node.low() % 2 == 1) == isHome)
-                .toList();
+        return nodes.stream().filter(node -> (node.low() % 2 == 1) == isHome).toList();
     }
 
     @Override

@@ -40,7 +40,10 @@ final class RetryingClient extends ClientProcess {
 
     /** Sends a request, and retries it while {@code isRetried} accepts its result, which is null for a slow reply. */
     void call(
-            AttemptFactory requests, int retries, Predicate<ClientReply.@Nullable Result> isRetried, Callback callback) {
+            AttemptFactory requests,
+            int retries,
+            Predicate<ClientReply.@Nullable Result> isRetried,
+            Callback callback) {
         attempt(requests, new IdempotencyKey(versions.stamp(), world.nowNanos(), false), retries, isRetried, callback);
     }
 

@@ -192,14 +192,17 @@ public final class TagWorkload extends AbstractWorkload {
             String expected = lastSeen.getOrDefault(key, "none");
             Map<String, Interval> inherited = tagsByValue.getOrDefault(expected, Map.of());
             String value = newValue(inherited);
-            AtomicOperation operation =
-                    new AtomicOperation.CompareAndSet(TypedValue.string(bytes(expected)), TypedValue.string(bytes(value)), ClientRequest.TTL_NONE);
+            AtomicOperation operation = new AtomicOperation.CompareAndSet(
+                    TypedValue.string(bytes(expected)), TypedValue.string(bytes(value)), ClientRequest.TTL_NONE);
             send(
                     (id, deadline, origin) ->
                             new ClientRequest.AtomicUpdate(id, 0, deadline, key, operation, false, origin),
                     (result, time) -> {
                         if (result instanceof ClientReply.Changed changed) {
-                            recordRead(key, changed.applied() ? TypedValue.string(bytes(expected)) : changed.value(), time);
+                            recordRead(
+                                    key,
+                                    changed.applied() ? TypedValue.string(bytes(expected)) : changed.value(),
+                                    time);
                         }
                         if (!(result instanceof ClientReply.Changed changed) || changed.applied()) {
                             history.add(new TagHistory.Write(key, value, inherited, time));

@@ -87,8 +87,7 @@ public final class TransactionWorkload extends AbstractWorkload {
         world.after(
                 Duration.ofMillis(random.nextInt(20)),
                 () -> world.runInProcess(
-                        pickCoordinator(),
-                        process -> process.change(SCRATCH, action, TIMEOUT, null, result -> {})));
+                        pickCoordinator(), process -> process.change(SCRATCH, action, TIMEOUT, null, result -> {})));
     }
 
     @Override

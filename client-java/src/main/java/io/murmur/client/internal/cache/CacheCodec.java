@@ -100,7 +100,8 @@ public final class CacheCodec<K, V> {
         }
         if (stored.length() > Limits.VALUE_CEILING_BYTES) {
             throw badRequest(
-                    "a value must not exceed " + Limits.VALUE_CEILING_BYTES + " bytes, but has " + stored.length(), null);
+                    "a value must not exceed " + Limits.VALUE_CEILING_BYTES + " bytes, but has " + stored.length(),
+                    null);
         }
         return stored;
     }

@@ -141,7 +141,9 @@ public final class CacheRequests {
         return submit(
                 "transfer",
                 () -> call(key, request, true, false, options),
-                (result, trace) -> Objects.requireNonNull(CacheCodec.changed(result).value()).bytes());
+                (result, trace) -> Objects.requireNonNull(
+                                CacheCodec.changed(result).value())
+                        .bytes());
     }
 
     /** Converts a wire result to the caller's result, or throws a {@link MurmurException}. */

@@ -134,7 +134,8 @@ public final class ComputeOperations<K, V> {
         private void update(Cell.@Nullable Live cell) {
             TypedValue stored = cell == null ? null : cell.value();
             // The function may modify its argument, which is the array itself with Codec.bytes().
-            Optional<V> before = codec.visibleValue(stored == null ? null : stored.withBytes(stored.bytes().clone()));
+            Optional<V> before = codec.visibleValue(
+                    stored == null ? null : stored.withBytes(stored.bytes().clone()));
             Optional<V> after = function.apply(before);
             if (after.isPresent()) {
                 TypedValue value = codec.value(after.get());

@@ -124,14 +124,7 @@ public final class KeyOperations<K, V> {
         PendingCall call = requests.call(
                 record,
                 (id, epoch, deadline, origin) -> new ClientRequest.Delete(
-                        id,
-                        epoch,
-                        deadline,
-                        record,
-                        options.wireLevel(),
-                        false,
-                        options.isTraced(),
-                        origin),
+                        id, epoch, deadline, record, options.wireLevel(), false, options.isTraced(), origin),
                 true,
                 false,
                 options);
@@ -145,12 +138,7 @@ public final class KeyOperations<K, V> {
                 () -> requests.call(
                         Key.of(requests.cacheName(), ""),
                         (id, epoch, deadline, origin) -> new ClientRequest.Clear(
-                                id,
-                                epoch,
-                                deadline,
-                                requests.cacheName(),
-                                origin,
-                                options.wireLevel()),
+                                id, epoch, deadline, requests.cacheName(), origin, options.wireLevel()),
                         true,
                         true,
                         options),

@@ -102,7 +102,8 @@ final class EntryStore<V> {
         } catch (MurmurException e) {
             return Collections.nCopies(keys.size(), CompletableFuture.failedFuture(e));
         }
-        CompletableFuture<BatchResult<byte[], ReadResult<TypedValue>>> batch = entries.readAll(keys, options.readOptions())
+        CompletableFuture<BatchResult<byte[], ReadResult<TypedValue>>> batch = entries.readAll(
+                        keys, options.readOptions())
                 .thenApply(result -> {
                     if (result.succeeded().isEmpty()) {
                         result.failed().forEach((key, e) -> circuitBreaker.recordFailure(e, key, nowNanos()));

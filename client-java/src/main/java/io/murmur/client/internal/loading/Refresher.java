@@ -64,9 +64,7 @@ final class Refresher<K, V> {
 
     private boolean isDue(ReadResult<TypedValue> read) {
         return (isStale(read) || isOld(read))
-                && read.value()
-                        .filter(entry -> !entry.isPlaceholder())
-                        .isPresent();
+                && read.value().filter(entry -> !entry.isPlaceholder()).isPresent();
     }
 
     /** Starts a reload if the value needs one and none is in flight. */

@@ -64,7 +64,8 @@ public interface NearCacheSource<K, V> {
          * Returns the result of a new read, or null if the key has no value. Decodes the value only if its version has
          * changed.
          */
-        public @Nullable Found<V> revalidated(ReadResult<TypedValue> read, Function<TypedValue, @Nullable Found<V>> decode) {
+        public @Nullable Found<V> revalidated(
+                ReadResult<TypedValue> read, Function<TypedValue, @Nullable Found<V>> decode) {
             if (read.value().isEmpty()) {
                 return null;
             }

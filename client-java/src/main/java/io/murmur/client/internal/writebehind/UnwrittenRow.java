@@ -20,6 +20,7 @@ record UnwrittenRow(Key key, @Nullable TypedValue stored, boolean expires) {
 
     /** Returns whether this change must be written to the database. */
     boolean shouldWrite(DefaultWriteBehindOptions options) {
-        return value() != null || (stored == null ? options.propagatesDeletes() : stored.kind() == TypedValue.Kind.PENDING_DELETION);
+        return value() != null
+                || (stored == null ? options.propagatesDeletes() : stored.kind() == TypedValue.Kind.PENDING_DELETION);
     }
 }

@@ -49,8 +49,8 @@ final class WriteBehindCleanup {
     }
 
     /**
-     * Cleans up the cache entries of rows that are now in the database: removes deletion placeholders and sets the TTL of
-     * values. Skips entries that have changed in the meantime. Throws a {@link MurmurException} on failure.
+     * Cleans up the cache entries of rows that are now in the database: removes deletion placeholders and sets the TTL
+     * of values. Skips entries that have changed in the meantime. Throws a {@link MurmurException} on failure.
      */
     void release(List<UnwrittenRow> rows) {
         if (ttlUpdates.size() > MAX_TTL_UPDATES) {

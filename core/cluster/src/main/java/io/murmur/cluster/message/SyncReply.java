@@ -55,8 +55,8 @@ public sealed interface SyncReply extends PeerMessage, Message.Reply {
     /**
      * The metadata of the requested keys, in key order. See {@link Entries} for {@code more}.
      *
-     * @param cleared the version of the replica's range tombstone, which also hides cells of other replicas; null if the
-     *     cache was never cleared
+     * @param cleared the version of the replica's range tombstone, which also hides cells of other replicas; null if
+     *     the cache was never cleared
      */
     record HeadsReply(long id, long epoch, @Nullable Version cleared, List<Head> heads, boolean more)
             implements SyncReply {}

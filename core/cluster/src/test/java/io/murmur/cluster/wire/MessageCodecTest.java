@@ -198,10 +198,13 @@ class MessageCodecTest {
                 1,
                 2,
                 0,
-                List.of(new ClientRequest.PutEntry(key, TypedValue.string(value)), new ClientRequest.PutEntry(key, TypedValue.string(value))),
+                List.of(
+                        new ClientRequest.PutEntry(key, TypedValue.string(value)),
+                        new ClientRequest.PutEntry(key, TypedValue.string(value))),
                 0,
                 Consistency.ONE);
-        ClientRequest.PutEntry longest = new ClientRequest.PutEntry(key, TypedValue.string(new byte[Limits.VALUE_CEILING_BYTES]));
+        ClientRequest.PutEntry longest =
+                new ClientRequest.PutEntry(key, TypedValue.string(new byte[Limits.VALUE_CEILING_BYTES]));
         Message tooLong = new ClientRequest.PutAll(1, 2, 0, List.of(longest, longest), 0, Consistency.ONE);
         WireWriter copying = new WireWriter();
         WireWriter sharing = WireWriter.zeroCopy();
@@ -278,8 +281,8 @@ class MessageCodecTest {
 
         assertEncodingFails(new ClientRequest.GetAll(1, 1, 0, keys, null));
         assertEncodingFails(new ClientRequest.Put(1, 1, 0, Key.of("c", "k"), TypedValue.string(large), 0, null));
-        assertEncodingFails(
-                new PeerRequest.Write(1, 1, 0, Key.of("c", "k"), new Cell.Live(version, Cell.NEVER, TypedValue.string(large))));
+        assertEncodingFails(new PeerRequest.Write(
+                1, 1, 0, Key.of("c", "k"), new Cell.Live(version, Cell.NEVER, TypedValue.string(large))));
         assertEncodingFails(new PeerReply.Refused(1, 1, new Failure.Unavailable(-1, 2)));
         assertEncodingFails(new ClientReply.One(1, 1, new ClientReply.Written(version, 1, -2, 0)));
     }
@@ -296,8 +299,8 @@ class MessageCodecTest {
     @Test
     void theLargestKeyAndValueFitIntoAFrame() {
         Key key = new Key("c".repeat(64), new byte[Limits.KEY_CEILING_BYTES]);
-        Message put =
-                new ClientRequest.Put(1, 1, Messages.NOW_NANOS, key, TypedValue.string(new byte[Limits.VALUE_CEILING_BYTES]), 0, null);
+        Message put = new ClientRequest.Put(
+                1, 1, Messages.NOW_NANOS, key, TypedValue.string(new byte[Limits.VALUE_CEILING_BYTES]), 0, null);
 
         ClientRequest.Put read = (ClientRequest.Put) receiver.read(frame(put));
 

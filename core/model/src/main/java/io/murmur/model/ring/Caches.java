@@ -48,7 +48,7 @@ public final class Caches {
      * The cache definitions of one ring.
      *
      * @param closed the caches that are being dropped
-     * @param system caches the system caches of all caches, open or closed
+     * @param systemCaches the system caches of all caches, open or closed
      */
     private record Definitions(
             Map<String, CacheSettings> open,
@@ -170,8 +170,8 @@ public final class Caches {
 
     /**
      * Returns the settings of an open cache, or of a Redis database that
-     * {@linkplain #unusedDatabase has not been created yet}, or of the system cache of either. Returns null for any other
-     * name.
+     * {@linkplain #unusedDatabase has not been created yet}, or of the system cache of either. Returns null for any
+     * other name.
      */
     public @Nullable CacheSettings getOrUnusedDatabase(String name) {
         CacheSettings cache = get(name);
@@ -224,7 +224,9 @@ public final class Caches {
         return Collections.unmodifiableSet(definitions.open.keySet());
     }
 
-    /** Returns each cache's replication factor by name, including caches that are being dropped. Omits system caches. */
+    /**
+     * Returns each cache's replication factor by name, including caches that are being dropped. Omits system caches.
+     */
     public Map<String, Integer> replicas() {
         Definitions current = definitions;
         Map<String, Integer> replicas = new HashMap<>();

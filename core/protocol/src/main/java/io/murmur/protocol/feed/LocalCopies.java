@@ -121,7 +121,8 @@ public final class LocalCopies {
         for (int slot = RangeTombstone.lastSlot(key); slot >= key.slot(); slot--) {
             Clear previous = rangeTombstones.get(slot);
             boolean isOlder = previous != null && previous.version().isAfter(version);
-            rangeTombstones.set(slot, isOlder ? new Clear(previous.version(), rangeTombstone.number()) : rangeTombstone);
+            rangeTombstones.set(
+                    slot, isOlder ? new Clear(previous.version(), rangeTombstone.number()) : rangeTombstone);
         }
         lastClear = rangeTombstone.number();
     }
@@ -256,7 +257,9 @@ public final class LocalCopies {
             long checked = checkedClear;
             if (checked != last) {
                 Clear rangeTombstone = rangeTombstones.get(key.slot());
-                if (rangeTombstone != null && rangeTombstone.number() > checked && rangeTombstone.version().isAfter(version)) {
+                if (rangeTombstone != null
+                        && rangeTombstone.number() > checked
+                        && rangeTombstone.version().isAfter(version)) {
                     invalidate();
                 }
                 checkedClear = last;

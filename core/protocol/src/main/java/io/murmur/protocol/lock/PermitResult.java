@@ -21,6 +21,8 @@ public record PermitResult(boolean isGranted, long value) {
 
     public ClientReply.Changed toReply() {
         return new ClientReply.Changed(
-                isGranted, TypedValue.string(ByteBuffer.allocate(Long.BYTES).putLong(value).array()), null);
+                isGranted,
+                TypedValue.string(ByteBuffer.allocate(Long.BYTES).putLong(value).array()),
+                null);
     }
 }

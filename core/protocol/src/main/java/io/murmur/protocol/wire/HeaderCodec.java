@@ -37,8 +37,8 @@ public final class HeaderCodec {
     }
 
     /**
-     * Writes the {@link IdempotencyKey} that identifies a write across retries. Omits its version if that equals the cell's
-     * version.
+     * Writes the {@link IdempotencyKey} that identifies a write across retries. Omits its version if that equals the
+     * cell's version.
      *
      * @param cell the version of the accompanying cell, or null
      */

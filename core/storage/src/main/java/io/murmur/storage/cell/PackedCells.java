@@ -179,7 +179,10 @@ public final class PackedCells {
             case Cell.Live live ->
                 live.bytes().length > MAX_PACKED_VALUE_BYTES
                         ? -1
-                        : bodyAt(layoutOf(live)) + key.bytes().length + live.bytes().length + (live.value().isString() ? 0 : 1);
+                        : bodyAt(layoutOf(live))
+                                + key.bytes().length
+                                + live.bytes().length
+                                + (live.value().isString() ? 0 : 1);
         };
     }
 

@@ -66,7 +66,8 @@ final class Compaction {
                 tables.disk(), tables.nextNumber(), new SsTableWriter.SizeEstimate(expectedEntries, largestCellBytes));
         boolean isOpen = false;
         try {
-            this.entries = new MergingIterator(inputs.stream().map(SsTable::iterateAll).toList());
+            this.entries =
+                    new MergingIterator(inputs.stream().map(SsTable::iterateAll).toList());
             isOpen = true;
         } finally {
             if (!isOpen) {

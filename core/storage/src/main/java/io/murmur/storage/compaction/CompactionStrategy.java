@@ -175,7 +175,8 @@ public final class CompactionStrategy {
         try {
             tables.replace(cleared, null);
             purge.onRemoved(cleared);
-            cleared.forEach(table -> counters.add(StoreCounter.PURGED, table.stats().entries()));
+            cleared.forEach(
+                    table -> counters.add(StoreCounter.PURGED, table.stats().entries()));
         } catch (IOException e) {
             LOG.warn("could not delete cleared SSTables; retrying after the next flush: {}", e.toString());
         }

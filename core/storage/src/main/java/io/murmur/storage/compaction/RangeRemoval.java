@@ -115,9 +115,7 @@ public final class RangeRemoval {
                 var size = new SsTableWriter.SizeEstimate(
                         input.stats().entries(), input.stats().largestCellBytes());
                 rewrite = new Rewrite(
-                        input,
-                        input.iterateAll(),
-                        new SsTableWriter(tables.disk(), tables.nextNumber(), size));
+                        input, input.iterateAll(), new SsTableWriter(tables.disk(), tables.nextNumber(), size));
             }
         } finally {
             if (rewrite == null) {

@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks, per cache and slot, the version up to which this replica's {@link RangeTombstone}s have cleared it. Cells up to
- * that version are hidden as soon as the range tombstone is durable, and dropped by flushes and compactions.
+ * Tracks, per cache and slot, the version up to which this replica's {@link RangeTombstone}s have cleared it. Cells up
+ * to that version are hidden as soon as the range tombstone is durable, and dropped by flushes and compactions.
  *
  * <p>Rebuilt in memory at startup from the commit log and SSTable metadata ({@link SsTableCaches}). Thread-safe,
  * provided that only one thread adds the range tombstones of a given slot.
@@ -75,8 +75,8 @@ public final class RangeTombstoneIndex {
     }
 
     /**
-     * Returns the read result for a cleared key: a tombstone with the range tombstone's version, or an empty result if there
-     * is no range tombstone.
+     * Returns the read result for a cleared key: a tombstone with the range tombstone's version, or an empty result if
+     * there is no range tombstone.
      */
     public ReadOutcome.Found of(Key key) {
         AtomicReferenceArray<@Nullable Bound> bounds = byCache.get(key.cache());
@@ -99,7 +99,8 @@ public final class RangeTombstoneIndex {
     }
 
     /**
-     * Returns whether an SSTable's metadata proves that all its cells are cleared and all its range tombstones superseded.
+     * Returns whether an SSTable's metadata proves that all its cells are cleared and all its range tombstones
+     * superseded.
      */
     boolean hidesAll(SsTable.Stats table) {
         return !table.caches().summaries().isEmpty()

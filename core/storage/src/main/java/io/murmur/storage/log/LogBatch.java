@@ -156,7 +156,8 @@ public final class LogBatch {
     void checkStored(long minSegment) {
         if (fault == null) {
             Invariants.check(isSynced || !needsSync, "a write or promise would be acknowledged before its fsync");
-            Invariants.check(segment >= minSegment, "the commit log went back from segment %s to %s", minSegment, segment);
+            Invariants.check(
+                    segment >= minSegment, "the commit log went back from segment %s to %s", minSegment, segment);
         }
     }
 

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Per-cache statistics and the {@link RangeTombstone}s of an SSTable. They let startup load range tombstones without reading data
- * files, and let compaction find SSTables with many cleared cells.
+ * Per-cache statistics and the {@link RangeTombstone}s of an SSTable. They let startup load range tombstones without
+ * reading data files, and let compaction find SSTables with many cleared cells.
  */
 public record SsTableCaches(List<CacheSummary> summaries, List<KeyedCell> rangeTombstones) {
 

@@ -19,7 +19,9 @@ class LogFormatTest {
     void writesReleasedFormat() {
         WireWriter entry = new WireWriter();
         LogFormat.writeEntry(
-                entry, Key.of("cache", "key"), new Cell.Live(new Version(7, new NodeId(1, 2)), 9, TypedValue.string(new byte[] {4})));
+                entry,
+                Key.of("cache", "key"),
+                new Cell.Live(new Version(7, new NodeId(1, 2)), 9, TypedValue.string(new byte[] {4})));
         int start = LogFormat.HEADER_BYTES + LogFormat.RECORD_HEADER_BYTES;
         ByteBuffer file = ByteBuffer.allocate(start + entry.size());
         file.put(LogFormat.header(3, 100, 5)).put(start, entry.toByteArray());

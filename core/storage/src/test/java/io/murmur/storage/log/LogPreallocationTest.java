@@ -57,7 +57,8 @@ class LogPreallocationTest {
         file.append(LogFormat.header(number, previousSegmentLength, 0));
         for (int index = 1; index <= RECORDS; index++) {
             WireWriter writes = new WireWriter();
-            Cell cell = new Cell.Live(new Version(index, new NodeId(1, 1)), Cell.NEVER, TypedValue.string(new byte[1000]));
+            Cell cell =
+                    new Cell.Live(new Version(index, new NodeId(1, 1)), Cell.NEVER, TypedValue.string(new byte[1000]));
             LogFormat.writeEntry(writes, Key.of("default", "key-" + index), cell);
             ByteBuffer record = ByteBuffer.allocate(LogFormat.RECORD_HEADER_BYTES + writes.size());
             writes.copyTo(record.position(LogFormat.RECORD_HEADER_BYTES));

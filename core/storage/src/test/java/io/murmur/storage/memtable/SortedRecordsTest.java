@@ -30,7 +30,8 @@ class SortedRecordsTest {
         TreeMap<Key, Cell> expected = new TreeMap<>();
         for (int step = 0; step < 3 * keys; step++) {
             Key key = anyKey(random, keys);
-            Cell cell = new Cell.Live(new Version(step, new NodeId(1, 1)), Cell.NEVER, TypedValue.string(new byte[random.nextInt(20)]));
+            Cell cell = new Cell.Live(
+                    new Version(step, new NodeId(1, 1)), Cell.NEVER, TypedValue.string(new byte[random.nextInt(20)]));
             Object previous = sorted.seek(key);
             assertThat(previous == null).isEqualTo(!expected.containsKey(key));
             if (previous == null) {

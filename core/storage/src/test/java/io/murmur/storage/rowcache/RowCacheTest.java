@@ -38,8 +38,12 @@ class RowCacheTest {
         put.put(Key.of("default", "large"), live(100_000));
         put.put(new Key("default", new byte[Limits.KEY_CEILING_BYTES]), live(7));
         put.put(Key.of("default", "dead"), new Cell.Tombstone(version(1)));
-        put.put(Key.of("default", "expires"), new Cell.Live(version(2), 1234567890123L, TypedValue.string(new byte[] {1, 2, 3})));
-        put.put(Key.of("default", "newest"), new Cell.Live(new Version(-1, new NodeId(-1, 5)), 5, TypedValue.string(new byte[2048])));
+        put.put(
+                Key.of("default", "expires"),
+                new Cell.Live(version(2), 1234567890123L, TypedValue.string(new byte[] {1, 2, 3})));
+        put.put(
+                Key.of("default", "newest"),
+                new Cell.Live(new Version(-1, new NodeId(-1, 5)), 5, TypedValue.string(new byte[2048])));
 
         put.forEach(cache::put);
 
@@ -91,7 +95,9 @@ class RowCacheTest {
         long held = 0;
         for (int i = 0; i < 5_000; i++) {
             Cell cell = cache.get(number(i));
-            held += cell == null ? 0 : number(i).bytes().length + ((Cell.Live) cell).value().length();
+            held += cell == null
+                    ? 0
+                    : number(i).bytes().length + ((Cell.Live) cell).value().length();
         }
         assertThat(cache.bytes()).isGreaterThanOrEqualTo(held);
     }
@@ -165,7 +171,8 @@ class RowCacheTest {
         }
         assertThat(cache.size()).isEqualTo(keys);
         for (int i = 0; i < keys; i++) {
-            assertThat(cache.get(number(i))).isEqualTo(new Cell.Live(version(1L << 32 | i), Cell.NEVER, TypedValue.string(new byte[8])));
+            assertThat(cache.get(number(i)))
+                    .isEqualTo(new Cell.Live(version(1L << 32 | i), Cell.NEVER, TypedValue.string(new byte[8])));
         }
     }
 

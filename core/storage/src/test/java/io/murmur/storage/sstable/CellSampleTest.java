@@ -44,6 +44,7 @@ class CellSampleTest {
     }
 
     private void add(String key, int valueBytes) {
-        builder.add(new KeyedCell(Key.of("cache", key), new Cell.Live(Version.before(5), 9, TypedValue.string(new byte[valueBytes]))));
+        builder.add(new KeyedCell(
+                Key.of("cache", key), new Cell.Live(Version.before(5), 9, TypedValue.string(new byte[valueBytes]))));
     }
 }

@@ -42,7 +42,8 @@ class LargeCellsTest {
 
     @Test
     void storesLargeValueOutsideRow() {
-        assertThat(row(new Cell.Live(VERSION, Cell.NEVER, TypedValue.string(new byte[8 << 20])))).hasSizeLessThan(1_000);
+        assertThat(row(new Cell.Live(VERSION, Cell.NEVER, TypedValue.string(new byte[8 << 20]))))
+                .hasSizeLessThan(1_000);
     }
 
     @Test

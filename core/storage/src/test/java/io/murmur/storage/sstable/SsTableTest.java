@@ -115,7 +115,10 @@ class SsTableTest {
             writer.add(new KeyedCell(Key.of("default", "{slot}2"), cell));
             writer.finish().release();
             Path file = folder.resolve(SsTable.fileOf(1));
-            Files.writeString(file, Files.readString(file, StandardCharsets.ISO_8859_1).replace("{slot}1", "{slot}3"), StandardCharsets.ISO_8859_1);
+            Files.writeString(
+                    file,
+                    Files.readString(file, StandardCharsets.ISO_8859_1).replace("{slot}1", "{slot}3"),
+                    StandardCharsets.ISO_8859_1);
 
             SsTable table = SsTable.open(disk, 1, 0);
             assertThatThrownBy(() -> table.iterateAll().forEachRemaining(entry -> {}))

@@ -12,8 +12,8 @@ import java.util.function.ToLongFunction;
  *
  * <p>The three queues of S3-FIFO (Yang, Zhang, Qiu, Yue, Vigfusson, SOSP 2023, section 4.1) are implicit, and ordered
  * by version. The small queue consists of the values unused since insertion. They are evicted individually, and leave
- * {@linkplain io.murmur.model.Cell#evictionTombstoneExpiry eviction tombstones}. All other values form the main queue, whose oldest part
- * is evicted by age, together with equally old eviction tombstones.
+ * {@linkplain io.murmur.model.Cell#evictionTombstoneExpiry eviction tombstones}. All other values form the main queue,
+ * whose oldest part is evicted by age, together with equally old eviction tombstones.
  *
  * @param singles values to evict individually
  * @param shareByAge fraction of the cache to evict by age, 0 to 1
@@ -34,7 +34,9 @@ record EvictionChoice(List<Value> singles, double shareByAge) {
      */
     private static final int MAX_SINGLES = 512;
 
-    /** Maximum eviction tombstones per value. Above it, eviction is by age only, which also removes eviction tombstones. */
+    /**
+     * Maximum eviction tombstones per value. Above it, eviction is by age only, which also removes eviction tombstones.
+     */
     private static final int MAX_EVICTION_TOMBSTONES_PER_VALUE = 2;
 
     /**

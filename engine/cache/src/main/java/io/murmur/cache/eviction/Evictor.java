@@ -36,11 +36,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>By age.</b> The eviction writes a {@link RangeTombstone} with a past version, which acts as a tombstone for all
  * values of the partition that are not newer. It behaves like an unacknowledged deletion: a read finds the newest value
- * or none, never an older one, and replicas that miss the range tombstone get it from the others. Used values are first renewed by
- * an atomic operation that changes only their version, so they are newer than the range tombstone (CLOCK: Corbató 1968).
+ * or none, never an older one, and replicas that miss the range tombstone get it from the others. Used values are first
+ * renewed by an atomic operation that changes only their version, so they are newer than the range tombstone (CLOCK:
+ * Corbató 1968).
  *
- * <p><b>Individually.</b> An atomic operation replaces the value with an {@linkplain Cell#evictionTombstoneExpiry eviction tombstone},
- * unless the key has been overwritten.
+ * <p><b>Individually.</b> An atomic operation replaces the value with an {@linkplain Cell#evictionTombstoneExpiry
+ * eviction tombstone}, unless the key has been overwritten.
  *
  * <p>Confined to the shard's thread.
  */
@@ -142,7 +143,9 @@ final class Evictor {
                                 && current.version().timestamp() == value.timestamp()
                                 && mayEvict(value.key(), current)
                         ? new UpdateFunction.Update.Put<>(
-                                TypedValue.EVICTED, Cell.evictionTombstoneExpiry(current.version()), EvictionResult.CHANGED)
+                                TypedValue.EVICTED,
+                                Cell.evictionTombstoneExpiry(current.version()),
+                                EvictionResult.CHANGED)
                         : new UpdateFunction.Update.Keep<>(EvictionResult.UNCHANGED),
                 callback);
     }

@@ -92,7 +92,8 @@ public final class ShardSample {
      */
     public record Value(Key key, long timestamp, long bytes, long expiresAtMillis) {
         static Value of(Key key, Cell.Live cell) {
-            long pageBytes = Math.max(0, LargeRoots.collectionBytes(cell) - cell.value().length());
+            long pageBytes =
+                    Math.max(0, LargeRoots.collectionBytes(cell) - cell.value().length());
             return new Value(
                     key,
                     cell.version().timestamp(),
@@ -105,7 +106,8 @@ public final class ShardSample {
      * A completed sample.
      *
      * @param byCache sampled values by cache name
-     * @param evictionTombstones number of sampled {@linkplain Cell#evictionTombstoneExpiry eviction tombstones} by cache name
+     * @param evictionTombstones number of sampled {@linkplain Cell#evictionTombstoneExpiry eviction tombstones} by
+     *     cache name
      * @param scale factor that extrapolates the sample to the whole shard
      * @param crowdedSlot a slot crowded by hash tags, which a sample that starts elsewhere might miss; present only if
      *     all slots were scanned

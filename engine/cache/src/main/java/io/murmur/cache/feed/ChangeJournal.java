@@ -127,7 +127,8 @@ final class ChangeJournal implements ChangeTracker.Listener {
         if (!canResume(request)) {
             // A consumer that resumes here must see all later changes, including those of keys already in the journal.
             markDelivered(log.end());
-            return new ClientReply.ChangedKeys(log.id(), log.end(), deliveredUntil(clock.wallMillis()), false, List.of());
+            return new ClientReply.ChangedKeys(
+                    log.id(), log.end(), deliveredUntil(clock.wallMillis()), false, List.of());
         }
         List<Key> keys = new ArrayList<>();
         List<Optional<ClientReply.Value>> values = new ArrayList<>();

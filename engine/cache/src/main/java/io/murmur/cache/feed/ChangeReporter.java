@@ -155,8 +155,8 @@ public final class ChangeReporter implements CellObserver {
 
     /** Returns whether a rewrite changes the value that a read of this replica returns. */
     private static boolean differs(@Nullable Cell previous, Cell rewrite) {
-        return previous != null && hasValue(previous)
-                ? !hasValue(rewrite) || !previous.lastChange().equals(rewrite.lastChange())
+        return (previous != null && hasValue(previous))
+                ? (!hasValue(rewrite) || !previous.lastChange().equals(rewrite.lastChange()))
                 : hasValue(rewrite);
     }
 

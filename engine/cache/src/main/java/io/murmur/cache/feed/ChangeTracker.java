@@ -330,8 +330,8 @@ public final class ChangeTracker {
 
     private void addToClear(Key rangeTombstone) {
         String cache = RangeTombstone.cacheOf(rangeTombstone.cache());
-        PendingClear clear =
-                clears.computeIfAbsent(cache, ignored -> new PendingClear(environment.clock().monotonicNanos(), new HashSet<>()));
+        PendingClear clear = clears.computeIfAbsent(
+                cache, ignored -> new PendingClear(environment.clock().monotonicNanos(), new HashSet<>()));
         clear.rangeTombstones().add(rangeTombstone);
         Ring ring = environment.rings().get();
         if (ring != null && clear.rangeTombstones().size() >= ring.partitions() && !ownClears.contains(cache)) {
@@ -398,7 +398,9 @@ public final class ChangeTracker {
         }
         List<Change> notifications = new ArrayList<>();
         for (Written write : writes) {
-            KeyReports keyReports = mayBeMissed(write) ? null : reportsOf(write.key(), environment.clock().monotonicNanos());
+            KeyReports keyReports = mayBeMissed(write)
+                    ? null
+                    : reportsOf(write.key(), environment.clock().monotonicNanos());
             if (keyReports != null && keyReports.needsNotification(write.version())) {
                 keyReports.markNotified(write.version());
                 notifications.add(new Change(write.key(), write.version()));
@@ -429,7 +431,8 @@ public final class ChangeTracker {
 
     /** Returns whether a read at the cache's level could miss the write. */
     private boolean mayBeMissed(Written write) {
-        CacheSettings cache = environment.caches().get(RangeTombstone.cacheOf(write.key().cache()));
+        CacheSettings cache =
+                environment.caches().get(RangeTombstone.cacheOf(write.key().cache()));
         Ring ring = environment.rings().get();
         if (cache == null || ring == null || !caches.contains(cache.name())) {
             return true;

@@ -124,7 +124,8 @@ public final class InvalidationFeeds {
         }
         boolean isContiguous = log.isContiguous(request.log(), request.position());
         long confirmed = position == log.end() ? confirmedPoll : 0;
-        return new ClientReply.Invalidations(log.id(), position, isContiguous, nextPoll, confirmed, wallMillis, versions);
+        return new ClientReply.Invalidations(
+                log.id(), position, isContiguous, nextPoll, confirmed, wallMillis, versions);
     }
 
     /** The subscription to one cache, and the clients that wait for its changes. */
@@ -259,7 +260,12 @@ public final class InvalidationFeeds {
             private void reply() {
                 waiters.remove(this);
                 long confirmedPoll = canConfirm ? subscription.lastPollRepliedBy(reporting, epoch) : 0;
-                callback.accept(read(log, request, nextPoll, confirmedPoll, environment.clock().wallMillis()));
+                callback.accept(read(
+                        log,
+                        request,
+                        nextPoll,
+                        confirmedPoll,
+                        environment.clock().wallMillis()));
             }
         }
     }

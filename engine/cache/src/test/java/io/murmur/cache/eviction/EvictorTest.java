@@ -56,7 +56,9 @@ class EvictorTest {
             if (bench.ring.owners(bench.ring.partitionOf(key.slot())).get(0).equals(firstOwner)) {
                 Version version = Version.before(ShardTestBench.WALL_MILLIS - 10_000 + keys.size());
                 bench.storage.held.put(
-                        key, new Cell.Live(new Version(version.timestamp(), SELF), Cell.NEVER, TypedValue.string(new byte[9])));
+                        key,
+                        new Cell.Live(
+                                new Version(version.timestamp(), SELF), Cell.NEVER, TypedValue.string(new byte[9])));
                 keys.add(key);
             }
         }
@@ -236,8 +238,10 @@ class EvictorTest {
         CacheBench other = new CacheBench(
                 Layouts.ring(3), settings -> QuorumSettings.of(Map.of("small", cache), ShardTestBench.SHARD));
         Key key = storeValues(SELF).get(0);
-        Cell.Live expiring =
-                new Cell.Live(new Version(timestampOf(key), SELF), ShardTestBench.WALL_MILLIS + 60_000, TypedValue.string(new byte[9]));
+        Cell.Live expiring = new Cell.Live(
+                new Version(timestampOf(key), SELF),
+                ShardTestBench.WALL_MILLIS + 60_000,
+                TypedValue.string(new byte[9]));
         other.storage.held.put(key, expiring);
         other.adopt(other.ring);
         other.advance(Duration.ofMillis(1_001));
@@ -248,7 +252,8 @@ class EvictorTest {
     @Test
     void singleEvictionLeavesEvictionTombstoneUnlessKeyWasOverwritten() {
         assertThat(proposedEvictionCell(same -> same)).matches(Cell::isEvictionTombstone);
-        assertThat(proposedEvictionCell(old -> new Cell.Live(old.version().later(1), Cell.NEVER, TypedValue.string(new byte[5]))))
+        assertThat(proposedEvictionCell(
+                        old -> new Cell.Live(old.version().later(1), Cell.NEVER, TypedValue.string(new byte[5]))))
                 .isInstanceOfSatisfying(
                         Cell.Live.class, kept -> assertThat(kept.bytes()).hasSize(5));
     }

@@ -70,7 +70,8 @@ class HitRatioForecastTest {
                 "expired", new Cell.Live(version, 1, TypedValue.string(new byte[1])),
                 "evicted by age", new Cell.Tombstone(RangeTombstone.evicting(7).version()),
                 "evicted alone",
-                        new Cell.Live(version.later(1), Cell.evictionTombstoneExpiry(version.later(1)), TypedValue.EVICTED));
+                        new Cell.Live(
+                                version.later(1), Cell.evictionTombstoneExpiry(version.later(1)), TypedValue.EVICTED));
 
         for (int read = 0; read < 10; read++) {
             counters.recordRead(Key.of("cache", "never written"), false);

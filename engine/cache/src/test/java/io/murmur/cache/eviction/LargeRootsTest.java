@@ -53,8 +53,11 @@ class LargeRootsTest {
     @Test
     void countsTheCollectionOnceUntilItIsDeleted() {
         bench.adopt(bench.ring);
-        IntStream.range(0, 6_000).forEach(index -> store(Key.of("cache", "key-" + index), cell(TypedValue.string(new byte[1]))));
-        Cell.Live root = cell(new TypedValue(TypedValue.Kind.PAGED_LIST, ByteBuffer.allocate(64).putLong(COLLECTION_BYTES).array()));
+        IntStream.range(0, 6_000)
+                .forEach(index -> store(Key.of("cache", "key-" + index), cell(TypedValue.string(new byte[1]))));
+        Cell.Live root = cell(new TypedValue(
+                TypedValue.Kind.PAGED_LIST,
+                ByteBuffer.allocate(64).putLong(COLLECTION_BYTES).array()));
         for (Cell cell : List.of(root, cell(new TransactionLock(Version.ZERO, root, null).value()), root)) {
             store(QUEUE, cell);
             assertThat(nextEstimate()).isBetween(COLLECTION_BYTES, COLLECTION_BYTES + MAX_OTHER_BYTES);

@@ -33,8 +33,8 @@ class ShardedForecastTest {
     private final List<CacheBench> shards = IntStream.range(0, SHARDS)
             .mapToObj(shard -> new CacheBench(
                     ring,
-                    settings -> QuorumSettings.of(
-                            Caches.of(Map.of("cache", CACHE)), shard, SHARDS, settings.minPurgeAge()),
+                    settings ->
+                            QuorumSettings.of(Caches.of(Map.of("cache", CACHE)), shard, SHARDS, settings.minPurgeAge()),
                     1,
                     0,
                     shares))

@@ -68,7 +68,10 @@ class ExpiryNotifierTest {
 
     private Cell.Live expiringIn(Duration time) {
         long now = bench.clock().wallMillis();
-        return new Cell.Live(ShardTestBench.version(now, SECOND), now + time.toMillis(), TypedValue.string(ShardTestBench.bytes("value")));
+        return new Cell.Live(
+                ShardTestBench.version(now, SECOND),
+                now + time.toMillis(),
+                TypedValue.string(ShardTestBench.bytes("value")));
     }
 
     /** Stores a cell locally and notifies the observer. */
@@ -124,7 +127,10 @@ class ExpiryNotifierTest {
         store(key, expiringIn(ONE_SECOND));
         store(
                 key,
-                new Cell.Live(ShardTestBench.version(bench.clock().wallMillis() + 1, SECOND), Cell.NEVER, TypedValue.string(new byte[1])));
+                new Cell.Live(
+                        ShardTestBench.version(bench.clock().wallMillis() + 1, SECOND),
+                        Cell.NEVER,
+                        TypedValue.string(new byte[1])));
 
         bench.advance(Duration.ofMinutes(1));
 
@@ -148,8 +154,10 @@ class ExpiryNotifierTest {
         store(keyOwned(0), expiringIn(ONE_SECOND));
 
         bench.advance(Duration.ofMillis(1100));
-        replyFromAll(
-                new Cell.Live(ShardTestBench.version(bench.clock().wallMillis(), SECOND), Cell.NEVER, TypedValue.string(new byte[1])));
+        replyFromAll(new Cell.Live(
+                ShardTestBench.version(bench.clock().wallMillis(), SECOND),
+                Cell.NEVER,
+                TypedValue.string(new byte[1])));
 
         assertThat(notified).isEmpty();
     }
@@ -239,8 +247,8 @@ class ExpiryNotifierTest {
                 .findFirst()
                 .orElseThrow();
         long now = plain.clock().wallMillis();
-        Cell.Live value =
-                new Cell.Live(ShardTestBench.version(now, SECOND), now + 1_000, TypedValue.string(ShardTestBench.bytes("value")));
+        Cell.Live value = new Cell.Live(
+                ShardTestBench.version(now, SECOND), now + 1_000, TypedValue.string(ShardTestBench.bytes("value")));
         plain.storage.held.put(key, value);
         plain.cache.expiries().changed(key, null, value);
 

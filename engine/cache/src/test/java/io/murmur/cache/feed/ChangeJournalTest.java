@@ -183,7 +183,8 @@ class ChangeJournalTest {
     @Test
     void limitsReplyByValueSize() {
         change(A, B);
-        Cell.Live large = new Cell.Live(ShardTestBench.version(1, SECOND), Cell.NEVER, TypedValue.string(new byte[1 << 20]));
+        Cell.Live large =
+                new Cell.Live(ShardTestBench.version(1, SECOND), Cell.NEVER, TypedValue.string(new byte[1 << 20]));
         Optional<Value> value = Optional.of(new Value(large, large.version(), 2));
         ChangedKeys reply = journal.poll(request(last.journal(), last.number(), 10), key -> value);
         assertThat(reply.keys()).containsExactly(A);

@@ -92,7 +92,8 @@ class ChangeReporterTest {
 
     @Test
     void omitsLargeValuesAndLocks() {
-        for (TypedValue value : List.of(TypedValue.string(new byte[5_000]), new TransactionLock(CELL.version(), null, null).value())) {
+        for (TypedValue value :
+                List.of(TypedValue.string(new byte[5_000]), new TransactionLock(CELL.version(), null, null).value())) {
             Cell cell = new Cell.Live(CELL.version(), Cell.NEVER, value);
             assertThat(reportOf(() -> reporter.changed(KEY, null, cell)).changes())
                     .containsExactly(VERSION_ONLY);
@@ -118,8 +119,8 @@ class ChangeReporterTest {
 
     @Test
     void invalidatesSlotsWhenCellsDifferWithoutReportedChange() {
-        Cell evictionTombstone =
-                new Cell.Live(CELL.version().later(1), Cell.evictionTombstoneExpiry(CELL.version()), TypedValue.EVICTED);
+        Cell evictionTombstone = new Cell.Live(
+                CELL.version().later(1), Cell.evictionTombstoneExpiry(CELL.version()), TypedValue.EVICTED);
         Changes report = reportOf(() -> {
             reporter.changed(KEY, CELL, evictionTombstone);
             reporter.changed(KEY, CELL, ShardTestBench.live(ShardTestBench.WALL_MILLIS, "valuf"));

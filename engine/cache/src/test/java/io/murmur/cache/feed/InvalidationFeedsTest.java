@@ -22,7 +22,8 @@ class InvalidationFeedsTest {
     private final long firstId = log.id();
 
     private Invalidations read(long id, long position) {
-        return InvalidationFeeds.read(log, new ClientRequest.GetInvalidations(0, 0, 0, "cache", id, position, 0), 6, 5, 0);
+        return InvalidationFeeds.read(
+                log, new ClientRequest.GetInvalidations(0, 0, 0, "cache", id, position, 0), 6, 5, 0);
     }
 
     @Test

@@ -37,7 +37,9 @@ public record ExpiringValue(TypedValue value, long expiresAtMillis) {
         return new ExpiringValue(
                 value.isPaged()
                         ? StoredRoot.of(value).withHeader(next)
-                        : value.withBytes(ByteBuffer.wrap(value.bytes().clone()).put(TIMES_OFFSET, next).array()),
+                        : value.withBytes(ByteBuffer.wrap(value.bytes().clone())
+                                .put(TIMES_OFFSET, next)
+                                .array()),
                 Math.min(keyExpiresAtMillis, lastElement));
     }
 

@@ -83,7 +83,9 @@ final class QueueOperations {
 
     /** Returns the number of messages that can be received. Counts at most one redelivery. */
     private long availableCount() {
-        return group == null ? stream.length() : group.undeliveredCount() + redeliverable(group, 1).size();
+        return group == null
+                ? stream.length()
+                : group.undeliveredCount() + redeliverable(group, 1).size();
     }
 
     private List<ViewElement> receive() {

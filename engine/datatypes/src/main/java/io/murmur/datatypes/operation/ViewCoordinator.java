@@ -152,7 +152,10 @@ public final class ViewCoordinator {
     private final class MessagePoll {
         private final ClientRequest.View request;
         private final Consumer<Result> reply;
+
+        @SuppressWarnings("UnnecessaryLambda") // The waiters identify this poll by the instance.
         private final Runnable wakeUp = () -> loop.execute(this::readAgain);
+
         private boolean hasReplied;
 
         MessagePoll(ClientRequest.View request, Consumer<Result> reply) {
@@ -178,7 +181,8 @@ public final class ViewCoordinator {
         private void onRead(Result result) {
             if (!(result instanceof Elements available)) {
                 complete(result);
-            } else if (!hasReplied && available.number() > announced.get(request.key()).size()) {
+            } else if (!hasReplied
+                    && available.number() > announced.get(request.key()).size()) {
                 announced.put(request.key(), this);
                 loop.timers().after(ANNOUNCEMENT_TIMEOUT, this::endAnnouncement);
                 complete(Elements.of(1));

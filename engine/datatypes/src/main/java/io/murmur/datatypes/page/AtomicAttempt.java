@@ -168,8 +168,7 @@ abstract class AtomicAttempt<R> implements Consumer<CasOutcome<Object>> {
                 newOwners.put(PageKeys.owner(key.cache(), root.id()), key);
             }
             if (next.get(index) != current.get(index) && next.get(index) instanceof Cell.Live live) {
-                TypedValue value =
-                        admission().admit(new Placed(key, root), current.get(index), previous, unflushed);
+                TypedValue value = admission().admit(new Placed(key, root), current.get(index), previous, unflushed);
                 next.set(index, live.withValue(value));
             }
         }

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * Gives one command access to large collections. Its functions are synchronous, and let {@link MissingPages} propagate.
  * The operation then changes nothing, fetches the pages and runs the function again.
  *
- * <p>Not thread-safe: start one request at a time, on the caller's event loop. Callbacks run there too. Times are on the
- * monotonic clock. A missing or damaged page is reported as {@link Failure.StorageFailed}.
+ * <p>Not thread-safe: start one request at a time, on the caller's event loop. Callbacks run there too. Times are on
+ * the monotonic clock. A missing or damaged page is reported as {@link Failure.StorageFailed}.
  *
  * <p>The pages in use count against a budget of the node, and {@link Failure.Overloaded} reports that it is exhausted.
  * {@link #update}, {@link #transact} and {@link #read} release them. A caller that runs a function itself must call
@@ -62,7 +62,8 @@ public final class AtomicExecutor implements PageSource {
 
     /**
      * Lets reruns start until the deadline, as long as the client is waiting. By default, a change without an
-     * {@link IdempotencyKey} must start its last run soon after its arrival, because its client may have retried it elsewhere.
+     * {@link IdempotencyKey} must start its last run soon after its arrival, because its client may have retried it
+     * elsewhere.
      */
     public void extendFor(Caller command) {
         caller = command;
@@ -134,8 +135,8 @@ public final class AtomicExecutor implements PageSource {
     }
 
     /**
-     * Applies a pure function to a cell that the caller has read. Completes synchronously if no page must be fetched. If
-     * the cell is so old that a page has been deleted, the function receives the key's current value instead.
+     * Applies a pure function to a cell that the caller has read. Completes synchronously if no page must be fetched.
+     * If the cell is so old that a page has been deleted, the function receives the key's current value instead.
      */
     public <R> void read(
             Key key,

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes the garbage of one collection in rounds, which must be a grace period apart. Each round deletes what the
- * previous one has found. Several nodes may sweep a collection concurrently. Confined to the event loop of its home slot.
+ * previous one has found. Several nodes may sweep a collection concurrently. Confined to the event loop of its home
+ * slot.
  */
 final class CollectionSweep {
     /** Intersects the majorities of SERIAL and of every region's LOCAL_SERIAL. Equals SERIAL in a single region. */

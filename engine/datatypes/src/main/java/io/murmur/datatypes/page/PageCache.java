@@ -11,8 +11,9 @@ import io.murmur.model.Key;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches pages, which are immutable and so need no invalidation. Once a collection is in use, the cache also takes its new
- * pages from the local replica's writes, so that a command does not keep missing those of other coordinators. Thread-safe.
+ * Caches pages, which are immutable and so need no invalidation. Once a collection is in use, the cache also takes its
+ * new pages from the local replica's writes, so that a command does not keep missing those of other coordinators.
+ * Thread-safe.
  */
 final class PageCache implements CellObserver {
     private static final int ENTRY_OVERHEAD_BYTES = 160;
@@ -47,7 +48,9 @@ final class PageCache implements CellObserver {
         durable.put(page.name(), true);
     }
 
-    /** Returns whether this node has recently written the page to a majority, so that its inline copy can be dropped. */
+    /**
+     * Returns whether this node has recently written the page to a majority, so that its inline copy can be dropped.
+     */
     boolean isDurable(PageName name) {
         return durable.getIfPresent(name) != null;
     }

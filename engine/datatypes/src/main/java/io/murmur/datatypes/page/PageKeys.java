@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class PageKeys {
     /** Follows the hash tag in every key. Backups contain these keys, so it must not change. */
     private static final String PREFIX = "\0#";
+
     private static final int PREFIX_BYTES = first("any", 0).bytes().length;
 
     private PageKeys() {}
@@ -64,9 +65,7 @@ public final class PageKeys {
     }
 
     private static boolean hasSuffix(Key key, int length) {
-        return key.bytes().length == PREFIX_BYTES + length
-                && SystemCache.is(key.cache())
-                && key.isEntry();
+        return key.bytes().length == PREFIX_BYTES + length && SystemCache.is(key.cache()) && key.isEntry();
     }
 
     private static ByteBuffer suffix(Key key) {

@@ -160,7 +160,8 @@ record PageRequests(PageStore store, Executor loop, long deadlineNanos) {
 
     private CompletableFuture<Void> put(String cache, Consistency level, List<Page> pages) {
         List<ClientRequest.PutEntry> entries = pages.stream()
-                .map(page -> new ClientRequest.PutEntry(PageKeys.of(cache, page.name()), TypedValue.string(page.content())))
+                .map(page ->
+                        new ClientRequest.PutEntry(PageKeys.of(cache, page.name()), TypedValue.string(page.content())))
                 .toList();
         return call(
                         entries.getFirst().key(),

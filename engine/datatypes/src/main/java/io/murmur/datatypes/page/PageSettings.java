@@ -18,7 +18,9 @@ public record PageSettings(TreeShape shape, long cacheBytes, int maxInlineBytes,
         return new PageSettings(shape, cacheBytes, 1 << 20, Duration.ofSeconds(30), Duration.ofMinutes(10));
     }
 
-    /** Returns how many elements one command may read. Once decoded, small elements need far more heap than their pages. */
+    /**
+     * Returns how many elements one command may read. Once decoded, small elements need far more heap than their pages.
+     */
     long maxElementsRead() {
         return Math.max(1 << 20, cacheBytes / 64);
     }

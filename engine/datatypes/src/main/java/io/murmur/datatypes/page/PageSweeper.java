@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Schedules a {@link CollectionSweep} for the collections of one shard's partitions in which this node is the first live
- * replica. It learns of them from local writes. A {@link CollectionCensus} finds the others: those of a partition that it
- * has taken over, and those that did not fit in memory. Confined to the shard's thread.
+ * Schedules a {@link CollectionSweep} for the collections of one shard's partitions in which this node is the first
+ * live replica. It learns of them from local writes. A {@link CollectionCensus} finds the others: those of a partition
+ * that it has taken over, and those that did not fit in memory. Confined to the shard's thread.
  */
 public final class PageSweeper implements CellObserver {
     private static final Logger LOG = LoggerFactory.getLogger(PageSweeper.class);

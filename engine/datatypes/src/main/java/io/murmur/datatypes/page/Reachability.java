@@ -45,8 +45,8 @@ final class Reachability {
     }
 
     /**
-     * Compares a later root with this one. Marks all its pages instead if another sweeper has deleted pages of this root,
-     * or if the later root is no descendant, because two regions have changed the collection concurrently.
+     * Compares a later root with this one. Marks all its pages instead if another sweeper has deleted pages of this
+     * root, or if the later root is no descendant, because two regions have changed the collection concurrently.
      */
     CompletableFuture<Reachability> advanceTo(StoredRoot later, Reader reader) {
         Reachability next = new Reachability(later, root.nextPageNumber());

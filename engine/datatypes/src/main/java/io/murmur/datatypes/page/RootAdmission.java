@@ -103,8 +103,7 @@ final class RootAdmission {
     /** Accepts removals, which add a few bytes while they are buffered, or convert a flat collection. */
     private static boolean grows(StoredRoot next, Cell replaced, @Nullable Placed previous) {
         if (previous == null) {
-            return !(replaced instanceof Cell.Live live
-                    && live.kind().group() == TypedValue.Group.FLAT_COLLECTION);
+            return !(replaced instanceof Cell.Live live && live.kind().group() == TypedValue.Group.FLAT_COLLECTION);
         }
         if (next.kind() == TypedValue.Kind.STREAM && Arrays.equals(next.header(), previous.root.header())) {
             // No entry was added. Consumers must be able to receive entries, or they could not free capacity.

@@ -11,8 +11,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers each entry of a stream to one consumer, and keeps it pending until it is acknowledged. Changes are applied to
- * the {@link EntryStream} that returned this object. Not thread-safe.
+ * Delivers each entry of a stream to one consumer, and keeps it pending until it is acknowledged. Changes are applied
+ * to the {@link EntryStream} that returned this object. Not thread-safe.
  */
 public final class ConsumerGroup {
 
@@ -88,7 +88,9 @@ public final class ConsumerGroup {
         }
     }
 
-    /** Returns the number of undelivered entries as Redis reports it, which is {@link #UNKNOWN} after some deletions. */
+    /**
+     * Returns the number of undelivered entries as Redis reports it, which is {@link #UNKNOWN} after some deletions.
+     */
     public long lag() {
         StreamHistory history = stream.history();
         StreamId oldest = stream.oldestId();

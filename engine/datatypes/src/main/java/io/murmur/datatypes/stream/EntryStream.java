@@ -12,9 +12,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream: entries in the order of their IDs, and consumer groups. Unlike other collections, it continues to exist when
- * it is empty. Not thread-safe. Any method may throw {@link io.murmur.datatypes.tree.MissingPages}, after which the object
- * must be discarded.
+ * A stream: entries in the order of their IDs, and consumer groups. Unlike other collections, it continues to exist
+ * when it is empty. Not thread-safe. Any method may throw {@link io.murmur.datatypes.tree.MissingPages}, after which
+ * the object must be discarded.
  */
 public final class EntryStream implements StoredCollection {
 
@@ -129,7 +129,9 @@ public final class EntryStream implements StoredCollection {
         return length() == 0 ? StreamId.MIN : entries.idAt(length() - 1);
     }
 
-    /** Generates the ID for a new entry. IDs increase even if the clock goes back, until {@link StreamId#MAX} is used. */
+    /**
+     * Generates the ID for a new entry. IDs increase even if the clock goes back, until {@link StreamId#MAX} is used.
+     */
     public StreamId nextId(long nowMillis) {
         StreamId current = new StreamId(nowMillis, 0);
         return current.isAfter(lastId()) ? current : lastId().next();

@@ -33,8 +33,8 @@ public record StreamHistory(StreamId lastId, StreamId maxDeletedId, long entries
     }
 
     /**
-     * Returns how many entries were ever added up to and including an ID, or {@link ConsumerGroup#UNKNOWN}. As in Redis,
-     * the number is only known at the ends of the stream.
+     * Returns how many entries were ever added up to and including an ID, or {@link ConsumerGroup#UNKNOWN}. As in
+     * Redis, the number is only known at the ends of the stream.
      *
      * @param firstId the ID of the stream's oldest entry
      * @param length the stream's current length

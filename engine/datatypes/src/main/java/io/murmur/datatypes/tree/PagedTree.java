@@ -194,8 +194,8 @@ public final class PagedTree {
     }
 
     /**
-     * Returns a copy of an exception, with the missing pages of a range as its {@linkplain MissingPages#upcoming upcoming}
-     * pages. Omits the pages of values above {@code maxValueBytes}.
+     * Returns a copy of an exception, with the missing pages of a range as its {@linkplain MissingPages#upcoming
+     * upcoming} pages. Omits the pages of values above {@code maxValueBytes}.
      */
     public MissingPages withUpcoming(MissingPages needed, long from, long to, int maxValueBytes) {
         Set<PageName> upcoming = new LinkedHashSet<>();

@@ -110,7 +110,9 @@ public final class StoredRoot {
         if (newHeader.length != header.length) {
             throw new IllegalArgumentException("the header must have " + header.length + " bytes");
         }
-        return new TypedValue(kind, ByteBuffer.wrap(value.clone()).put(headerOffset, newHeader).array());
+        return new TypedValue(
+                kind,
+                ByteBuffer.wrap(value.clone()).put(headerOffset, newHeader).array());
     }
 
     /** Returns a number that is above those of all existing pages, and not above that of any future page. */
@@ -135,8 +137,8 @@ public final class StoredRoot {
     }
 
     /**
-     * Returns the root without the inline pages that are stored elsewhere. A page stays inline while one of its children
-     * does, so a stored page never refers to an inline page.
+     * Returns the root without the inline pages that are stored elsewhere. A page stays inline while one of its
+     * children does, so a stored page never refers to an inline page.
      */
     public TypedValue without(Predicate<PageName> isStored) {
         Map<PageName, Page> kept = new LinkedHashMap<>();
@@ -169,7 +171,9 @@ public final class StoredRoot {
      * {@linkplain PageName#withCollection new name}.
      */
     public TypedValue withId(CollectionId newId) {
-        return new TypedValue(kind, ByteBuffer.wrap(value.clone()).put(ID_OFFSET, newId.bytes()).array());
+        return new TypedValue(
+                kind,
+                ByteBuffer.wrap(value.clone()).put(ID_OFFSET, newId.bytes()).array());
     }
 
     /** Returns a root whose future pages have numbers above {@code number}, which is at least the next page number. */

@@ -99,8 +99,8 @@ public final class KeyWaiters {
     }
 
     /**
-     * Collects the waiters that a write could serve: the first, and each later waiter that needs fewer elements than all
-     * before it.
+     * Collects the waiters that a write could serve: the first, and each later waiter that needs fewer elements than
+     * all before it.
      */
     private static void collectNext(Map<Runnable, Long> all, List<Runnable> next) {
         long minElements = Long.MAX_VALUE;

@@ -111,7 +111,9 @@ public final class KeyWatcher implements CellObserver {
         void onReport(NodeId replica, Version version) {
             silent.remove(replica);
             if (!version.equals(versions.put(replica, version))
-                    && versions.values().stream().filter(other -> !version.isAfter(other)).count()
+                    && versions.values().stream()
+                                    .filter(other -> !version.isAfter(other))
+                                    .count()
                             >= Math.min(2, replicas.size())) {
                 waiters.wake(key);
             }
@@ -143,7 +145,8 @@ public final class KeyWatcher implements CellObserver {
     }
 
     private void report(Set<NodeId> nodes, Key key, @Nullable Cell cell) {
-        boolean hasExpired = cell instanceof Cell.Live && Cell.visible(cell, environment.clock().wallMillis()) == null;
+        boolean hasExpired = cell instanceof Cell.Live
+                && Cell.visible(cell, environment.clock().wallMillis()) == null;
         KeyVersion report = new KeyVersion(key, cell == null || hasExpired ? Version.ZERO : cell.version());
         nodes.forEach(node -> environment.network().send(node, report));
     }

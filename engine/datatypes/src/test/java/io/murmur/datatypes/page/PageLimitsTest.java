@@ -206,8 +206,8 @@ class PageLimitsTest {
         @Override
         public void call(Key key, ClientRequest request, Consumer<ClientReply> callback) {
             if (request instanceof ClientRequest.GetAll get) {
-                ClientReply.Result page =
-                        new ClientReply.Value(new Cell.Live(Version.ZERO, Cell.NEVER, TypedValue.string(PAGE)), null, 1, List.of());
+                ClientReply.Result page = new ClientReply.Value(
+                        new Cell.Live(Version.ZERO, Cell.NEVER, TypedValue.string(PAGE)), null, 1, List.of());
                 fetches.add(() -> callback.accept(new ClientReply.Many(
                         0, 0, Collections.nCopies(get.keys().size(), page))));
             } else {

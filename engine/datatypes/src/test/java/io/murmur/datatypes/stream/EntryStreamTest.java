@@ -24,7 +24,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Runs each operation as a node with an empty page cache does: it decodes the root, fetches missing pages and runs again. */
+/**
+ * Runs each operation as a node with an empty page cache does: it decodes the root, fetches missing pages and runs
+ * again.
+ */
 class EntryStreamTest {
 
     private static final CollectionId ID = new CollectionId(1, 2, 3);

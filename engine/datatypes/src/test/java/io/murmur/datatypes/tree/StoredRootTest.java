@@ -48,7 +48,8 @@ class StoredRootTest {
     void rejectsTruncatedRoot() {
         fixture.change(tree -> tree.put(TreeFixture.key(0), new byte[50]));
         for (int length = 0; length < fixture.root().length(); length++) {
-            TypedValue truncated = fixture.root().withBytes(Arrays.copyOf(fixture.root().bytes(), length));
+            TypedValue truncated =
+                    fixture.root().withBytes(Arrays.copyOf(fixture.root().bytes(), length));
             assertThatThrownBy(() -> Root.decode(truncated, fixture.disk()))
                     .isInstanceOf(DamagedCollectionException.class);
         }

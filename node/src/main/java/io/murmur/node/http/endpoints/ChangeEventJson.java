@@ -25,8 +25,8 @@ public final class ChangeEventJson {
         if (stored.isCollection()) {
             return unreadable(key, "this key holds a hash, a set, a list or a stream");
         }
-        ObjectNode line =
-                putBytes(putBytes(line("put"), "key", key), "value", stored.bytes()).put("writtenAt", writtenAt.toString());
+        ObjectNode line = putBytes(putBytes(line("put"), "key", key), "value", stored.bytes())
+                .put("writtenAt", writtenAt.toString());
         expiresAt.ifPresent(expiry -> line.put("expiresAt", expiry.toString()));
         return line.toString();
     }

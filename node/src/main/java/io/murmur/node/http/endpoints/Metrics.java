@@ -284,16 +284,14 @@ final class Metrics implements HttpEndpointGroup {
     }
 
     private static void quorum(Scrape scrape, List<Sample> samples) {
-        Series<QuorumCounter> series = new Series<>(
-                scrape, Counters.sum(QuorumCounter.class, Lists.transform(samples, Sample::quorum)));
+        Series<QuorumCounter> series =
+                new Series<>(scrape, Counters.sum(QuorumCounter.class, Lists.transform(samples, Sample::quorum)));
         series.counter("murmur_reads_total", "Keys read.", QuorumCounter.READS);
         series.counter("murmur_writes_total", "Keys written.", QuorumCounter.WRITES);
         series.counter("murmur_reads_failed_total", "Keys whose read failed.", QuorumCounter.READS_FAILED);
         series.counter("murmur_writes_failed_total", "Keys whose write failed.", QuorumCounter.WRITES_FAILED);
         series.counter(
-                "murmur_digest_mismatches_total",
-                "Reads whose replicas disagreed.",
-                QuorumCounter.DIGEST_MISMATCHES);
+                "murmur_digest_mismatches_total", "Reads whose replicas disagreed.", QuorumCounter.DIGEST_MISMATCHES);
         series.counter(
                 "murmur_slow_requests_total",
                 "Keys read or written that took slow-request-threshold or longer.",
@@ -365,7 +363,8 @@ final class Metrics implements HttpEndpointGroup {
     }
 
     private static void hints(Scrape scrape, List<Sample> samples) {
-        List<HintStatistics> shards = samples.stream().map(Sample::hints).filter(Objects::nonNull).toList();
+        List<HintStatistics> shards =
+                samples.stream().map(Sample::hints).filter(Objects::nonNull).toList();
         Series<HintCounter> series = new Series<>(
                 scrape, Counters.sum(HintCounter.class, Lists.transform(shards, HintStatistics::counters)));
         series.gauge("murmur_hints_held", "Hints awaiting delivery.", HintCounter.QUEUED);
@@ -378,9 +377,7 @@ final class Metrics implements HttpEndpointGroup {
                 HintCounter.PARTITIONS_TO_REPAIR);
         series.counter("murmur_hints_delivered_total", "Hints delivered to their target node.", HintCounter.DELIVERED);
         series.counter(
-                "murmur_hints_redirected_total",
-                "Hints redirected to a key's new replicas.",
-                HintCounter.REDIRECTED);
+                "murmur_hints_redirected_total", "Hints redirected to a key's new replicas.", HintCounter.REDIRECTED);
         series.counter(
                 "murmur_hints_superseded_total",
                 "Hints replaced by a newer hint for the same key.",
@@ -400,8 +397,8 @@ final class Metrics implements HttpEndpointGroup {
     }
 
     private static void sync(Scrape scrape, List<Sample> samples) {
-        Series<SyncCounter> series = new Series<>(
-                scrape, Counters.sum(SyncCounter.class, Lists.transform(samples, Sample::sync)));
+        Series<SyncCounter> series =
+                new Series<>(scrape, Counters.sum(SyncCounter.class, Lists.transform(samples, Sample::sync)));
         series.counter(
                 "murmur_sync_received_bytes_total",
                 "Bytes pulled from other nodes for repair or bootstrap.",

@@ -204,7 +204,8 @@ final class RepairEndpoints implements HttpEndpointGroup {
 
     private void startRepair(EndpointRequest request, HttpResponder responder) throws HttpStatusException {
         Ring ring = node.requireRing();
-        Collection<Integer> partitions = RepairRequest.read(request.text(), ring, node.self(), node.caches().names());
+        Collection<Integer> partitions = RepairRequest.read(
+                request.text(), ring, node.self(), node.caches().names());
         RequestedRepairs.Repair repair = repairs.start(partitions, ring);
         if (repair == null) {
             throw new HttpStatusException(

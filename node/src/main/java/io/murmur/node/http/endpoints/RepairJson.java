@@ -145,7 +145,9 @@ public final class RepairJson {
             line.put("oldestAgeSeconds", Math.max(0, clock.wallMillis() - oldest.getAsLong()) / 1e3);
         }
         line.put("delivering", parts.stream().anyMatch(HintedNode::isBeingDelivered));
-        line.put("bytesPerSecond", parts.stream().mapToLong(HintedNode::bytesPerSecond).sum());
+        line.put(
+                "bytesPerSecond",
+                parts.stream().mapToLong(HintedNode::bytesPerSecond).sum());
     }
 
     // ---- anti-entropy

@@ -50,7 +50,9 @@ final class RequestEndpoints implements HttpEndpointGroup {
     /** One shard's recent slow requests, sampled on its event loop. */
     private record Slow(long sinceStart, List<Trace> latest) {
         static Slow of(EngineShard shard) {
-            return new Slow(shard.quorum().statistics().get(QuorumCounter.SLOW_CALLS), shard.quorum().slowTraces());
+            return new Slow(
+                    shard.quorum().statistics().get(QuorumCounter.SLOW_CALLS),
+                    shard.quorum().slowTraces());
         }
     }
 

@@ -235,8 +235,8 @@ final class RingChangeRequest {
         String listed = names.stream().limit(MAX_LISTED_NAMES).collect(Collectors.joining(", "));
         throw HttpStatusException.badRequest(
                 "'" + name + "' matches " + (found.isEmpty() ? "no " : "more than one ") + kind
-                + (names.isEmpty()
-                        ? " (none exists)"
-                        : "; candidates: " + listed + (names.size() > MAX_LISTED_NAMES ? " and more" : "")));
+                        + (names.isEmpty()
+                                ? " (none exists)"
+                                : "; candidates: " + listed + (names.size() > MAX_LISTED_NAMES ? " and more" : "")));
     }
 }

@@ -290,8 +290,7 @@ public final class ClusterKeyspace implements Keyspace {
         List<Key> all = keys(call, keys);
         Consistency level =
                 Objects.requireNonNullElse(call.levels().read(), call.cache().readLevel());
-        if (all.size() > 1
-                && (Consistency.SERIAL.equals(level) || Consistency.LOCAL_SERIAL.equals(level))) {
+        if (all.size() > 1 && (Consistency.SERIAL.equals(level) || Consistency.LOCAL_SERIAL.equals(level))) {
             transact(
                     atSerialLevel(call, level),
                     keys,
@@ -771,7 +770,8 @@ public final class ClusterKeyspace implements Keyspace {
                 (result, index) -> {
                     Key key = selected.get(index);
                     // A repeated key counts only once.
-                    Cell.Live found = changes.containsKey(key) ? null : Placeholders.toNull(((ClientReply.Value) result).cell());
+                    Cell.Live found =
+                            changes.containsKey(key) ? null : Placeholders.toNull(((ClientReply.Value) result).cell());
                     if (found != null) {
                         changes.put(key, KeyChange.removed(found));
                     }

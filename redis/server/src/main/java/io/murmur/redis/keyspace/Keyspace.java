@@ -187,7 +187,8 @@ public interface Keyspace {
         if (first == null || second == null) {
             return first == null && second == null;
         }
-        return first.expiresAtMillis() == second.expiresAtMillis() && first.value().equals(second.value());
+        return first.expiresAtMillis() == second.expiresAtMillis()
+                && first.value().equals(second.value());
     }
 
     /**

@@ -179,9 +179,7 @@ final class StagedCall<R> {
         commit(
                 keys,
                 mode,
-                keys.size() > 1
-                        ? new ExtendingFunction(keys, mode)
-                        : (cells, now) -> attempt(keys, cells, now, mode));
+                keys.size() > 1 ? new ExtendingFunction(keys, mode) : (cells, now) -> attempt(keys, cells, now, mode));
     }
 
     /** Runs the body, and requests any missing keys from the coordinator. */

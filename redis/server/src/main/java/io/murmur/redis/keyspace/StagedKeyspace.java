@@ -184,11 +184,15 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     }
 
     private Cell withDetachedPages(Key key, Cell cell) {
-        if (detached.isEmpty() || !(cell instanceof Cell.Live live) || !live.value().isPaged()) {
+        if (detached.isEmpty()
+                || !(cell instanceof Cell.Live live)
+                || !live.value().isPaged()) {
             return cell;
         }
         TypedValue value = detached.attach(StoredRoot.of(live.value()), pages.apply(key));
-        return value.length() == live.value().length() ? cell : new Cell.Live(Version.ZERO, live.expiresAtMillis(), value);
+        return value.length() == live.value().length()
+                ? cell
+                : new Cell.Live(Version.ZERO, live.expiresAtMillis(), value);
     }
 
     /** Returns whether sorted keys and their cells confirm a dry run, in which all missing keys appeared absent. */

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A reply to a Redis command. Every type has both a RESP2 and a RESP3 encoding, so commands need not know the
@@ -128,7 +129,8 @@ public sealed interface Reply {
     }
 
     /** Returns an array with one reply for each item. */
-    static <T> Array arrayOf(Collection<T> items, Function<? super T, ? extends Reply> toReply) {
+    static <T extends @Nullable Object> Array arrayOf(
+            Collection<T> items, Function<? super T, ? extends Reply> toReply) {
         return new Array(items.stream().map(toReply).toList());
     }
 

@@ -273,7 +273,9 @@ final class FunctionCommands {
     }
 
     private static Reply description(LuaLibrary library, boolean isWithCode) {
-        Reply functions = Reply.arrayOf(library.functions(), function -> pairs(
+        Reply functions = Reply.arrayOf(
+                library.functions(),
+                function -> pairs(
                         "name",
                         Reply.bulk(function.name()),
                         "description",

@@ -77,13 +77,7 @@ public final class ScriptCommands implements CommandGroup {
                         "script",
                         "2.6.0",
                         "Manages stored Lua scripts.",
-                        Command.writing(
-                                        "script|load",
-                                        3,
-                                        KeyPositions.NONE,
-                                        "2.6.0",
-                                        "Stores a script.",
-                                        this::load)
+                        Command.writing("script|load", 3, KeyPositions.NONE, "2.6.0", "Stores a script.", this::load)
                                 .with(Flag.NOSCRIPT),
                         Command.reading(
                                         "script|exists",

@@ -43,7 +43,8 @@ final class ScriptStore {
 
     /** Returns a child execution on database 0, which stores the scripts for all databases of a cache. */
     private static CommandCall onDatabaseZero(CommandCall call) {
-        return call.onScripts(call.cache().withName(Database.of(call.cache().name()).parent()), call.levels());
+        return call.onScripts(
+                call.cache().withName(Database.of(call.cache().name()).parent()), call.levels());
     }
 
     private static byte[] key(String sha1) {
@@ -89,13 +90,13 @@ final class ScriptStore {
     /** Stores a script locally and in the cluster, and then runs the callback. */
     void store(CommandCall call, byte[] text, LuaScript script, Runnable callback) {
         cache(script);
-        keyspace.put(onDatabaseZero(call), key( script.sha1()), text, ClientRequest.TTL_NONE, callback);
+        keyspace.put(onDatabaseZero(call), key(script.sha1()), text, ClientRequest.TTL_NONE, callback);
     }
 
     /** Deletes all locally cached scripts from this node's cache and from the cluster's storage. */
     void flush(CommandCall call) {
         for (String sha1 : cached.asMap().keySet()) {
-            keyspace.delete(onDatabaseZero(call.child(ignored -> {})), key( sha1), () -> {});
+            keyspace.delete(onDatabaseZero(call.child(ignored -> {})), key(sha1), () -> {});
         }
         cached.invalidateAll();
     }

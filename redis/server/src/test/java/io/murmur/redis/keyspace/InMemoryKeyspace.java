@@ -164,7 +164,10 @@ public final class InMemoryKeyspace implements Keyspace {
     @Override
     public void putAll(CommandCall call, List<byte[]> pairs, long timeToLiveMillis, Runnable callback) {
         for (int i = 0; i < pairs.size(); i += 2) {
-            store(pairs.get(i), TypedValue.string(pairs.get(i + 1)), timeToLiveMillis <= 0 ? Cell.NEVER : wallMillis + timeToLiveMillis);
+            store(
+                    pairs.get(i),
+                    TypedValue.string(pairs.get(i + 1)),
+                    timeToLiveMillis <= 0 ? Cell.NEVER : wallMillis + timeToLiveMillis);
         }
         callback.run();
     }

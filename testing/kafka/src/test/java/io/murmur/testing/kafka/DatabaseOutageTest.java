@@ -49,8 +49,13 @@ class DatabaseOutageTest {
     void databaseMatchesCacheAfterOutage() throws Exception {
         Files.deleteIfExists(ChildProcesses.log("game"));
         try (Postgres database = new Postgres();
-                LocalCluster cluster =
-                        new LocalCluster(Path.of("target", "nodes"), 7601, NODES, NODES, List.of("--set", "shards=3"), List.of("-Xmx1g"));
+                LocalCluster cluster = new LocalCluster(
+                        Path.of("target", "nodes"),
+                        7601,
+                        NODES,
+                        NODES,
+                        List.of("--set", "shards=3"),
+                        List.of("-Xmx1g"));
                 ChildProcesses programs = new ChildProcesses();
                 MurmurClient client = start(cluster)) {
             database.execute("CREATE TABLE scores (player text PRIMARY KEY, score bigint NOT NULL CHECK (score >= 0))");

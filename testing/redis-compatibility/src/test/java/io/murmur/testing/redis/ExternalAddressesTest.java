@@ -2,13 +2,13 @@ package io.murmur.testing.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.fixtures.Await;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.murmur.cli.Main;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
+import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RespClient;
 import io.murmur.node.Node;
 import io.murmur.node.config.ConfigurationReader;

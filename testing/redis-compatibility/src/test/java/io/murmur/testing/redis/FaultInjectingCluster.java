@@ -2,8 +2,8 @@ package io.murmur.testing.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.fixtures.Await;
 import io.murmur.cli.demo.LocalCluster;
+import io.murmur.fixtures.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -40,8 +40,8 @@ final class FaultInjectingCluster {
 
     private static final String SOCKET = "socket:[";
 
-    private static final LocalCluster CLUSTER =
-            new LocalCluster(Path.of("target", "libraries"), BASE_PORT, NODES, NODES, MurmurServers.FLAGS, List.of("-Xmx512m"));
+    private static final LocalCluster CLUSTER = new LocalCluster(
+            Path.of("target", "libraries"), BASE_PORT, NODES, NODES, MurmurServers.FLAGS, List.of("-Xmx512m"));
 
     private FaultInjectingCluster() {}
 

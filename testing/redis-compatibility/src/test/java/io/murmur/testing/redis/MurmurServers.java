@@ -1,7 +1,7 @@
 package io.murmur.testing.redis;
 
-import io.murmur.fixtures.Await;
 import io.murmur.cli.demo.LocalCluster;
+import io.murmur.fixtures.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,10 +2,10 @@ package io.murmur.testing.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.fixtures.Await;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.murmur.cli.demo.LocalCluster;
+import io.murmur.fixtures.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -75,8 +75,8 @@ class RollingRestartTest {
 
     @Test
     void incrementsApplyExactlyOnceDuringRollingRestart() throws Exception {
-        try (LocalCluster cluster =
-                new LocalCluster(folder.resolve("cluster"), BASE_PORT, NODES, NODES, MurmurServers.FLAGS, List.of("-Xmx256m"))) {
+        try (LocalCluster cluster = new LocalCluster(
+                folder.resolve("cluster"), BASE_PORT, NODES, NODES, MurmurServers.FLAGS, List.of("-Xmx256m"))) {
             cluster.checkPorts();
             cluster.prepareFolder();
             cluster.startFounders();

@@ -1,8 +1,8 @@
 package io.murmur.testing.redis;
 
-import io.murmur.fixtures.Await;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
+import io.murmur.fixtures.Await;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;

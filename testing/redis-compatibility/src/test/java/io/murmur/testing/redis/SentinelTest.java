@@ -2,11 +2,11 @@ package io.murmur.testing.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.fixtures.Await;
 import io.lettuce.core.ReadFrom;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.masterreplica.MasterReplica;
 import io.murmur.cli.demo.LocalCluster;
+import io.murmur.fixtures.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,8 +59,8 @@ class SentinelTest {
         FROZEN
     }
 
-    private final LocalCluster cluster =
-            new LocalCluster(Path.of("target", "sentinel"), BASE_PORT, NODES, NODES, MurmurServers.FLAGS, List.of("-Xmx512m"));
+    private final LocalCluster cluster = new LocalCluster(
+            Path.of("target", "sentinel"), BASE_PORT, NODES, NODES, MurmurServers.FLAGS, List.of("-Xmx512m"));
     private final List<SteadyWriter> writers = new ArrayList<>();
 
     @BeforeEach

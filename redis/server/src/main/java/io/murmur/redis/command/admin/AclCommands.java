@@ -135,10 +135,12 @@ public final class AclCommands implements CommandGroup {
             throw new CommandException("ERR Unknown category '" + request.truncated(2) + "'");
         }
         Commands all = commands.get();
-        call.reply(Reply.arrayOf(all.allWithSubcommands().stream()
-                .filter(command -> CommandCategories.of(command, all).contains("@" + category))
-                .map(Command::name)
-                .toList(), Reply::bulk));
+        call.reply(Reply.arrayOf(
+                all.allWithSubcommands().stream()
+                        .filter(command -> CommandCategories.of(command, all).contains("@" + category))
+                        .map(Command::name)
+                        .toList(),
+                Reply::bulk));
     }
 
     private void password(CommandCall call) {
@@ -160,7 +162,8 @@ public final class AclCommands implements CommandGroup {
         call.reply(Reply.arrayOf(
                 security == null
                         ? List.of(DEFAULT_USER)
-                        : security.users().all().stream().map(User::name).toList(), Reply::bulk));
+                        : security.users().all().stream().map(User::name).toList(),
+                Reply::bulk));
     }
 
     private void list(CommandCall call) {

@@ -67,7 +67,8 @@ public final class CommandIntrospection implements CommandGroup {
                         "LIST [FILTERBY PATTERN|ACLCAT|MODULE <value>]",
                         "    Return a list of command names."));
         return List.of(Command.container("command", "2.8.13", "Describes the supported commands.", subcommands)
-                .withDefaultHandler(call -> call.reply(Reply.arrayOf(commands.get().all(), this::details))));
+                .withDefaultHandler(
+                        call -> call.reply(Reply.arrayOf(commands.get().all(), this::details))));
     }
 
     private void info(CommandCall call) {
@@ -163,8 +164,7 @@ public final class CommandIntrospection implements CommandGroup {
 
     private static Reply specification(String type, List<Map.Entry<Reply, Reply>> fields) {
         return new Reply.Pairs(List.of(
-                CommandSupport.pair("type", Reply.bulk(type)),
-                CommandSupport.pair("spec", new Reply.Pairs(fields))));
+                CommandSupport.pair("type", Reply.bulk(type)), CommandSupport.pair("spec", new Reply.Pairs(fields))));
     }
 
     private void docs(CommandCall call) {
@@ -194,7 +194,8 @@ public final class CommandIntrospection implements CommandGroup {
         List<Map.Entry<Reply, Reply>> fields = new ArrayList<>();
         fields.add(CommandSupport.pair("summary", Reply.bulk(command.summary())));
         fields.add(CommandSupport.pair("since", Reply.bulk(command.since())));
-        fields.add(CommandSupport.pair("group", Reply.bulk(commands.get().family(command).group())));
+        fields.add(CommandSupport.pair(
+                "group", Reply.bulk(commands.get().family(command).group())));
         if (!command.subcommands().isEmpty()) {
             fields.add(CommandSupport.pair("subcommands", docs(command.subcommands())));
         }

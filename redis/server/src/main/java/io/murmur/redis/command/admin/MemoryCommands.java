@@ -96,7 +96,9 @@ public final class MemoryCommands implements CommandGroup {
                 call,
                 key,
                 found -> call.reply(
-                        found == null ? Reply.NIL : Reply.number(key.length + found.value().totalBytes())));
+                        found == null
+                                ? Reply.NIL
+                                : Reply.number(key.length + found.value().totalBytes())));
     }
 
     private static MemoryUsage heap() {

@@ -149,9 +149,8 @@ public final class ServerCommands implements CommandGroup {
 
     private void time(CommandCall call) {
         long millis = nodeInfo.clock().unixMillis();
-        call.reply(Reply.array(
-                Reply.bulk(Long.toString(millis / 1000)),
-                Reply.bulk(Long.toString(millis % 1000 * 1000))));
+        call.reply(
+                Reply.array(Reply.bulk(Long.toString(millis / 1000)), Reply.bulk(Long.toString(millis % 1000 * 1000))));
     }
 
     private static void role(CommandCall call) {

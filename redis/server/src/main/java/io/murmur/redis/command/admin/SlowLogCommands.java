@@ -37,12 +37,7 @@ public final class SlowLogCommands implements CommandGroup {
                 "slowlog",
                 "2.2.12",
                 "Reports slow commands on this node.",
-                Command.keyless(
-                                "slowlog|get",
-                                -2,
-                                "2.2.12",
-                                "Returns the most recent slow commands.",
-                                this::get)
+                Command.keyless("slowlog|get", -2, "2.2.12", "Returns the most recent slow commands.", this::get)
                         .with(Flag.ADMIN),
                 Command.keyless(
                                 "slowlog|len",

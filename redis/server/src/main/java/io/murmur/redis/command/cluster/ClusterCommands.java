@@ -266,8 +266,7 @@ public final class ClusterCommands implements CommandGroup {
         slotsOf.forEach((owners, slots) -> shards.add(new Reply.Pairs(List.of(
                 CommandSupport.pair("slots", new Reply.Array(slots)),
                 CommandSupport.pair(
-                        "nodes",
-                        Reply.arrayOf(owners, owner -> shardNode(owner, owner.equals(owners.get(0)))))))));
+                        "nodes", Reply.arrayOf(owners, owner -> shardNode(owner, owner.equals(owners.get(0)))))))));
         return new Reply.Array(shards);
     }
 

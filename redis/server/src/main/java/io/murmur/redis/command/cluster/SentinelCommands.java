@@ -108,8 +108,7 @@ public final class SentinelCommands implements CommandGroup {
                 master == null
                         ? Reply.NIL_ARRAY
                         : Reply.array(
-                                Reply.bulk(master.member().host()),
-                                Reply.bulk(Integer.toString(master.respPort()))));
+                                Reply.bulk(master.member().host()), Reply.bulk(Integer.toString(master.respPort()))));
     }
 
     private void master(CommandCall call, RedisTopology topology) {

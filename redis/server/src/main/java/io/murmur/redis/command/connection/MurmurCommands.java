@@ -40,8 +40,7 @@ public final class MurmurCommands implements CommandGroup {
                                 "murmur|with",
                                 -5,
                                 "",
-                                "Runs one command at the given consistency levels:"
-                                        + " MURMUR WITH LEVEL one GET key.",
+                                "Runs one command at the given consistency levels:" + " MURMUR WITH LEVEL one GET key.",
                                 call -> call.fail("ERR MURMUR WITH cannot be nested in another command"))
                         .with(Command.Flag.MOVABLEKEYS),
                 Command.keyless("murmur|cache", -2, "", "Gets or sets the connection's cache.", this::cache)
@@ -92,7 +91,8 @@ public final class MurmurCommands implements CommandGroup {
                         "read", text(session.levels().read(), session.cache().readLevel())),
                 CommandSupport.pair(
                         "write", text(session.levels().write(), session.cache().writeLevel())),
-                CommandSupport.pair("serial", Reply.bulk(session.levels().atomic().toString()))));
+                CommandSupport.pair(
+                        "serial", Reply.bulk(session.levels().atomic().toString()))));
     }
 
     private static Reply text(@Nullable Consistency requested, Consistency cacheDefault) {

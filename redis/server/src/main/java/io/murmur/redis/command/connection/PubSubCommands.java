@@ -91,9 +91,8 @@ public final class PubSubCommands implements CommandGroup {
                                 2,
                                 "2.8.0",
                                 "Counts the subscribed patterns on this node.",
-                                call -> call.reply(Reply.number(channels.get()
-                                        .names(Kind.PATTERN)
-                                        .size())))));
+                                call -> call.reply(Reply.number(
+                                        channels.get().names(Kind.PATTERN).size())))));
     }
 
     private Command subscribeCommand(String name, String since, String summary, Kind kind) {

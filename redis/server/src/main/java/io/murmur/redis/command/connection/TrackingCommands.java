@@ -204,8 +204,7 @@ final class TrackingCommands {
                 CommandSupport.pair("flags", new Reply.Distinct(flags(tracking, options))),
                 CommandSupport.pair("redirect", Reply.number(tracking.target())),
                 CommandSupport.pair(
-                        "prefixes",
-                        Reply.arrayOf(prefixes, prefix -> new Reply.Bulk(prefix.getBytes(ISO_8859_1)))))));
+                        "prefixes", Reply.arrayOf(prefixes, prefix -> new Reply.Bulk(prefix.getBytes(ISO_8859_1)))))));
     }
 
     private static List<Reply> flags(TrackingState tracking, TrackingState.@Nullable Options options) {

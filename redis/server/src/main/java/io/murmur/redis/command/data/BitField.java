@@ -123,7 +123,8 @@ record BitField(long offset, int bits, boolean signed) {
     /** Evaluates GET operations and returns their results. */
     static Reply read(Cell.@Nullable Live current, List<Operation> operations) {
         byte[] string = bytes(current);
-        return Reply.arrayOf(operations, operation -> Reply.number(operation.field().readFrom(string)));
+        return Reply.arrayOf(
+                operations, operation -> Reply.number(operation.field().readFrom(string)));
     }
 
     /**

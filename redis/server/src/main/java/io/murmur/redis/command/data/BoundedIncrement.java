@@ -134,7 +134,10 @@ final class BoundedIncrement {
                 throw new CommandException("ERR applied increment would overflow");
             }
             return StringUpdates.put(
-                    TypedValue.string(text(next)), expiresAt(current, defaultExpiry, now), now, resultReply(next, applied));
+                    TypedValue.string(text(next)),
+                    expiresAt(current, defaultExpiry, now),
+                    now,
+                    resultReply(next, applied));
         };
     }
 

@@ -44,7 +44,9 @@ final class DecodedCollections {
     @SuppressWarnings("unchecked") // The same decoder always produces the same type.
     <C extends StoredCollection> C take(
             StoredCollection.Decoder<C> decoder, Cell.@Nullable Live cell, long nowMillis, PageContext pages) {
-        Decoded cached = cell == null || cell.value().length() < MIN_VALUE_BYTES || cell.value().isPaged()
+        Decoded cached = cell == null
+                        || cell.value().length() < MIN_VALUE_BYTES
+                        || cell.value().isPaged()
                 ? null
                 : cache.asMap().remove(cell.value());
         if (cached == null || !cached.decoder.equals(decoder)) {

@@ -57,8 +57,7 @@ public final class HashImportCommands implements CommandGroup {
                                 call -> call.reply(
                                         call.session()
                                                         .fieldsets()
-                                                        .discard(call.request()
-                                                                .argument(2))
+                                                        .discard(call.request().argument(2))
                                                 ? Reply.ONE
                                                 : Reply.ZERO))
                         .notInScripts(),
@@ -67,7 +66,8 @@ public final class HashImportCommands implements CommandGroup {
                                 2,
                                 SINCE,
                                 "Discards all fieldsets.",
-                                call -> call.reply(Reply.number(call.session().fieldsets().discardAll())))
+                                call -> call.reply(
+                                        Reply.number(call.session().fieldsets().discardAll())))
                         .notInScripts(),
                 Command.help(
                         "himport",

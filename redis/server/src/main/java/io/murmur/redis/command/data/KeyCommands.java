@@ -223,8 +223,7 @@ public final class KeyCommands implements CommandGroup {
             } else {
                 keyspace.update(call, request.argument(2), store(source, overwrite, source::value), isWritten -> {
                     if (isWritten) {
-                        keyspace.update(
-                                call, request.argument(1), new Deletion(), removed -> callback.accept(true));
+                        keyspace.update(call, request.argument(1), new Deletion(), removed -> callback.accept(true));
                     } else {
                         callback.accept(false);
                     }

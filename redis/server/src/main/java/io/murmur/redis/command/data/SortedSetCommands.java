@@ -192,9 +192,7 @@ public final class SortedSetCommands implements CommandGroup {
             if (!isOne) {
                 return membersReply(popped, true);
             }
-            return popped.isEmpty()
-                    ? Reply.EMPTY_ARRAY
-                    : SortedSetMoves.pair(popped.get(0));
+            return popped.isEmpty() ? Reply.EMPTY_ARRAY : SortedSetMoves.pair(popped.get(0));
         });
     }
 

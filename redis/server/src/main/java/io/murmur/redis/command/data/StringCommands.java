@@ -312,9 +312,7 @@ public final class StringCommands implements CommandGroup {
 
     private void getAll(CommandCall call) {
         keyspace.getAll(
-                call,
-                call.request().arguments(1),
-                found -> call.reply(Reply.arrayOf(found, StringUpdates::bulkOrNil)));
+                call, call.request().arguments(1), found -> call.reply(Reply.arrayOf(found, StringUpdates::bulkOrNil)));
     }
 
     private record KeyValue(byte[] key, byte[] value) {}

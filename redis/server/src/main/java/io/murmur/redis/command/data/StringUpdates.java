@@ -177,9 +177,7 @@ final class StringUpdates {
     static <R> Update<R> putKeepingTtl(
             Cell.@Nullable Live current, long now, Expiry defaultExpiry, byte[] next, R reply) {
         return new Update.Put<>(
-                TypedValue.string(next),
-                new Expiry.KeepTtl(defaultExpiry).expiresAtMillis(current, now),
-                reply);
+                TypedValue.string(next), new Expiry.KeepTtl(defaultExpiry).expiresAtMillis(current, now), reply);
     }
 
     /** Returns a function that leaves the key unchanged, for use as an atomic read. */
