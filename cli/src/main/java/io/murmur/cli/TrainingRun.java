@@ -300,7 +300,7 @@ public final class TrainingRun implements AutoCloseable {
     }
 
     /**
-     * Changes the same keys through all founders at once, so that they share transactions, within a slot and across
+     * Changes the same keys through all founders concurrently, so that they share transactions, within a slot and across
      * slots. Without the archive, loading this code can use up the time limit of a node's first transaction.
      */
     private void runTransactions() {

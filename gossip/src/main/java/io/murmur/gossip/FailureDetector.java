@@ -236,11 +236,6 @@ final class FailureDetector {
         updateLiveness(endpoint);
     }
 
-    /** Schedules a ping to a node that appears unresponsive. */
-    void reportUnresponsive(Endpoint endpoint) {
-        schedulePing(endpoint);
-    }
-
     void remove(Endpoint endpoint) {
         live.remove(endpoint);
         down.remove(endpoint);

@@ -220,14 +220,6 @@ public final class Gossiper implements Liveness {
         }
     }
 
-    /** Schedules a ping in the next round for a node that is not replying to requests. */
-    public void reportUnresponsive(NodeId node) {
-        Endpoint endpoint = table.get(node);
-        if (endpoint != null) {
-            detector.reportUnresponsive(endpoint);
-        }
-    }
-
     // ---- messages
 
     /** Handles a gossip message from another node. */

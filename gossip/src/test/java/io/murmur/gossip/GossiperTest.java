@@ -385,20 +385,6 @@ class GossiperTest {
     }
 
     @Test
-    void pingsNodeReportedUnresponsive() {
-        for (int i = 2; i < 40; i++) {
-            fixture.addLivePeer(i);
-        }
-        FakePeer two = new FakePeer(2);
-        fixture.sent.clear();
-
-        fixture.gossiper.reportUnresponsive(two.node);
-        fixture.advanceSeconds(1);
-
-        assertThat(fixture.sent(Ping.class, two)).isNotEmpty();
-    }
-
-    @Test
     void localPauseMarksNoNodeDead() {
         FakePeer two = fixture.addLivePeer(2);
         fixture.addLivePeer(3);

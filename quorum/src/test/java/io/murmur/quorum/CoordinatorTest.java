@@ -58,7 +58,7 @@ class CoordinatorTest {
     @Test
     void rejectsOversizedKey() {
         ShardTestBench narrow = new ShardTestBench(
-                Layouts.ring(3), settings -> ShardTestBench.withBounds(settings, new Limits(3, 10, 10), 100, 1_000));
+                Layouts.ring(3), settings -> ShardTestBench.withBounds(settings, new Limits(3, 10), 100, 1_000));
         narrow.get(Consistency.ONE);
         narrow.replies.clear();
 
@@ -70,7 +70,7 @@ class CoordinatorTest {
     @Test
     void rejectsOversizedValue() {
         ShardTestBench narrow = new ShardTestBench(
-                Layouts.ring(3), settings -> ShardTestBench.withBounds(settings, new Limits(3, 10, 10), 100, 1_000));
+                Layouts.ring(3), settings -> ShardTestBench.withBounds(settings, new Limits(3, 10), 100, 1_000));
         narrow.put("ten bytes.", Consistency.ONE);
         assertThat(narrow.result()).isInstanceOf(Written.class);
         narrow.replies.clear();

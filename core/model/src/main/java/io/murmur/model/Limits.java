@@ -4,10 +4,9 @@ package io.murmur.model;
  * Size limits for keys and values.
  *
  * @param maxKeyBytes larger keys are rejected
- * @param warnValueBytes larger values are stored, but logged
  * @param maxValueBytes larger values are rejected
  */
-public record Limits(int maxKeyBytes, int warnValueBytes, int maxValueBytes) {
+public record Limits(int maxKeyBytes, int maxValueBytes) {
 
     /** The highest configurable key size limit. */
     public static final int KEY_CEILING_BYTES = 64 << 10;
@@ -15,7 +14,7 @@ public record Limits(int maxKeyBytes, int warnValueBytes, int maxValueBytes) {
     /** The highest configurable value size limit. */
     public static final int VALUE_CEILING_BYTES = 8 << 20;
 
-    public static final Limits DEFAULT = new Limits(KEY_CEILING_BYTES, 1 << 20, VALUE_CEILING_BYTES);
+    public static final Limits DEFAULT = new Limits(KEY_CEILING_BYTES, VALUE_CEILING_BYTES);
 
     public Limits {
         if (maxKeyBytes < 1 || maxKeyBytes > KEY_CEILING_BYTES) {

@@ -267,7 +267,6 @@ public final class ConfigurationReader {
                 maxBytes(),
                 new Limits(
                         bytes(Setting.MAX_KEY_BYTES, 1, Limits.KEY_CEILING_BYTES),
-                        bytes(Setting.WARN_VALUE_BYTES, 0, Limits.VALUE_CEILING_BYTES),
                         bytes(Setting.MAX_VALUE_BYTES, 0, Limits.VALUE_CEILING_BYTES)),
                 duration(Setting.READ_TIMEOUT),
                 duration(Setting.WRITE_TIMEOUT),

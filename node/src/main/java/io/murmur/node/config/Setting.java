@@ -140,7 +140,6 @@ public enum Setting {
                     + " in addition to their credentials"),
     USERS("users", "", "YAML file with the users and their permissions per cache; './murmur user' creates entries"),
     MAX_KEY_BYTES("limits.max-key-bytes", "64KiB", "maximum key size; larger keys are rejected; at most 64KiB"),
-    WARN_VALUE_BYTES("limits.warn-value-bytes", "1MiB", "values above this size are stored, but a warning is logged"),
     MAX_VALUE_BYTES("limits.max-value-bytes", "8MiB", "maximum value size; larger values are rejected; at most 8MiB"),
     READ_TIMEOUT("timeouts.read", "20s", "maximum duration of a read; clients may set a shorter timeout"),
     WRITE_TIMEOUT("timeouts.write", "20s", "maximum duration of a write; clients may set a shorter timeout"),

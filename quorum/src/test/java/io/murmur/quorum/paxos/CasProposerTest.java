@@ -508,7 +508,7 @@ class CasProposerTest {
     @Test
     void rejectsOversizedResult() {
         bench = new ShardTestBench(
-                Layouts.ring(3), settings -> ShardTestBench.withBounds(settings, new Limits(100, 3, 3), 100, 1_000));
+                Layouts.ring(3), settings -> ShardTestBench.withBounds(settings, new Limits(100, 3), 100, 1_000));
         append("abcd");
         promise(SECOND, null);
 

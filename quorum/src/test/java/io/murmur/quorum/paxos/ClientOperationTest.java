@@ -333,7 +333,7 @@ class ClientOperationTest {
     @Test
     void rejectsOversizedValue() {
         ShardTestBench narrow = new ShardTestBench(
-                Layouts.ring(1), settings -> ShardTestBench.withBounds(settings, new Limits(3, 10, 10), 100, 1_000));
+                Layouts.ring(1), settings -> ShardTestBench.withBounds(settings, new Limits(3, 10), 100, 1_000));
         byte[] eleven = "eleven byte".getBytes(StandardCharsets.UTF_8);
 
         for (AtomicOperation operation : List.of(
