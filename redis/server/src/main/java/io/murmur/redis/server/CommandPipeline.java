@@ -23,7 +23,7 @@ final class CommandPipeline {
     /** No further command starts while pending requests and buffered replies occupy this many bytes. */
     private static final long MAX_BUFFERED_BYTES = 16 << 20;
 
-    /** The initial estimate of the reply size. It allows 16 commands in flight until smaller replies are observed. */
+    /** The initial estimate of the reply size. It allows at most 16 commands in flight until replies are observed. */
     private static final int INITIAL_REPLY_ESTIMATE = 1 << 20;
 
     /** The connection is closed if more than this many push messages queue up behind a slow command. */
@@ -34,6 +34,7 @@ final class CommandPipeline {
 
     private final Deque<PendingCommand> pending = new ArrayDeque<>();
     private final InFlightKeys keys = new InFlightKeys();
+    private final long maxExpectedReplyBytes;
     private int inFlight;
     private long commands;
     private int writesInFlight;
@@ -42,13 +43,23 @@ final class CommandPipeline {
     private int replySizeEstimate = INITIAL_REPLY_ESTIMATE;
 
     /**
+     * Creates a pipeline whose expected replies take at most half of the node's limit, so that they are not rejected
+     * when they arrive together from other shards or nodes.
+     *
+     * @param maxUnreadReplyBytes the node's limit for large replies that clients have not read
+     */
+    CommandPipeline(long maxUnreadReplyBytes) {
+        maxExpectedReplyBytes = Math.min(MAX_EXPECTED_REPLY_BYTES, maxUnreadReplyBytes / 2);
+    }
+
+    /**
      * Returns whether another command may start. During an exclusive command the next request is not even resolved,
      * because permissions and consistency levels may change.
      */
     boolean hasCapacity() {
         return !isExclusive
                 && inFlight < MAX_IN_FLIGHT
-                && (inFlight == 0 || (long) inFlight * replySizeEstimate < MAX_EXPECTED_REPLY_BYTES)
+                && (inFlight == 0 || (long) inFlight * replySizeEstimate < maxExpectedReplyBytes)
                 && pending.size() < MAX_IN_FLIGHT
                 && heldBytes < MAX_BUFFERED_BYTES;
     }

@@ -66,7 +66,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     private final long openedNanos = System.nanoTime();
     private final ConnectionAuth auth;
     private final CommandResolver resolver;
-    private final CommandPipeline pipeline = new CommandPipeline();
+    private final CommandPipeline pipeline;
     private final ScriptQueue scripts;
     private final CommandTimer commandTimer;
     private @Nullable ResolvedCommand waiting;
@@ -123,6 +123,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         this.requests = new RequestStream(
                 server.boundsOf(session), server.requestBytes(), channel.eventLoop(), new RequestListener());
         this.routing = server.redirects().new ClientRouting(isExternal());
+        this.pipeline = new CommandPipeline(server.maxUnreadReplyBytes());
         this.auth = new ConnectionAuth(server, session, channel);
         this.resolver = new CommandResolver(server, session, routing);
         this.scripts = new ScriptQueue(server.host().keyspace(), session);

@@ -289,7 +289,11 @@ public final class RespServer implements Clients {
     }
 
     boolean acceptsLargeReplies() {
-        return unreadReplyBytes.sum() <= REPLY_BUDGET_FACTOR * requestBytes.maxBytes();
+        return unreadReplyBytes.sum() <= maxUnreadReplyBytes();
+    }
+
+    long maxUnreadReplyBytes() {
+        return REPLY_BUDGET_FACTOR * requestBytes.maxBytes();
     }
 
     /** Returns the memory budget for commands queued by {@code MULTI}, shared by all connections. */
