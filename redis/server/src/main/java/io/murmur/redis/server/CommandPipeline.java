@@ -23,8 +23,8 @@ final class CommandPipeline {
     /** No further command starts while pending requests and buffered replies occupy this many bytes. */
     private static final long MAX_BUFFERED_BYTES = 16 << 20;
 
-    /** The initial estimate of the reply size. It allows at most 16 commands in flight until replies are observed. */
-    private static final int INITIAL_REPLY_ESTIMATE = 1 << 20;
+    /** Maximum number of commands in flight until the size of their replies has been observed. */
+    private static final int INITIAL_IN_FLIGHT = 16;
 
     /** The connection is closed if more than this many push messages queue up behind a slow command. */
     private static final int MAX_QUEUED = 100_000;
@@ -40,7 +40,7 @@ final class CommandPipeline {
     private int writesInFlight;
     private long heldBytes;
     private boolean isExclusive;
-    private int replySizeEstimate = INITIAL_REPLY_ESTIMATE;
+    private int replySizeEstimate;
 
     /**
      * Creates a pipeline whose expected replies take at most half of the node's limit, so that they are not rejected
@@ -50,6 +50,7 @@ final class CommandPipeline {
      */
     CommandPipeline(long maxUnreadReplyBytes) {
         maxExpectedReplyBytes = Math.min(MAX_EXPECTED_REPLY_BYTES, maxUnreadReplyBytes / 2);
+        replySizeEstimate = (int) (maxExpectedReplyBytes / INITIAL_IN_FLIGHT);
     }
 
     /**
