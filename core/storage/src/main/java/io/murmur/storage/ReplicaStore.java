@@ -92,7 +92,7 @@ public final class ReplicaStore implements AutoCloseable {
         for (int index = 0; index < settings.shards(); index++) {
             shards.add(new ShardStore(
                     index,
-                    settings,
+                    settings, clock,
                     threads,
                     tables,
                     jobs,

@@ -8,6 +8,7 @@ import io.murmur.cluster.Storage;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Invariants;
+import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
@@ -58,8 +59,11 @@ final class ShardStore implements Storage {
 
     private static final int MAX_FROZEN_FOR_LARGE_CELLS = 4;
 
+    private static final long LATE_RENEWAL_MILLIS = 1_000;
+
     private final int index;
     private final StoreSettings settings;
+    private final Clock clock;
     private final StoreThreads threads;
     private final Executor shardExecutor;
     private final SsTableSet tables;
@@ -90,6 +94,7 @@ final class ShardStore implements Storage {
     ShardStore(
             int index,
             StoreSettings settings,
+            Clock clock,
             StoreThreads threads,
             SsTableSet tables,
             BackgroundJobs jobs,
@@ -101,6 +106,7 @@ final class ShardStore implements Storage {
             StoreCounters counters) {
         this.index = index;
         this.settings = settings;
+        this.clock = clock;
         this.threads = threads;
         this.shardExecutor = task -> threads.runOnShard(index, task);
         this.tables = tables;
@@ -407,14 +413,30 @@ final class ShardStore implements Storage {
             }
         }
         if (isNewest) {
-            cells.cache(key, merged);
-            if (cached != null && clears.hides(key, cached)) {
-                cells.rowCache().setUses(AccessCounters.AccessCount.never(key));
-            }
+            cache(key, cached, merged);
             write.callback().accept(storedOutcome(key, merged));
         } else {
             cells.readSsTables(
                     key, merged, outcome -> write.callback().accept(visibility.writeOutcome(key, merged, outcome)));
+        }
+    }
+
+    /**
+     * Replaces a key's cell in the row cache. A value that replaces a cleared one counts as new, unless it is a renewal
+     * that the eviction has overtaken. A renewal resets the use count, unless it arrives late: most of the counted
+     * reads have then followed it, and this replica may be about to evict values of its age.
+     */
+    private void cache(Key key, @Nullable Cell previous, Cell newest) {
+        AccessCounters.AccessCount uses = null;
+        if (previous != null && newest.isRewrite()) {
+            boolean isLate = clock.wallMillis() - newest.version().wallMillis() > LATE_RENEWAL_MILLIS;
+            uses = isLate ? cells.rowCache().uses(key) : null;
+        } else if (previous != null && clears.hides(key, previous)) {
+            uses = AccessCounters.AccessCount.never(key);
+        }
+        cells.cache(key, newest);
+        if (uses != null) {
+            cells.rowCache().setUses(new AccessCounters.AccessCount(key, uses.uses(), newest.isRewrite()));
         }
     }
 

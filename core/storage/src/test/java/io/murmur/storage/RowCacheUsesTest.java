@@ -108,6 +108,30 @@ class RowCacheUsesTest {
     }
 
     @Test
+    void renewalThatArrivesAfterItsEvictionIsNotOnProbation() {
+        write("key", 10, "value");
+        store(RangeTombstone.key("cache", 0, Slots.COUNT - 1), RangeTombstone.evicting(15));
+
+        TypedValue value = TypedValue.string("value".getBytes(StandardCharsets.UTF_8));
+        store(Key.of("cache", "key"), new Cell.Live(new Version(20, NODE), Cell.NEVER, value, new Version(10, NODE)));
+
+        assertThat(isOnProbation("key")).isFalse();
+    }
+
+    @Test
+    void lateRenewalKeepsUseCount() {
+        write("key", 10, "value");
+        read("key");
+        read("key");
+
+        TypedValue value = TypedValue.string("value".getBytes(StandardCharsets.UTF_8));
+        store(Key.of("cache", "key"), new Cell.Live(new Version(20, NODE), Cell.NEVER, value, new Version(10, NODE)));
+
+        // The write is the third use.
+        assertThat(used(LATEST)).containsExactly(new AccessCounters.AccessCount(Key.of("cache", "key"), 3, true));
+    }
+
+    @Test
     void promotesReinsertedValueOnlyWhileGhostExists() {
         for (String key : List.of("soon", "late")) {
             write(key, 10, "value".repeat(20));
