@@ -88,6 +88,24 @@ class DocumentsTest {
                 .isSubsetOf(classes);
     }
 
+    /** Maven passes silently if the module has no such test. */
+    @Test
+    void documentedTestCommandsNameTheModuleOfTheirTest() throws IOException {
+        Pattern command = Pattern.compile("mvn (?=[^`\\n]*-pl (\\S+))[^`\\n]*-Dtest='?(\\w+)");
+        List<Path> sources = Sources.endingWith("Test.java");
+        List<MatchResult> commands = new ArrayList<>();
+        for (Path page : Sources.endingWith(".md")) {
+            command.matcher(Files.readString(page)).results().forEach(commands::add);
+        }
+
+        assertThat(commands)
+                .isNotEmpty()
+                .allSatisfy(found -> assertThat(sources)
+                        .filteredOn(source -> source.endsWith(found.group(2) + ".java"))
+                        .as(found.group())
+                        .anyMatch(source -> source.startsWith(Sources.ROOT.resolve(found.group(1)))));
+    }
+
     @Test
     void relativeLinksPointToExistingFiles() throws IOException {
         Pattern link = Pattern.compile("(?<=]\\()(?!https?:|mailto:)[^)#\\s]+");
