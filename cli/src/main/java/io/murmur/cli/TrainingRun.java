@@ -300,8 +300,8 @@ public final class TrainingRun implements AutoCloseable {
     }
 
     /**
-     * Changes the same keys through all founders concurrently, so that they share transactions, within a slot and across
-     * slots. Without the archive, loading this code can use up the time limit of a node's first transaction.
+     * Changes the same keys through all founders concurrently, so that they share transactions, within a slot and
+     * across slots. Without the archive, loading this code can use up the time limit of a node's first transaction.
      */
     private void runTransactions() {
         int clients = 2 * FOUNDERS;

@@ -77,7 +77,9 @@ class KubernetesTest {
     private static CompletableFuture<Shell.Outcome> startLoad() {
         run("kubectl wait --for condition=Ready pod/load --timeout 5m");
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
-            if (new File(entry).getName().matches("(murmur-fixtures|assertj|jedis|redis-authx|commons-pool2|gson|json)-.*")) {
+            if (new File(entry)
+                    .getName()
+                    .matches("(murmur-fixtures|assertj|jedis|redis-authx|commons-pool2|gson|json)-.*")) {
                 run("kubectl cp " + entry + " load:/tmp/");
             }
         }

@@ -92,7 +92,8 @@ public final class ReplicaStore implements AutoCloseable {
         for (int index = 0; index < settings.shards(); index++) {
             shards.add(new ShardStore(
                     index,
-                    settings, clock,
+                    settings,
+                    clock,
                     threads,
                     tables,
                     jobs,

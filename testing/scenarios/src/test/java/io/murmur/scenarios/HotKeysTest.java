@@ -52,7 +52,13 @@ class HotKeysTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"SLOW_MACHINES, LRU, 3, 2", "STALLS, LFU, 3, 1", "STALLS, LFU, 3, 36", "BURST, LFU, 5, 1", "CUT, LFU, 3, 1"})
+    @CsvSource({
+        "SLOW_MACHINES, LRU, 3, 2",
+        "STALLS, LFU, 3, 1",
+        "STALLS, LFU, 3, 36",
+        "BURST, LFU, 5, 1",
+        "CUT, LFU, 3, 1"
+    })
     void hotKeysSurviveEviction(Fault fault, CacheSizeLimit.Eviction eviction, int nodes, long seed) {
         Cluster cluster = new Cluster(seed, eviction, nodes, Mutant.NONE);
 
