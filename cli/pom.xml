@@ -17,6 +17,8 @@
   <properties>
     <!-- Many of these tests wait for a cluster, so two JVMs finish sooner than one. -->
     <forkCount>2</forkCount>
+    <!-- Runs Javadoc on the class path, because this program uses packages that the Java client does not export. -->
+    <legacyMode>true</legacyMode>
   </properties>
 
   <dependencies>
@@ -93,6 +95,11 @@
       <artifactId>selenium-chrome-driver</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>com.deque.html.axe-core</groupId>
+      <artifactId>selenium</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -108,9 +115,6 @@
               <addClasspath>true</addClasspath>
               <classpathPrefix>lib/</classpathPrefix>
             </manifest>
-            <manifestEntries>
-              <Automatic-Module-Name>io.murmur.cli</Automatic-Module-Name>
-            </manifestEntries>
           </archive>
         </configuration>
       </plugin>
