@@ -1,55 +1,39 @@
 package io.murmur.cluster.atomic;
 
-import io.murmur.model.Cell;
-import io.murmur.model.Key;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.CompletableFuture;
 
 /**
- * Computes new values for several keys, which are committed atomically. Must be pure, because it may run
- * several times, on any event loop, and on values that turn out to be inconsistent. Only its last run can commit.
+ * Reads and writes several keys, whose changes are committed atomically. It must have no side effects, because it may
+ * run several times, and on values that turn out to be inconsistent. Only its last run can commit.
  *
  * @param <R> the type of the result returned to the caller
  */
 @FunctionalInterface
 public interface TransactionFunction<R> {
 
-    /** Maximum number of keys of a transaction that spans several slots or caches. */
-    int MAX_KEYS = 4096;
+    /** Maximum number of keys that one run may use. Leaves a margin above 100,000 for internal keys. */
+    int MAX_KEYS = 1 << 17;
+
+    /** Maximum total size of the values that one run writes, in bytes. Leaves a margin above 64 MiB for encoding. */
+    int MAX_WRITTEN_BYTES = 80 << 20;
+
+    /** Maximum total size of the values that a transaction's keys hold before it, in bytes. */
+    int MAX_READ_BYTES = 128 << 20;
 
     /**
-     * Computes the transaction's changes.
+     * Starts a run on an event loop, which it must not block. The run may continue on other threads, one at a time,
+     * while its keys stay locked. Runs never overlap, and the caller receives no outcome during a run.
      *
-     * @param current the {@linkplain Cell#valueOrTombstone value or tombstone} of each key, in key order
-     * @param wallMillis the current time in milliseconds since the Unix epoch
+     * @return the result, which is never null; after an exception, the request fails without effect
      */
-    Changed<R> apply(List<Cell> current, long wallMillis);
+    CompletableFuture<R> run(TransactionView view);
 
     /**
-     * The new cells and the result of a transaction.
-     *
-     * @param next one cell per key, in key order: a new tombstone deletes the key, and the original object leaves it
-     *     unchanged. Versions are ignored.
-     * @param extension null, except in the result of {@link #needing}
+     * Returns whether the client is known to be waiting for the reply. The request then outlives its deadline while it
+     * queues for locks or does its work. Otherwise it must start its last run soon after its arrival, because the
+     * client may have retried it elsewhere. Called on any event loop.
      */
-    record Changed<R>(List<Cell> next, R result, @Nullable Extension<R> extension) {
-
-        public Changed(List<Cell> next, R result) {
-            this(next, result, null);
-        }
-
-        /**
-         * Requests more keys, and continues with another function in the same transaction. A retry starts with the original
-         * function. An added key that is absent has no reliable {@link Cell#lastChange}.
-         *
-         * @param keys all keys of {@code function}, sorted and distinct
-         */
-        @SuppressWarnings("NullAway") // Only the last function has a result.
-        public static <R> Changed<R> needing(List<Key> keys, TransactionFunction<R> function) {
-            return new Changed<>(List.of(), null, new Extension<>(keys, function));
-        }
+    default boolean isClientWaiting() {
+        return false;
     }
-
-    /** The continuation of a function that {@linkplain Changed#needing needs more keys}. */
-    record Extension<R>(List<Key> keys, TransactionFunction<R> function) {}
 }

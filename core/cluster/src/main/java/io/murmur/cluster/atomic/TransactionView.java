@@ -1,0 +1,61 @@
+package io.murmur.cluster.atomic;
+
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The keys as one run of a {@link TransactionFunction} sees them, including its own uncommitted writes. Not
+ * thread-safe.
+ *
+ * <p>A function may use keys that its request did not declare. The view then guesses their values, so that one run can
+ * discover many keys. Afterwards the coordinator locks them all at once, and repeats the run if a guess was wrong.
+ */
+public interface TransactionView {
+
+    /** Returns the time of this run in milliseconds since the Unix epoch, from which TTLs are counted. */
+    long wallMillis();
+
+    /**
+     * Returns the {@linkplain Cell#valueOrTombstone value or tombstone} of a key, without its tags. The {@link
+     * Cell#lastChange} of an absent key is reliable only if the request declared the key.
+     *
+     * @throws TooManyKeysException if this run has already used {@link TransactionFunction#MAX_KEYS} other keys
+     */
+    Cell get(Key key);
+
+    /**
+     * Stores a value, or deletes the key if {@code cell} is a tombstone. Clients see this as a change even if the value
+     * stays the same. The cell's version is ignored.
+     *
+     * @throws TooManyKeysException as for {@link #get}
+     */
+    void put(Key key, Cell cell);
+
+    /** Undoes all calls of {@link #put} in this run. */
+    void discardWrites();
+
+    /** Returns whether the key is locked, so that {@link #get} does not guess its value. */
+    boolean isLocked(Key key);
+
+    /**
+     * Locks a key that this run has not used yet. This takes a round trip, but avoids a wrong guess. Do not use the
+     * view until the future completes, which it does on the coordinator's event loop.
+     *
+     * @return a future that is cancelled if the transaction must restart; the run should then end
+     */
+    CompletableFuture<Void> lock(Key key);
+
+    /** Returns how many earlier runs of this request were discarded because of a wrong guess. */
+    int wrongRuns();
+
+    /** Ends a run that uses too many keys. The coordinator reports the error, whatever the function returns. */
+    final class TooManyKeysException extends RuntimeException {
+
+        private static final long serialVersionUID = 1L;
+
+        public TooManyKeysException() {
+            super(null, null, false, false);
+        }
+    }
+}
