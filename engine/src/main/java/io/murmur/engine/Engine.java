@@ -165,7 +165,7 @@ public final class Engine implements Receiver {
         this.cleanup = new Cleanup(settings, control, testHooks.cleanup(new ShardCleanupSteps(shards, store)));
         this.pages = new PageStore(
                 settings.pages(),
-                testHooks.pageCluster(new ShardAtomicBackend(router)),
+                testHooks.pageCluster(new ShardAtomicBackend(router, shards, clock)),
                 clock,
                 settings.self().id());
         SizeLimitShares shares = new SizeLimitShares();

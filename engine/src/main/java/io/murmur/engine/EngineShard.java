@@ -14,9 +14,8 @@ import io.murmur.cluster.Network;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Timers;
+import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.TransactionFunction;
-import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerCalls;
 import io.murmur.datatypes.operation.ViewCoordinator;
 import io.murmur.datatypes.page.PageStore;
@@ -28,14 +27,11 @@ import io.murmur.engine.Latencies.Operation;
 import io.murmur.engine.clock.ClockMonitor;
 import io.murmur.handoff.HintEnvironment;
 import io.murmur.model.Clock;
-import io.murmur.model.Consistency;
 import io.murmur.model.Invariants;
-import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
-import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
 import io.murmur.quorum.QuorumShard;
 import io.murmur.quorum.common.QuorumEnvironment;
@@ -196,59 +192,13 @@ public final class EngineShard {
     }
 
     /**
-     * Runs a transaction whose first key belongs to this shard; see {@link QuorumShard#transact}. Thread-safe.
+     * Runs a transaction, or an atomic operation on a key of this shard; see {@link QuorumShard#submit}. Thread-safe.
      *
      * @param callerLoop the caller's event loop, which runs the callback
      */
-    public <R> void transact(
-            List<Key> keys,
-            Consistency level,
-            long sinceNanos,
-            long deadlineNanos,
-            TransactionFunction<R> change,
-            Executor callerLoop,
-            Consumer<CasOutcome<R>> callback) {
-        run(
-                Operation.CHANGE_ALL,
-                sinceNanos,
-                callerLoop,
-                callback,
-                done -> quorum.transact(keys, level, sinceNanos, deadlineNanos, change, done));
-    }
-
-    /** Changes a key of this shard atomically; see {@link QuorumShard#update}. Thread-safe. */
-    <R> void update(
-            Key key,
-            Consistency level,
-            long sinceNanos,
-            long deadlineNanos,
-            UpdateFunction<R> change,
-            Executor callerLoop,
-            Consumer<CasOutcome<R>> callback) {
-        run(
-                Operation.CHANGE,
-                sinceNanos,
-                callerLoop,
-                callback,
-                done -> quorum.update(key, level, sinceNanos, deadlineNanos, change, done));
-    }
-
-    /** Changes a key of this shard at most once; see {@link QuorumShard#updateOnce}. Thread-safe. */
-    <R> void updateOnce(
-            Key key,
-            Consistency level,
-            long sinceNanos,
-            long deadlineNanos,
-            IdempotencyKey origin,
-            UpdateFunction<R> change,
-            Executor callerLoop,
-            Consumer<CasOutcome<R>> callback) {
-        run(
-                Operation.CHANGE,
-                sinceNanos,
-                callerLoop,
-                callback,
-                done -> quorum.updateOnce(key, level, deadlineNanos, change, origin, done));
+    public <R> void submit(AtomicRequest<R> request, Executor callerLoop, Consumer<CasOutcome<R>> callback) {
+        Operation operation = request instanceof AtomicRequest.OneKey ? Operation.CHANGE : Operation.CHANGE_ALL;
+        run(operation, request.sinceNanos(), callerLoop, callback, done -> quorum.submit(request, done));
     }
 
     /** Lists keys of this shard; see {@link QuorumShard#keys}. Thread-safe. */

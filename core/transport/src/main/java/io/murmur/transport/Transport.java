@@ -1,6 +1,7 @@
 package io.murmur.transport;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -153,12 +154,19 @@ public final class Transport {
     /**
      * Returns whether the connection is broken, or the remote side has closed it and sent nothing since
      * {@code sinceNanos} ({@link System#nanoTime}). Unread input may remain. Returns false without epoll.
+     * Thread-safe.
      */
     public static boolean hasPeerClosed(Channel channel, long sinceNanos) {
         if (!(channel instanceof EpollSocketChannel epoll) || !epoll.isActive()) {
             return false;
         }
-        EpollTcpInfo info = epoll.tcpInfo();
+        EpollTcpInfo info;
+        try {
+            info = epoll.tcpInfo();
+        } catch (ChannelException e) {
+            // The channel's event loop has just closed it.
+            return true;
+        }
         return switch (info.state()) {
             case TCP_ESTABLISHED -> false;
             case TCP_CLOSE_WAIT -> TimeUnit.MILLISECONDS.toNanos(info.lastDataRecv()) >= System.nanoTime() - sinceNanos;

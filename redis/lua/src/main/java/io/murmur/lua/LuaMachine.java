@@ -421,6 +421,11 @@ public final class LuaMachine {
         run(pcall, state, arguments, results, handler);
     }
 
+    /** Gives the running call more time. */
+    public void extendTimeout(long nanos) {
+        startNanos += nanos;
+    }
+
     /**
      * Returns whether this interpreter can be reused. It cannot after a timeout or a Java stack overflow, which abort
      * Lua at an arbitrary point. Lua allows 200 nested C calls, and whether they fit on the thread's stack depends on

@@ -1,10 +1,10 @@
 package io.murmur.scenarios;
 
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.page.RootSteps;
+import io.murmur.datatypes.page.RunResult;
 import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
@@ -218,21 +218,24 @@ final class CollectionWorkload extends AbstractWorkload {
             RegisterAction write = new RegisterAction.GetAndSet(id, RegisterAction.FOREVER);
             actions.put(source, deletesSource ? new RegisterAction.Delete(true) : write);
             actions.put(target, write);
-            List<Key> sorted = List.copyOf(actions.keySet());
+            // The transaction discovers the other keys.
+            List<Key> declared = List.of(source, target).subList(0, Math.min(2, random.nextInt(5)));
+            boolean isSlow = random.nextInt(4) == 0;
             submit((operation, now) -> operation.transact(
-                    sorted,
+                    declared,
                     Consistency.SERIAL,
                     now,
                     now + TIMEOUT.toNanos(),
-                    (cells, wallMillis) -> {
-                        Editor from = lists.open(cells.get(sorted.indexOf(source)), operation.pages(source));
-                        Editor to = lists.open(cells.get(sorted.indexOf(target)), operation.pages(target));
+                    run -> {
+                        if (isSlow && !run.isOnWorker()) {
+                            return new RunResult.NeedWorker<>();
+                        }
+                        Editor from = lists.open(run.get(source), operation.pages(source));
+                        Editor to = lists.open(run.get(target), operation.pages(target));
                         List<Editor> edited = edit.apply(from, to);
-                        List<Cell> next = List.of(
-                                deletesSource ? new Cell.Tombstone(Version.ZERO) : cellOf(edited.get(0)),
-                                cellOf(edited.get(1)));
-                        return new TransactionFunction.Changed<>(
-                                sorted.indexOf(source) == 0 ? next : next.reversed(),
+                        run.put(source, deletesSource ? new Cell.Tombstone(Version.ZERO) : cellOf(edited.get(0)));
+                        run.put(target, cellOf(edited.get(1)));
+                        return new RunResult.Commit<>(
                                 deletesSource
                                         ? Map.of(target, to.original())
                                         : Map.of(source, from.original(), target, to.original()));

@@ -1,20 +1,17 @@
 package io.murmur.scenarios;
 
 import io.murmur.cluster.Loop;
+import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.datatypes.page.AtomicBackend;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
-import io.murmur.protocol.IdempotencyKey;
-import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Applies a mutant to the requests of a page store, and lets tests delay them.
@@ -53,36 +50,13 @@ record InterceptedAtomicBackend(AtomicBackend cluster, Mutant mutant, BiConsumer
     }
 
     @Override
-    public <R> void update(
-            Key key,
-            Consistency level,
-            long sinceNanos,
-            long deadlineNanos,
-            @Nullable IdempotencyKey origin,
-            UpdateFunction<R> function,
-            Executor callerLoop,
-            Consumer<CasOutcome<R>> callback) {
-        cluster.update(
-                key,
-                level,
-                sinceNanos,
-                deadlineNanos,
-                origin,
-                mutant.mutatePagedChange(function),
-                callerLoop,
-                callback);
-    }
-
-    @Override
-    public <R> void transact(
-            List<Key> keys,
-            Consistency level,
-            long sinceNanos,
-            long deadlineNanos,
-            TransactionFunction<R> function,
-            Executor callerLoop,
-            Consumer<CasOutcome<R>> callback) {
-        cluster.transact(
-                keys, level, sinceNanos, deadlineNanos, mutant.mutateTransaction(keys, function), callerLoop, callback);
+    public <R> void submit(AtomicRequest<R> request, Executor callerLoop, Consumer<CasOutcome<R>> callback) {
+        AtomicRequest<R> mutated = switch (request) {
+            case AtomicRequest.OneKey<R> it -> new AtomicRequest.OneKey<>(
+                    it.key(), it.level(), it.sinceNanos(), it.deadlineNanos(), it.origin(), mutant.mutatePagedChange(it.function()));
+            case AtomicRequest.Transaction<R> it -> new AtomicRequest.Transaction<>(
+                    it.keys(), it.level(), it.sinceNanos(), it.deadlineNanos(), mutant.mutatePagedTransaction(it.function()));
+        };
+        cluster.submit(mutated, callerLoop, callback);
     }
 }

@@ -3,11 +3,12 @@ package io.murmur.scenarios;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.page.PageKeys;
 import io.murmur.datatypes.page.RootSteps;
+import io.murmur.datatypes.page.RunResult;
+import io.murmur.datatypes.page.TransactionRun;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.engine.EngineShard;
 import io.murmur.model.CacheSettings;
@@ -205,14 +206,25 @@ final class PagedCluster {
     }
 
     CasOutcome<Boolean> transact(NodeId node, Key one, Key other, UnaryOperator<List<Cell>> function) {
+        List<Key> keys = Stream.of(one, other).sorted().toList();
+        TransactionRun.Task<Boolean> task = run -> {
+            List<Cell> current = keys.stream().map(run::get).toList();
+            List<Cell> next = function.apply(current);
+            for (int index = 0; index < keys.size(); index++) {
+                if (!next.get(index).equals(current.get(index))) {
+                    run.put(keys.get(index), next.get(index));
+                }
+            }
+            return new RunResult.Commit<>(true);
+        };
         return await(
                 node,
                 (operation, deadline, callback) -> operation.transact(
-                        Stream.of(one, other).sorted().toList(),
+                        keys,
                         level,
                         deadline - TIMEOUT.toNanos(),
                         deadline,
-                        (cells, now) -> new TransactionFunction.Changed<>(function.apply(cells), true),
+                        task,
                         callback));
     }
 

@@ -1,87 +1,115 @@
 package io.murmur.datatypes.page;
 
-import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.TransactionFunction;
-import io.murmur.cluster.atomic.TransactionFunction.Changed;
-import io.murmur.cluster.atomic.UpdateFunction;
-import io.murmur.datatypes.page.RootAdmission.Placed;
-import io.murmur.datatypes.tree.CollectionId;
-import io.murmur.datatypes.tree.MissingPages;
-import io.murmur.datatypes.tree.Page;
-import io.murmur.datatypes.tree.StoredRoot;
-import io.murmur.model.Cell;
-import io.murmur.model.Consistency;
-import io.murmur.model.Key;
-import io.murmur.model.TagGeneration;
-import io.murmur.model.TypedValue;
-import io.murmur.protocol.Failure;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
+import io.murmur.cluster.atomic.AtomicRequest;
+import io.murmur.cluster.atomic.TransactionView;
+import io.murmur.protocol.IdempotencyKey;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Submits an atomic operation or a transaction until it is no longer postponed, and then flushes its new pages.
+ * Submits a request until its function commits or fails, and then flushes its new pages. Each {@link RunResult}
+ * determines the next step.
  *
- * <p>The result of a wrapped function is a {@link Postponed}, a {@link WithPages}, or the caller's own result, so that
- * runs without a root allocate nothing.
+ * <p>A request on one key starts as a Paxos operation, which holds no lock, so each rerun is a new submission. It
+ * becomes a transaction if it needs another key or a worker, or keeps being postponed. A transaction fetches pages,
+ * writes pages and moves to a worker within one submission, while its keys stay locked, so no writer can starve it.
+ *
+ * <p>The cluster receives a {@link RunResult} as the function's result, except that a commit without new pages is just
+ * the caller's result. An operation on a small value thus allocates nothing.
  *
  * @param <R> the result type of the caller's function
  */
 @SuppressWarnings("unchecked")
-abstract class AtomicAttempt<R> implements Consumer<CasOutcome<Object>> {
-    private final AtomicExecutor operation;
-    private final Consistency level;
-    private final long deadlineNanos;
-    private final Consumer<CasOutcome<R>> callback;
-    private @Nullable RootAdmission admission;
-    private long sinceNanos;
+abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>> {
+    final AtomicExecutor operation;
+    final Consistency level;
+    final Consumer<CasOutcome<R>> callback;
+    long sinceNanos;
+    long deadlineNanos;
+
+    private final long timeoutNanos;
+    private volatile @Nullable RootAdmission admission;
     private boolean hasRun;
 
     private record WithPages(Object result, Map<Key, List<Page>> unflushed) {}
 
-    AtomicAttempt(AtomicExecutor operation, Consistency level, long deadlineNanos, Consumer<CasOutcome<R>> callback) {
+    private AtomicAttempt(
+            AtomicExecutor operation,
+            Consistency level,
+            long sinceNanos,
+            long deadlineNanos,
+            Consumer<CasOutcome<R>> callback) {
         this.operation = operation;
         this.level = level;
+        this.sinceNanos = sinceNanos;
         this.deadlineNanos = deadlineNanos;
+        this.timeoutNanos = deadlineNanos - sinceNanos;
         this.callback = callback;
     }
 
-    /** Submits the wrapped function, with this object as its callback. */
-    abstract void submit(long startNanos);
+    /** Continues the request of {@code earlier}, which has ended. */
+    private AtomicAttempt(AtomicAttempt<R> earlier) {
+        this(earlier.operation, earlier.level, earlier.sinceNanos, earlier.deadlineNanos, earlier.callback);
+        this.admission = earlier.admission;
+        this.hasRun = earlier.hasRun;
+    }
 
-    void start(long startNanos) {
-        sinceNanos = startNanos;
-        submit(startNanos);
+    /** Submits the request, with this object as its callback. */
+    abstract void submit();
+
+    /** Returns the attempt that continues the request after a submission that has committed nothing. */
+    AtomicAttempt<R> successor(RunResult<?> result) {
+        return this;
     }
 
     @Override
-    public void accept(CasOutcome<Object> outcome) {
-        if (outcome instanceof CasOutcome.Done<Object> done && done.result() instanceof Postponed postponed) {
-            requests().whenDone(postponed.startWork(), ignored -> resubmit(), this::fail);
+    public final void accept(CasOutcome<Object> outcome) {
+        if (outcome instanceof CasOutcome.Done<Object> done && done.result() instanceof RunResult<?> result) {
+            requests().whenDone(startWork(result), ignored -> successor(result).resubmit(), this::fail);
         } else if (outcome instanceof CasOutcome.Done<Object> done && done.result() instanceof WithPages committed) {
             committed.unflushed.forEach(
-                    (key, pages) -> requests().store().flusher().start(key, level, pages));
+                    (key, pages) -> operation.store().flusher().start(key, level, pages));
             complete(new CasOutcome.Done<>((R) committed.result, done.version(), done.holders()));
         } else {
             complete((CasOutcome<R>) outcome);
         }
     }
 
+    /** Starts the work that must precede the next run. Call it on the caller's event loop. */
+    final CompletableFuture<?> startWork(RunResult<?> result) {
+        return switch (result) {
+            case RunResult.NeedPages<?> need -> operation.pinned().fetch(need.missing(), requests());
+            case RunResult.Restart<?> restart -> restart.work().get();
+            case RunResult.Fail<?> fail -> CompletableFuture.failedFuture(fail.cause());
+            default -> CompletableFuture.completedFuture(null);
+        };
+    }
+
     private void resubmit() {
-        if (requests().remainingTime().isPositive()) {
-            start(operation.rerunNanos(sinceNanos));
+        long now = operation.nowNanos();
+        if (isClientWaiting()) {
+            sinceNanos = now;
+            deadlineNanos = now + timeoutNanos;
+        }
+        if (deadlineNanos - now > 0) {
+            submit();
         } else {
             fail(new Failure.Timeout(0, 1, Failure.Effect.NONE));
         }
+    }
+
+    /** Returns whether the request may outlive its deadline. It must not outlive the leases of its pages. */
+    public final boolean isClientWaiting() {
+        RootAdmission roots = admission;
+        return (roots == null || roots.areLeasesValidAt(operation.nowNanos() + timeoutNanos))
+                && operation.isClientWaiting();
     }
 
     private void fail(Failure failure) {
@@ -89,148 +117,73 @@ abstract class AtomicAttempt<R> implements Consumer<CasOutcome<Object>> {
     }
 
     private void complete(CasOutcome<R> outcome) {
-        operation.startRun(false);
-        operation.unpin();
+        operation.endRequest();
         callback.accept(outcome);
     }
 
-    private PageRequests requests() {
-        return operation.requests(deadlineNanos);
+    final PageRequests requests() {
+        return operation.requestsBetweenRuns(deadlineNanos);
     }
 
     final RootAdmission admission() {
-        if (admission == null) {
-            admission = new RootAdmission(operation, requests(), level);
-        }
-        return admission;
-    }
-
-    final void startRun() {
-        operation.startRun(hasRun);
-        hasRun = true;
-    }
-
-    /** Converts an exception into a result. Even a failure waits for the commit, because the input may be stale. */
-    final Postponed postpone(RuntimeException thrown) {
-        return switch (thrown) {
-            case Postponed postponed -> postponed;
-            case MissingPages missing -> new Postponed(() -> operation.pinned().fetch(missing, requests()));
-            default -> new Postponed(() -> CompletableFuture.failedFuture(thrown));
-        };
-    }
-
-    TransactionFunction<Object> wrap(List<Key> keys, TransactionFunction<R> function) {
-        return (current, wallMillis) -> {
-            startRun();
-            return run(keys, (TransactionFunction<Object>) function, current, wallMillis);
-        };
-    }
-
-    private Changed<Object> run(
-            List<Key> keys, TransactionFunction<Object> function, List<Cell> current, long wallMillis) {
-        try {
-            Changed<Object> changed = function.apply(current, wallMillis);
-            TransactionFunction.Extension<Object> more = changed.extension();
-            if (more != null) {
-                return Changed.needing(more.keys(), (cells, now) -> run(more.keys(), more.function(), cells, now));
-            }
-            for (Cell cell : changed.next()) {
-                if (cell instanceof Cell.Live live && live.value().isPaged()) {
-                    return admit(keys, current, changed);
-                }
-            }
-            return changed;
-        } catch (RuntimeException e) {
-            return new Changed<>(current, postpone(e));
-        }
-    }
-
-    @SuppressWarnings("ReferenceEquality") // A function returns the same instance for an unchanged key.
-    private Changed<Object> admit(List<Key> keys, List<Cell> current, Changed<Object> changed) {
-        Map<CollectionId, Placed> before = rootsById(keys, current);
-        List<Cell> next = new ArrayList<>(changed.next());
-        Map<Key, List<Page>> unflushed = new LinkedHashMap<>();
-        Map<Key, Key> newOwners = new HashMap<>();
-        Set<CollectionId> ids = new HashSet<>();
-        for (int index = 0; index < keys.size(); index++) {
-            StoredRoot root = RootSteps.rootOf(next.get(index));
-            if (root == null) {
-                continue;
-            }
-            Key key = keys.get(index);
-            Placed previous = before.get(root.id());
-            if (!ids.add(root.id())
-                    || (previous != null && !previous.key().cache().equals(key.cache()))) {
-                throw new PageException(new Failure.BadRequest("the collection '" + key
-                        + "' cannot share its pages with another key or cache; copy its elements instead"));
-            }
-            if (previous != null && !previous.key().equals(key)) {
-                newOwners.put(PageKeys.owner(key.cache(), root.id()), key);
-            }
-            if (next.get(index) != current.get(index) && next.get(index) instanceof Cell.Live live) {
-                TypedValue value = admission().admit(new Placed(key, root), current.get(index), previous, unflushed);
-                next.set(index, live.withValue(value));
-            }
-        }
-        Object result = new WithPages(changed.result(), unflushed);
-        if (newOwners.isEmpty()) {
-            return new Changed<>(next, result);
-        }
-        List<Key> all = Stream.concat(keys.stream(), newOwners.keySet().stream())
-                .sorted()
-                .toList();
-        return Changed.needing(all, (cells, now) -> {
-            List<Cell> merged = new ArrayList<>(cells);
-            for (int index = 0; index < all.size(); index++) {
-                Key owner = newOwners.get(all.get(index));
-                int original = Collections.binarySearch(keys, all.get(index));
-                if (owner != null) {
-                    merged.set(index, OwnerRecord.moved(cells.get(index), owner));
-                } else if (next.get(original) != current.get(original)) {
-                    merged.set(index, next.get(original));
-                }
-            }
-            return new Changed<>(merged, result);
-        });
-    }
-
-    private static Map<CollectionId, Placed> rootsById(List<Key> keys, List<Cell> cells) {
-        Map<CollectionId, Placed> roots = new HashMap<>();
-        for (int index = 0; index < keys.size(); index++) {
-            StoredRoot root = RootSteps.rootOf(cells.get(index));
-            if (root != null) {
-                roots.put(root.id(), new Placed(keys.get(index), root));
-            }
+        RootAdmission roots = admission;
+        if (roots == null) {
+            roots = new RootAdmission(operation, this::requests, level);
+            admission = roots;
         }
         return roots;
     }
 
-    /** An atomic operation. It is its own wrapped function, which saves an allocation per command. */
-    abstract static class SingleKey<R> extends AtomicAttempt<R> implements UpdateFunction.OfCell<Object> {
+    final void startRun(int maxElements) {
+        operation.startRun(hasRun, maxElements);
+        hasRun = true;
+    }
+
+    /** A Paxos operation. It is its own wrapped function, which saves an allocation per command. */
+    static final class OneKey<R> extends AtomicAttempt<R> implements UpdateFunction.OfCell<Object> {
+        /** Enough to fetch one path through a deep tree. */
+        private static final int MAX_SUBMISSIONS = 6;
+
+        /** Higher than for a transaction, because leaving the event loop also costs the rounds of a transaction. */
+        private static final int MAX_ELEMENTS_ON_LOOP = 10 * AtomicExecutor.MAX_ELEMENTS_ON_LOOP;
+
         private final Key key;
+        private final @Nullable IdempotencyKey origin;
         private final UpdateFunction<Object> function;
+        private int submissions;
 
         /** Paxos may apply a function several times to one value. A run that was postponed would get no further. */
         private @Nullable PostponedRun postponed;
 
         private record PostponedRun(TypedValue input, Update<Object> step) {}
 
-        SingleKey(
-                AtomicExecutor operation,
-                Key key,
-                Consistency level,
-                long deadlineNanos,
-                UpdateFunction<R> function,
-                Consumer<CasOutcome<R>> callback) {
-            super(operation, level, deadlineNanos, callback);
-            this.key = key;
-            this.function = (UpdateFunction<Object>) function;
+        OneKey(AtomicExecutor operation, AtomicRequest.OneKey<R> request, Consumer<CasOutcome<R>> callback) {
+            super(operation, request.level(), request.sinceNanos(), request.deadlineNanos(), callback);
+            this.key = request.key();
+            this.origin = request.origin();
+            this.function = (UpdateFunction<Object>) request.function();
         }
 
         @Override
-        void start(long startNanos) {
+        void submit() {
             postponed = null;
-            super.start(startNanos);
+            submissions++;
+            operation.submit(new AtomicRequest.OneKey<>(key, level, sinceNanos, deadlineNanos, origin, this), this);
+        }
+
+        @Override
+        AtomicAttempt<R> successor(RunResult<?> result) {
+            boolean isSlow = result instanceof RunResult.NeedWorker;
+            if (result instanceof RunResult.NeedKey<?> need) {
+                return new Transaction<>(this, List.of(key, need.key()), task(), false);
+            }
+            // A transaction has no idempotency key, and sees no tags.
+            boolean isStarving = submissions >= MAX_SUBMISSIONS && origin == null && !usesStoredForm();
+            return isSlow || isStarving ? new Transaction<>(this, List.of(key), task(), isSlow) : this;
+        }
+
+        private TransactionRun.Task<R> task() {
+            return OneKeyTask.asTask(key, (UpdateFunction<R>) function);
         }
 
         @Override
@@ -240,29 +193,32 @@ abstract class AtomicAttempt<R> implements Consumer<CasOutcome<Object>> {
                     && live.value().equals(postponed.input())) {
                 return postponed.step();
             }
-            startRun();
+            startRun(function instanceof OneKeyTask ? AtomicExecutor.MAX_ELEMENTS_ON_LOOP : MAX_ELEMENTS_ON_LOOP);
+            RunResult<Object> result;
             try {
                 Update<Object> step = function.applyToCell(current, wallMillis);
                 if (!(step instanceof Update.Put<Object> put) || !put.value().isPaged()) {
                     return step;
                 }
-                StoredRoot root = StoredRoot.of(put.value());
-                Placed previous = rootsById(List.of(key), List.of(current)).get(root.id());
-                Map<Key, List<Page>> unflushed = new HashMap<>();
-                TypedValue value = admission().admit(new Placed(key, root), current, previous, unflushed);
-                return new Update.Put<>(value, put.expiresAtMillis(), new WithPages(put.result(), unflushed));
-            } catch (RuntimeException e) {
-                Update<Object> step = new Update.Keep<>(postpone(e));
-                if (current instanceof Cell.Live live) {
-                    postponed = new PostponedRun(live.value(), step);
+                RootAdmission.Change change = admission().newChange(false);
+                TypedValue value = change.admit(key, put.value(), current);
+                if (change.isReady()) {
+                    return new Update.Put<>(value, put.expiresAtMillis(), new WithPages(put.result(), change.unflushed()));
                 }
-                return step;
+                result = new RunResult.Restart<>(change::prepare);
+            } catch (RuntimeException e) {
+                result = RunResult.of(e);
             }
+            Update<Object> step = new Update.Keep<>(result);
+            if (current instanceof Cell.Live live) {
+                postponed = new PostponedRun(live.value(), step);
+            }
+            return step;
         }
 
         @Override
         public boolean isFinal(Object result) {
-            return !(result instanceof Postponed);
+            return !(result instanceof RunResult);
         }
 
         @Override
@@ -298,6 +254,127 @@ abstract class AtomicAttempt<R> implements Consumer<CasOutcome<Object>> {
         @Override
         public boolean usesStoredForm() {
             return function.usesStoredForm();
+        }
+    }
+
+    /** A transaction. Its runs move between threads, but never overlap. */
+    static final class Transaction<R> extends AtomicAttempt<R> implements TransactionFunction<Object> {
+        /** After this many wrong guesses, each key probably depends on the previous one, and is locked on first use. */
+        private static final int MAX_WRONG_RUNS = 8;
+
+        /** After this many runs that lacked pages, the function moves to a worker, where it can wait for them. */
+        private static final int MAX_FETCHES_ON_LOOP = 16;
+
+        private final List<Key> keys;
+        private final TransactionRun.Task<R> task;
+        private boolean isSlow;
+        private int fetches;
+
+        Transaction(
+                AtomicExecutor operation,
+                List<Key> keys,
+                Consistency level,
+                long sinceNanos,
+                long deadlineNanos,
+                TransactionRun.Task<R> task,
+                Consumer<CasOutcome<R>> callback) {
+            super(operation, level, sinceNanos, deadlineNanos, callback);
+            this.keys = keys;
+            this.task = task;
+        }
+
+        private Transaction(AtomicAttempt<R> earlier, List<Key> keys, TransactionRun.Task<R> task, boolean isSlow) {
+            super(earlier);
+            this.keys = keys;
+            this.task = task;
+            this.isSlow = isSlow;
+        }
+
+        @Override
+        void submit() {
+            operation.submit(new AtomicRequest.Transaction<>(keys, level, sinceNanos, deadlineNanos, this), this);
+        }
+
+        @Override
+        public CompletableFuture<Object> run(TransactionView view) {
+            isSlow |= view.wrongRuns() >= MAX_WRONG_RUNS;
+            return rerun(view).exceptionally(thrown -> RunResult.of(PageException.unwrap(thrown)));
+        }
+
+        private CompletableFuture<Object> rerun(TransactionView view) {
+            if (!isSlow) {
+                return runOnce(view);
+            }
+            try {
+                return CompletableFuture.supplyAsync(() -> runOnce(view), operation.workers())
+                        .thenCompose(Function.identity());
+            } catch (RejectedExecutionException e) {
+                return CompletableFuture.failedFuture(
+                        new PageException(new Failure.Overloaded("too many slow commands are queued")));
+            }
+        }
+
+        private CompletableFuture<Object> runOnce(TransactionView view) {
+            startRun(isSlow ? AtomicExecutor.UNLIMITED : AtomicExecutor.MAX_ELEMENTS_ON_LOOP);
+            TransactionRun run = new TransactionRun(key -> read(view, key), view.wallMillis(), isSlow);
+            RunResult<R> result;
+            try {
+                result = task.run(run);
+                if (result instanceof RunResult.Commit<R> commit) {
+                    return commit(view, run, commit.result());
+                }
+            } catch (RuntimeException e) {
+                result = RunResult.of(e);
+            }
+            return continueAfter(view, result);
+        }
+
+        private CompletableFuture<Object> continueAfter(TransactionView view, RunResult<R> result) {
+            return switch (result) {
+                case RunResult.NeedWorker<R> ignored -> {
+                    isSlow = true;
+                    yield rerun(view);
+                }
+                case RunResult.NeedPages<R> ignored -> {
+                    isSlow |= ++fetches >= MAX_FETCHES_ON_LOOP;
+                    yield onCallerLoop(() -> startWork(result)).thenCompose(done -> rerun(view));
+                }
+                case RunResult.NeedKey<R> need -> view.lock(need.key()).thenCompose(done -> rerun(view));
+                default -> CompletableFuture.completedFuture(result);
+            };
+        }
+
+        private Cell read(TransactionView view, Key key) {
+            if (view.wrongRuns() >= MAX_WRONG_RUNS
+                    && !view.isLocked(key)
+                    && !operation.workers().awaitLock(() -> view.lock(key))) {
+                throw new RunResult.NeedKey<>(key).toException();
+            }
+            return view.get(key);
+        }
+
+        /** Passes the writes to the view, once the pages that must precede them are durable. */
+        private CompletableFuture<Object> commit(TransactionView view, TransactionRun run, Object result) {
+            List<Key> written = run.writtenKeys();
+            Map<Key, Cell> admitted = Map.of();
+            Object committed = result;
+            if (written.stream().anyMatch(key -> run.written(key) instanceof Cell.Live live && live.value().isPaged())) {
+                RootAdmission.Change change = admission().newChange(true);
+                admitted = change.admitAll(run);
+                if (!change.isReady()) {
+                    return onCallerLoop(change::prepare).thenCompose(done -> commit(view, run, result));
+                }
+                committed = new WithPages(result, change.unflushed());
+            }
+            for (Key key : written) {
+                view.put(key, Objects.requireNonNull(run.written(key)));
+            }
+            admitted.forEach(view::put);
+            return CompletableFuture.completedFuture(committed);
+        }
+
+        private CompletableFuture<?> onCallerLoop(Supplier<CompletableFuture<?>> work) {
+            return CompletableFuture.supplyAsync(work, operation.loop()).thenCompose(started -> started);
         }
     }
 }

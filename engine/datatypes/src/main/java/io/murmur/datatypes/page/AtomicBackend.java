@@ -1,18 +1,15 @@
 package io.murmur.datatypes.page;
 
 import io.murmur.cluster.Loop;
+import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
-import io.murmur.protocol.IdempotencyKey;
-import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** The cluster operations that a {@link PageStore} uses. Thread-safe. Times are on the monotonic clock. */
 public interface AtomicBackend {
@@ -29,24 +26,6 @@ public interface AtomicBackend {
     <R> void step(
             Key key, Consistency level, long deadlineNanos, UpdateFunction<R> step, Consumer<CasOutcome<R>> callback);
 
-    /** Runs a client's atomic operation, at most once per {@code origin} if that is not null. */
-    <R> void update(
-            Key key,
-            Consistency level,
-            long sinceNanos,
-            long deadlineNanos,
-            @Nullable IdempotencyKey origin,
-            UpdateFunction<R> function,
-            Executor callerLoop,
-            Consumer<CasOutcome<R>> callback);
-
-    /** Runs a client's transaction on sorted and distinct keys. */
-    <R> void transact(
-            List<Key> keys,
-            Consistency level,
-            long sinceNanos,
-            long deadlineNanos,
-            TransactionFunction<R> function,
-            Executor callerLoop,
-            Consumer<CasOutcome<R>> callback);
+    /** Runs a client's request. The callback runs on {@code callerLoop}. */
+    <R> void submit(AtomicRequest<R> request, Executor callerLoop, Consumer<CasOutcome<R>> callback);
 }

@@ -1,7 +1,7 @@
 package io.murmur.datatypes.page;
 
+import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.DamagedCollectionException;
@@ -27,8 +27,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives one command access to large collections. Its functions are synchronous, and let {@link MissingPages} propagate.
- * The operation then changes nothing, fetches the pages and runs the function again.
+ * Runs the atomic operations and transactions of one command, and gives it access to large collections. Its functions
+ * are synchronous, and let {@link MissingPages} propagate. They then run again; see {@link RunResult}.
  *
  * <p>Not thread-safe: start one request at a time, on the caller's event loop. Callbacks run there too. Times are on
  * the monotonic clock. A missing or damaged page is reported as {@link Failure.StorageFailed}.
@@ -38,21 +38,35 @@ import org.jspecify.annotations.Nullable;
  * {@link #unpin} afterwards.
  */
 public final class AtomicExecutor implements PageSource {
-    /** Maximum size of the pages that one command reads, and of those that it adds to a collection. */
+    /** Maximum size of the pages that one command reads. */
     public static final int MAX_BYTES = 64 << 20;
 
-    private static final long CLIENT_CHECK_NANOS = Duration.ofMillis(100).toNanos();
+    /** Maximum number of elements that one command of a transaction, or one read, decodes on an event loop. */
+    static final int MAX_ELEMENTS_ON_LOOP = 10_000;
+
+    static final int UNLIMITED = Integer.MAX_VALUE;
+
+    /** Maximum number of pages that one run looks up on an event loop. */
+    private static final int MAX_LOOKUPS_ON_LOOP = 1000;
+
+    /** Minimum timeout for the page requests of a request that may outlive its deadline. */
+    private static final long MIN_PAGE_TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
 
     private final PageStore store;
     private final Executor loop;
-    private Caller caller = () -> false;
+    private @Nullable Caller caller;
     private @Nullable PinnedPages pinned;
     private @Nullable FreshIds ids;
+    private int maxElements = UNLIMITED;
+    private int lookups;
 
-    /** The command that uses an operation. */
+    /** The command that uses an operation. Thread-safe. */
     public interface Caller {
         /** Returns whether the client is still waiting for the reply. */
         boolean isClientWaiting();
+
+        /** Returns the threads for the command's slow functions. */
+        Workers workers();
     }
 
     AtomicExecutor(PageStore store, Executor loop) {
@@ -61,11 +75,11 @@ public final class AtomicExecutor implements PageSource {
     }
 
     /**
-     * Lets reruns start until the deadline, as long as the client is waiting. By default, a change without an
-     * {@link IdempotencyKey} must start its last run soon after its arrival, because its client may have retried it
-     * elsewhere.
+     * Moves slow functions to workers, and lets requests outlive their deadlines as long as the client is waiting. By
+     * default, a change without an {@link IdempotencyKey} must start its last run soon after its arrival, because its
+     * client may have retried it elsewhere. Changes with an idempotency key are not supported after this call.
      */
-    public void extendFor(Caller command) {
+    public void runFor(Caller command) {
         caller = command;
     }
 
@@ -73,6 +87,8 @@ public final class AtomicExecutor implements PageSource {
     @Override
     public PageContext pages(Key key) {
         return new PageContext() {
+            private long elements;
+
             @Override
             public TreeShape shape() {
                 return store.settings().shape();
@@ -80,7 +96,19 @@ public final class AtomicExecutor implements PageSource {
 
             @Override
             public byte @Nullable [] page(PageName name) {
-                return pinned().get(key, name);
+                byte[] content = pinned().get(key, name);
+                elements += content == null ? 0 : Page.elementCount(content);
+                if (++lookups > MAX_LOOKUPS_ON_LOOP || elements > maxElements) {
+                    beforeSlowWork();
+                }
+                return content;
+            }
+
+            @Override
+            public void beforeSlowWork() {
+                if (maxElements != UNLIMITED) {
+                    throw new RunResult.NeedWorker<>().toException();
+                }
             }
 
             @Override
@@ -106,32 +134,37 @@ public final class AtomicExecutor implements PageSource {
             @Nullable IdempotencyKey origin,
             UpdateFunction<R> function,
             Consumer<CasOutcome<R>> callback) {
-        new AtomicAttempt.SingleKey<R>(this, key, level, deadlineNanos, function, callback) {
-            @Override
-            void submit(long startNanos) {
-                store.cluster().update(key, level, startNanos, deadlineNanos, origin, this, loop, this);
-            }
-        }.start(sinceNanos);
+        AtomicRequest.OneKey<R> request =
+                new AtomicRequest.OneKey<>(key, level, sinceNanos, deadlineNanos, origin, function);
+        new AtomicAttempt.OneKey<>(this, request, callback).submit();
     }
 
     /**
      * Runs a transaction. In addition to what {@link #update} allows, it may move a root to another key of its cache.
      *
-     * @param keys the keys, sorted and distinct
+     * @param keys the keys that the task is expected to use, in any order; it may use others too
      */
     public <R> void transact(
             List<Key> keys,
             Consistency level,
             long sinceNanos,
             long deadlineNanos,
-            TransactionFunction<R> function,
+            TransactionRun.Task<R> task,
             Consumer<CasOutcome<R>> callback) {
-        new AtomicAttempt<R>(this, level, deadlineNanos, callback) {
-            @Override
-            void submit(long startNanos) {
-                store.cluster().transact(keys, level, startNanos, deadlineNanos, wrap(keys, function), loop, this);
-            }
-        }.start(sinceNanos);
+        if (keys.size() == 1) {
+            Key key = keys.getFirst();
+            update(key, level, sinceNanos, deadlineNanos, null, new OneKeyTask<>(key, task), callback);
+        } else {
+            new AtomicAttempt.Transaction<>(this, keys, level, sinceNanos, deadlineNanos, task, callback).submit();
+        }
+    }
+
+    /**
+     * Starts a run of a function that the caller runs itself. On an event loop, using many pages then ends the run with
+     * {@link RunResult.NeedWorker}.
+     */
+    public void startRead(boolean isOnWorker) {
+        startRun(false, isOnWorker ? UNLIMITED : MAX_ELEMENTS_ON_LOOP);
     }
 
     /**
@@ -284,10 +317,38 @@ public final class AtomicExecutor implements PageSource {
                 failure -> callback.accept(new CasOutcome.Failed<>(failure)));
     }
 
-    /** Returns the arrival time for a rerun, given that of the previous run. */
-    long rerunNanos(long sinceNanos) {
-        long now = store.clock().monotonicNanos();
-        return now - sinceNanos > CLIENT_CHECK_NANOS && caller.isClientWaiting() ? now : sinceNanos;
+    <R> void submit(AtomicRequest<R> request, Consumer<CasOutcome<R>> callback) {
+        store.cluster().submit(request, loop, callback);
+    }
+
+    PageStore store() {
+        return store;
+    }
+
+    Executor loop() {
+        return loop;
+    }
+
+    Workers workers() {
+        return caller == null ? loop::execute : caller.workers();
+    }
+
+    long nowNanos() {
+        return store.clock().monotonicNanos();
+    }
+
+    boolean mayOutliveDeadline() {
+        return caller != null;
+    }
+
+    boolean isClientWaiting() {
+        return caller != null && caller.isClientWaiting();
+    }
+
+    PageRequests requestsBetweenRuns(long deadlineNanos) {
+        long now = nowNanos();
+        boolean isExtended = mayOutliveDeadline() && deadlineNanos - now < MIN_PAGE_TIMEOUT_NANOS;
+        return requests(isExtended ? now + MIN_PAGE_TIMEOUT_NANOS : deadlineNanos);
     }
 
     PageRequests requests(long deadlineNanos) {
@@ -301,10 +362,18 @@ public final class AtomicExecutor implements PageSource {
         return pinned;
     }
 
-    void startRun(boolean isRerun) {
+    /** Starts a run in which a command that decodes more than {@code elementLimit} elements needs a worker. */
+    void startRun(boolean isRerun, int elementLimit) {
+        maxElements = caller == null ? UNLIMITED : elementLimit;
+        lookups = 0;
         if (ids != null) {
             ids.startRun(isRerun);
         }
+    }
+
+    void endRequest() {
+        startRun(false, UNLIMITED);
+        unpin();
     }
 
     boolean hasCreated(CollectionId id) {

@@ -5,6 +5,7 @@ import io.murmur.datatypes.tree.PageName;
 import io.murmur.model.Key;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.common.QuorumFailures;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,9 +29,18 @@ final class PageException extends RuntimeException {
                 Failure.Effect.NONE));
     }
 
+    /** Returns the exception that has failed a future. */
+    static RuntimeException unwrap(Throwable thrown) {
+        Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+        return cause instanceof RuntimeException exception ? exception : new IllegalStateException(cause);
+    }
+
     /** Returns the failure to report. It has no effect, because only a committed root makes pages visible. */
     static Failure failureOf(Throwable thrown) {
-        Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+        RuntimeException cause = unwrap(thrown);
+        if (cause instanceof CancellationException) {
+            return new Failure.Timeout(0, 1, Failure.Effect.NONE);
+        }
         if (cause instanceof PageException exception) {
             return QuorumFailures.withoutEffect(exception.failure);
         }

@@ -144,7 +144,8 @@ record PageRequests(PageStore store, Executor loop, long deadlineNanos) {
                 batch -> inAllRegionsOr(majority, (requests, level) -> requests.put(cache, level, batch)));
     }
 
-    private static List<List<Page>> batches(List<Page> pages) {
+    /** Divides pages into the batches that {@link #write} sends. */
+    static List<List<Page>> batches(List<Page> pages) {
         List<List<Page>> batches = new ArrayList<>();
         long bytes = MAX_BATCH_BYTES;
         for (Page page : pages) {

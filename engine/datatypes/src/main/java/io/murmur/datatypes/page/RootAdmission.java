@@ -2,6 +2,7 @@ package io.murmur.datatypes.page;
 
 import static io.murmur.datatypes.page.PageRequests.bytesOf;
 
+import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;
@@ -12,92 +13,185 @@ import io.murmur.model.Key;
 import io.murmur.model.Limits;
 import io.murmur.model.TypedValue;
 import io.murmur.protocol.Failure;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether the roots of one change can be committed, and keeps them small. Not thread-safe. */
+/** Decides whether the roots of one request can be committed, and keeps them small. Not thread-safe. */
 final class RootAdmission {
     private final AtomicExecutor operation;
-    private final PageRequests requests;
+    private final Supplier<PageRequests> requests;
     private final PageStore store;
     private final Consistency level;
 
-    /** The uncommitted collections that are leased until the change's deadline, with the key in their owner record. */
+    /** The uncommitted collections that are leased for this request, with the key in their owner record. */
     private final Map<CollectionId, Key> leased = new HashMap<>();
+
+    /** Whether each existing collection has an owner record, if that is known. */
+    private final Map<CollectionId, Boolean> hasOwner = new HashMap<>();
 
     private final Set<PageName> written = new HashSet<>();
 
-    /** A root and the key that holds it. */
-    record Placed(Key key, StoredRoot root) {}
+    /** The end of the first lease, on the monotonic clock. */
+    private volatile OptionalLong leaseEndNanos = OptionalLong.empty();
 
-    RootAdmission(AtomicExecutor operation, PageRequests requests, Consistency level) {
+    /** A root and the key that holds it. */
+    private record Placed(Key key, StoredRoot root) {}
+
+    RootAdmission(AtomicExecutor operation, Supplier<PageRequests> requests, Consistency level) {
         this.operation = operation;
         this.requests = requests;
-        this.store = requests.store();
+        this.store = operation.store();
         this.level = level;
     }
 
+    /** Returns whether the sweeper keeps the pages of this request's new collections until then. Thread-safe. */
+    boolean areLeasesValidAt(long nanos) {
+        OptionalLong end = leaseEndNanos;
+        return end.isEmpty() || end.getAsLong() - nanos > 0;
+    }
+
     /**
-     * Returns the value to commit for a root, which omits the inline pages that are durable.
+     * Starts checking the roots that one run has written.
      *
-     * @param replaced the key's cell before the change
-     * @param previous the root with the same id before the change, or null if there was none
-     * @param unflushed receives the remaining inline pages
-     * @throws Postponed if pages or a lease must be written first
-     * @throws PageException if the change is too large, or the cache is full
+     * @param isInTransaction whether the change is prepared while its keys are locked, instead of after a commit
      */
-    TypedValue admit(Placed next, Cell replaced, @Nullable Placed previous, Map<Key, List<Page>> unflushed) {
-        if (store.cluster().isFull(next.key) && grows(next.root, replaced, previous)) {
-            throw new PageException(new Failure.CacheFull(next.key.cache()));
+    Change newChange(boolean isInTransaction) {
+        return new Change(isInTransaction);
+    }
+
+    /** The roots of one run. Its methods throw {@link PageException} if a root is too large, or its cache is full. */
+    final class Change {
+        private final boolean isInTransaction;
+        private final Map<Key, List<Page>> unflushed = new LinkedHashMap<>();
+        private final List<Supplier<CompletableFuture<Void>>> work = new ArrayList<>();
+
+        private Change(boolean isInTransaction) {
+            this.isInTransaction = isInTransaction;
         }
-        CollectionId id = next.root.id();
-        boolean isUploaded = previous == null && (leased.containsKey(id) || !operation.hasCreated(id));
-        if (isUploaded && !Objects.equals(next.key, leased.get(id))) {
-            throw new Postponed(() -> requests.renewUpload(next.key, id, level, requests.remainingTime())
-                    .thenRun(() -> leased.put(id, next.key)));
+
+        /** Returns whether the admitted values can be committed. Otherwise call {@link #prepare}, and admit again. */
+        boolean isReady() {
+            return work.isEmpty();
         }
-        List<Page> inline = next.root.inlinePages();
-        if (inline.isEmpty()) {
-            return next.root.value();
+
+        /** Writes the pages and leases that must precede the commit. Call it on the caller's event loop. */
+        CompletableFuture<?> prepare() {
+            return PageRequests.inSequence(work, Supplier::get);
         }
-        List<Page> pending =
-                inline.stream().filter(page -> !isDurable(page.name())).toList();
-        long firstNew = previous == null ? 0 : previous.root.nextPageNumber();
-        List<Page> backlog =
-                pending.stream().filter(page -> page.name().number() < firstNew).toList();
-        long addedBytes = bytesOf(pending) - bytesOf(backlog);
-        if (pending.stream().anyMatch(page -> page.content().length > Limits.VALUE_CEILING_BYTES)) {
+
+        /** Returns the pages that remain inline, and must be flushed after the commit. */
+        Map<Key, List<Page>> unflushed() {
+            return unflushed;
+        }
+
+        /** Returns the cells to commit for a transaction's roots, and for the owner records of those that it moves. */
+        Map<Key, Cell> admitAll(TransactionRun run) {
+            List<Key> keys = List.copyOf(run.keys());
+            Map<CollectionId, Placed> before = new HashMap<>();
+            for (Key key : keys) {
+                StoredRoot root = RootSteps.rootOf(run.read(key));
+                if (root != null) {
+                    before.put(root.id(), new Placed(key, root));
+                }
+            }
+            Map<Key, Cell> cells = new LinkedHashMap<>();
+            Set<CollectionId> ids = new HashSet<>();
+            for (Key key : keys) {
+                Cell cell = run.written(key) != null ? run.written(key) : run.read(key);
+                if (!(cell instanceof Cell.Live live) || !live.value().isPaged()) {
+                    continue;
+                }
+                StoredRoot root = StoredRoot.of(live.value());
+                Placed previous = before.get(root.id());
+                if (!ids.add(root.id()) || (previous != null && !previous.key.cache().equals(key.cache()))) {
+                    throw new PageException(new Failure.BadRequest("the collection '" + key
+                            + "' cannot share its pages with another key or cache; copy its elements instead"));
+                }
+                if (previous != null && !previous.key.equals(key)) {
+                    Key owner = PageKeys.owner(key.cache(), root.id());
+                    cells.put(owner, OwnerRecord.moved(run.get(owner), key));
+                }
+                if (run.written(key) != null) {
+                    cells.put(key, live.withValue(admit(new Placed(key, root), run.original(key), previous)));
+                }
+            }
+            return cells;
+        }
+
+        /** Returns the value to commit for the root that replaces a key's cell. */
+        TypedValue admit(Key key, TypedValue value, Cell replaced) {
+            StoredRoot root = StoredRoot.of(value);
+            StoredRoot old = RootSteps.rootOf(replaced);
+            boolean isSame = old != null && old.id().equals(root.id());
+            return admit(new Placed(key, root), replaced, old != null && isSame ? new Placed(key, old) : null);
+        }
+
+        /**
+         * Returns the value to commit for a root, which omits the inline pages that are durable.
+         *
+         * @param previous the root with the same id before the change, or null if there was none
+         */
+        private TypedValue admit(Placed next, Cell replaced, @Nullable Placed previous) {
+            if (store.cluster().isFull(next.key) && grows(next.root, replaced, previous)) {
+                throw new PageException(new Failure.CacheFull(next.key.cache()));
+            }
+            CollectionId id = next.root.id();
+            boolean isUploaded = previous == null && (leased.containsKey(id) || !operation.hasCreated(id));
+            if (isUploaded && !Objects.equals(next.key, leased.get(id))) {
+                work.add(() -> requests.get()
+                        .renewUpload(next.key, id, level, newLease())
+                        .thenRun(() -> leased.put(id, next.key)));
+                return next.root.value();
+            }
+            List<Page> inline = next.root.inlinePages();
+            if (inline.isEmpty()) {
+                return next.root.value();
+            }
+            List<Page> pending = inline.stream().filter(page -> !isDurable(page.name())).toList();
+            long firstNew = previous == null ? 0 : previous.root.nextPageNumber();
+            List<Page> backlog = pending.stream().filter(page -> page.name().number() < firstNew).toList();
+            long addedBytes = bytesOf(pending) - bytesOf(backlog);
+            requireWithinLimits(next.key, pending, addedBytes);
+            // A change that has waited gets a higher limit, or newer changes could keep overtaking it.
+            long maxBacklogBytes = store.settings().maxBacklogBytes() * (written.isEmpty() ? 1L : 8L);
+            // Storing pages ahead again would not help if they depend on the time, or on a root that keeps changing.
+            boolean staysInline = leased.containsKey(id) && bytesOf(pending) <= store.settings().maxRerunInlineBytes();
+            if (previous != null && addedBytes > 0 && bytesOf(backlog) > maxBacklogBytes) {
+                work.add(isInTransaction ? writeWhileLocked(previous, backlog) : () -> flush(previous, backlog));
+            } else if (addedBytes > store.settings().maxInlineBytes() && !staysInline) {
+                operation.pinned().reserveForWrite(addedBytes);
+                work.add(isInTransaction && previous != null
+                        ? writeWhileLocked(previous, pending)
+                        : () -> writeAhead(previous == null ? next : previous, pending));
+            }
+            unflushed.put(next.key, pending);
+            return pending.size() == inline.size() ? next.root.value() : next.root.without(this::isDurable);
+        }
+    }
+
+    private static void requireWithinLimits(Key key, List<Page> pages, long addedBytes) {
+        if (pages.stream().anyMatch(page -> page.content().length > Limits.VALUE_CEILING_BYTES)) {
             throw new PageException(new Failure.BadRequest(
-                    "an element of '" + next.key + "' is too large; with its name or fields, it must be below "
+                    "an element of '" + key + "' is too large; with its name or fields, it must be below "
                             + (Limits.VALUE_CEILING_BYTES >> 20) + " MiB"));
         }
-        if (addedBytes > AtomicExecutor.MAX_BYTES) {
+        if (addedBytes > TransactionFunction.MAX_WRITTEN_BYTES) {
             throw new PageException(new Failure.BadRequest("the command writes more than "
-                    + (AtomicExecutor.MAX_BYTES >> 20) + " MiB to '" + next.key + "'; split it into smaller commands"));
+                    + (TransactionFunction.MAX_WRITTEN_BYTES >> 20) + " MiB to '" + key
+                    + "'; split it into smaller commands"));
         }
-        // A change that has waited gets a higher limit, or newer changes could keep overtaking it.
-        long maxBacklogBytes = store.settings().maxBacklogBytes() * (written.isEmpty() ? 1L : 8L);
-        if (previous != null && addedBytes > 0 && bytesOf(backlog) > maxBacklogBytes) {
-            throw new Postponed(() -> store.flusher()
-                    .flush(previous.key, level, backlog)
-                    .thenRunAsync(() -> markWritten(backlog), requests.loop()));
-        }
-        // Storing pages ahead again would not help if they depend on the time, or on a root that keeps changing.
-        boolean staysInline =
-                leased.containsKey(id) && bytesOf(pending) <= store.settings().maxRerunInlineBytes();
-        if (addedBytes > store.settings().maxInlineBytes() && !staysInline) {
-            operation.pinned().reserveForWrite(addedBytes);
-            throw new Postponed(() -> writeAhead(next, previous, pending));
-        }
-        unflushed.put(next.key, pending);
-        return pending.size() == inline.size() ? next.root.value() : next.root.without(this::isDurable);
     }
 
     /** Accepts removals, which add a few bytes while they are buffered, or convert a flat collection. */
@@ -112,16 +206,55 @@ final class RootAdmission {
         return next.totalBytes() > previous.root.totalBytes() && next.entryCount() >= previous.root.entryCount();
     }
 
+    private CompletableFuture<Void> flush(Placed committed, List<Page> pages) {
+        return store.flusher().flush(committed.key, level, pages).thenRunAsync(() -> markWritten(pages), operation.loop());
+    }
+
     /** Writes the pages of an uncommitted root. The next run produces them again, unless its input has changed. */
-    private CompletableFuture<Void> writeAhead(Placed next, @Nullable Placed previous, List<Page> pages) {
-        CollectionId id = next.root.id();
-        Key key = previous == null ? next.key : previous.key;
-        return requests.updateOwner(key, id, level, new OwnerRecord.Create(key, requests.remainingTime()))
-                .thenCompose(done -> requests.write(key.cache(), level, pages))
-                .thenRun(() -> {
-                    leased.put(id, key);
-                    markWritten(pages);
-                });
+    private CompletableFuture<Void> writeAhead(Placed owner, List<Page> pages) {
+        CollectionId id = owner.root.id();
+        return requests.get()
+                .updateOwner(owner.key, id, level, new OwnerRecord.Create(owner.key, newLease()))
+                .thenCompose(done -> write(owner.key, pages))
+                .thenRun(() -> leased.put(id, owner.key));
+    }
+
+    /**
+     * Returns the work that writes pages of an existing collection during a transaction. A missing owner record can be
+     * created only after a restart: the transaction may have locked it, or may have seen an uncommitted rename.
+     */
+    private Supplier<CompletableFuture<Void>> writeWhileLocked(Placed previous, List<Page> pages) {
+        CollectionId id = previous.root.id();
+        Boolean isOwned = hasOwner.get(id);
+        if (isOwned == null) {
+            return () -> requests.get()
+                    .get(PageKeys.owner(previous.key.cache(), id))
+                    .thenAccept(owner -> hasOwner.put(id, owner.isPresent()));
+        }
+        if (isOwned) {
+            return () -> write(previous.key, pages);
+        }
+        throw new RunResult.Restart<>(() -> requests.get()
+                        .updateOwner(previous.key, id, level, new OwnerRecord.Create(previous.key, Duration.ZERO))
+                        .thenRun(() -> hasOwner.put(id, true)))
+                .toException();
+    }
+
+    /** Writes pages in batches with separate deadlines, because a large change may take longer than one timeout. */
+    private CompletableFuture<Void> write(Key key, List<Page> pages) {
+        return PageRequests.inSequence(
+                        PageRequests.batches(pages), batch -> requests.get().write(key.cache(), level, batch))
+                .thenRun(() -> markWritten(pages));
+    }
+
+    /** Returns the duration of a lease that starts now, and covers the rest of the request. */
+    private Duration newLease() {
+        Duration remaining = requests.get().remainingTime();
+        Duration lease = operation.mayOutliveDeadline() ? remaining.plus(store.settings().grace()) : remaining;
+        if (leaseEndNanos.isEmpty()) {
+            leaseEndNanos = OptionalLong.of(operation.nowNanos() + lease.toNanos());
+        }
+        return lease;
     }
 
     private void markWritten(List<Page> pages) {

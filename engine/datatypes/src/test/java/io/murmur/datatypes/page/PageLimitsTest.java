@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import com.google.common.hash.Hashing;
 import io.murmur.cluster.Loop;
+import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.datatypes.tree.CollectionId;
@@ -24,7 +24,6 @@ import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
-import io.murmur.protocol.IdempotencyKey;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -71,9 +70,9 @@ class PageLimitsTest {
     }
 
     @Test
-    void commandWritesAtMost64MiB() {
-        change(operation -> newList(operation, 65));
-        assertRejected(1, "writes more than 64 MiB");
+    void commandWritesAtMost80MiB() {
+        change(operation -> newList(operation, 81));
+        assertRejected(1, "writes more than 80 MiB");
     }
 
     @Test
@@ -226,32 +225,13 @@ class PageLimitsTest {
         }
 
         @Override
-        public <R> void update(
-                Key key,
-                Consistency level,
-                long sinceNanos,
-                long deadlineNanos,
-                @Nullable IdempotencyKey origin,
-                UpdateFunction<R> function,
-                Executor callerLoop,
-                Consumer<CasOutcome<R>> callback) {
+        public <R> void submit(AtomicRequest<R> request, Executor callerLoop, Consumer<CasOutcome<R>> callback) {
+            UpdateFunction<R> function = ((AtomicRequest.OneKey<R>) request).function();
             Update<R> step = function.applyToCell(new Cell.Tombstone(Version.ZERO), 0);
             if (!(step instanceof Update.Keep<R>)) {
                 writes.add(step);
             }
             callback.accept(new CasOutcome.Done<>(step.result(), null, 0));
-        }
-
-        @Override
-        public <R> void transact(
-                List<Key> keys,
-                Consistency level,
-                long sinceNanos,
-                long deadlineNanos,
-                TransactionFunction<R> function,
-                Executor callerLoop,
-                Consumer<CasOutcome<R>> callback) {
-            throw new UnsupportedOperationException();
         }
     }
 }

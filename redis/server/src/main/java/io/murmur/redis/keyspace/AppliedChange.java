@@ -2,7 +2,7 @@ package io.murmur.redis.keyspace;
 
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
-import io.murmur.datatypes.tree.MissingPages;
+import io.murmur.datatypes.page.RunResult;
 import io.murmur.model.Cell;
 import io.murmur.redis.pubsub.KeyChange;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +21,7 @@ record AppliedChange<R>(
 
     /**
      * Wraps a function so that its exceptions are returned to the command instead of being thrown on the coordinating
-     * shard. {@link MissingPages} propagates, so that the function is retried.
+     * shard. Those that request another run propagate.
      */
     static <R> UpdateFunction.OfCell<AppliedChange<R>> of(UpdateFunction<R> change) {
         return new UpdateFunction.OfCell<>() {
@@ -41,9 +41,10 @@ record AppliedChange<R>(
                         case Update.Put<R> put -> new Update.Put<>(put.value(), put.expiresAtMillis(), applied);
                         case Update.Remove<R> remove -> new Update.Remove<>(applied, remove.isAlwaysChange());
                     };
-                } catch (MissingPages e) {
-                    throw e;
                 } catch (RuntimeException e) {
+                    if (!(RunResult.of(e) instanceof RunResult.Fail)) {
+                        throw e;
+                    }
                     return new Update.Keep<>(new AppliedChange<>(null, null, e));
                 }
             }

@@ -35,8 +35,7 @@ public final class CallKeyspace implements Keyspace {
         if (!databases.needsCreation(call)) {
             operation.accept(keyspaceFor(call));
         } else if (call.isStaged()) {
-            throw StagedKeyspace.restartAfter(
-                    (parent, restart) -> databases.create(parent.child(call.cache(), parent::reply), restart));
+            throw StagedKeyspace.restartAfter(call, databases::create);
         } else {
             databases.create(call, () -> operation.accept(cluster));
         }

@@ -1,7 +1,6 @@
 package io.murmur.redis.keyspace;
 
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.tree.MissingPages;
@@ -28,6 +27,7 @@ import io.murmur.redis.resp.ClusterErrors;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.CommandWorkerPool;
 import io.murmur.redis.session.Levels;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -40,7 +40,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -197,23 +196,9 @@ public final class ClusterKeyspace implements Keyspace {
         });
     }
 
-    /** Reads a key for a dry run, or returns null if that fails. Blocks: never call it on an event loop. */
-    @Nullable
-    Cell readForDryRun(CommandCall call, Key key) {
-        CompletableFuture<ClientReply> reply = new CompletableFuture<>();
-        long now = System.nanoTime();
-        ClientRequest get =
-                new ClientRequest.GetAll(0, 0, now + readTimeoutNanos, List.of(key), Consistency.LOCAL_QUORUM, false);
-        Executor loop = call.session().loop();
-        loop.execute(() -> data.call(get, now, loop, reply::complete));
-        Result result = ((ClientReply.Many) await(reply)).results().getFirst();
-        return result instanceof ClientReply.Value value ? Cell.valueOrTombstone(value.cell(), wallMillis()) : null;
-    }
-
-    private <T> T await(CompletableFuture<T> reply) {
-        // A node that is shutting down may never reply.
-        return reply.orTimeout(MIN_BULK_TIMEOUT_NANOS + readTimeoutNanos, TimeUnit.NANOSECONDS)
-                .join();
+    /** Waits on a worker thread for a reply. A node that is shutting down may never send it. */
+    <T> T await(CompletableFuture<T> reply) {
+        return CommandWorkerPool.await(reply.orTimeout(MIN_BULK_TIMEOUT_NANOS + readTimeoutNanos, TimeUnit.NANOSECONDS));
     }
 
     @Override
@@ -255,7 +240,7 @@ public final class ClusterKeyspace implements Keyspace {
 
     AtomicExecutor newOperation(CommandCall call) {
         AtomicExecutor operation = data.newOperation(call.session().loop());
-        operation.extendFor(call);
+        operation.runFor(call);
         return operation;
     }
 
@@ -580,43 +565,28 @@ public final class ClusterKeyspace implements Keyspace {
 
     @Override
     public <R> void transact(CommandCall call, List<byte[]> keys, TransactionBody<R> work, Consumer<R> callback) {
-        new StagedCall<>(this, call, keys(call, keys), work, callback).start();
+        StagedCall<R> task = new StagedCall<>(this, call, keys(call, keys), work);
+        task.operation()
+                .transact(
+                        task.expectedKeys(),
+                        call.levels().atomic(),
+                        call.nanos(),
+                        writeDeadline(call),
+                        task,
+                        outcome -> call.runStep(() -> onTransactionEnd(call, outcome, callback)));
     }
 
-    /**
-     * Atomically changes one or more keys. Passes the outcome to the callback, or fails the command with an
-     * error reply.
-     */
-    <R> void commit(
-            CommandCall call,
-            AtomicExecutor operation,
-            List<Key> all,
-            TransactionFunction<StagedCall.AttemptResult<R>> change,
-            Consumer<StagedCall.AttemptResult<R>> callback) {
-        if (all.size() == 1) {
-            update(
-                    call,
-                    operation,
-                    all.get(0),
-                    call.levels().atomic(),
-                    StagedCall.forSingleKey(change),
-                    outcome -> handleOutcome(call, outcome, done -> callback.accept(done.result())));
-            return;
+    private <R> void onTransactionEnd(CommandCall call, CasOutcome<StagedCall.Outcome<R>> outcome, Consumer<R> callback) {
+        if (outcome instanceof CasOutcome.Done<StagedCall.Outcome<R>> done) {
+            StagedCall.Outcome<R> last = done.result();
+            for (Key key : last.written()) {
+                call.markChanged();
+                recordWrite(call, key, done);
+            }
+            last.onCommit().accept(callback);
+        } else if (!call.hasReplied()) {
+            failAtomic(call, ((CasOutcome.Failed<?>) outcome).failure());
         }
-        operation.transact(
-                all,
-                call.levels().atomic(),
-                call.nanos(),
-                writeDeadline(call),
-                change,
-                outcome -> call.runStep(() -> {
-                    if (outcome instanceof CasOutcome.Done<StagedCall.AttemptResult<R>> done
-                            && !done.result().written().isEmpty()) {
-                        call.markChanged();
-                        done.result().written().forEach(key -> recordWrite(call, key, done));
-                    }
-                    handleOutcome(call, outcome, callback);
-                }));
     }
 
     private <R> void handleOutcome(CommandCall call, CasOutcome<R> outcome, Consumer<R> callback) {

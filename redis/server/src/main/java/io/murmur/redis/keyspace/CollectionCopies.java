@@ -2,6 +2,7 @@ package io.murmur.redis.keyspace;
 
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.datatypes.page.AtomicExecutor;
+import io.murmur.datatypes.page.RunResult;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageContext;
@@ -19,6 +20,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -49,8 +52,17 @@ final class CollectionCopies {
         this.keyspace = keyspace;
     }
 
-    /** Returns the root of a copy, or restarts the transaction after an upload. */
-    TypedValue copy(StoredRoot root, Key source, Key target, Function<Key, PageContext> pages) {
+    /**
+     * Returns the root of a copy, or restarts the transaction after an upload.
+     *
+     * @param starter starts the upload on the connection's event loop
+     */
+    TypedValue copy(
+            StoredRoot root,
+            Key source,
+            Key target,
+            Function<Key, PageContext> pages,
+            Function<BiConsumer<CommandCall, Runnable>, CompletableFuture<?>> starter) {
         Copy copy = new Copy(root.id(), target);
         Upload upload = uploads.get(copy);
         if (upload != null) {
@@ -59,12 +71,13 @@ final class CollectionCopies {
         if (root.totalBytes() - root.inlineBytes() <= MAX_INLINE_BYTES) {
             return inline(root, source, target, pages);
         }
-        throw StagedKeyspace.restartAfter((call, restart) -> keyspace.newOperation(call)
+        BiConsumer<CommandCall, Runnable> start = (call, restart) -> keyspace.newOperation(call)
                 .beginUpload(target, call.levels().atomic(), keyspace.fetchDeadline(), onResult(call, id -> {
                     Upload started = new Upload(call, source, copy, id, root.walk(), restart);
                     uploads.put(copy, started);
                     started.next();
-                })));
+                }));
+        throw new RunResult.Restart<>(() -> starter.apply(start)).toException();
     }
 
     /** Returns the root of a copy with all pages inline. */

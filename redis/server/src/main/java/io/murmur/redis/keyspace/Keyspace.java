@@ -102,8 +102,8 @@ public interface Keyspace {
         R run(StagedKeyspace staged);
 
         /**
-         * Returns whether to include a key in the first attempt, which costs as much as writing it. If the body
-         * accesses an omitted key, the transaction restarts with that key.
+         * Returns whether to include a key in the first attempt, which costs as much as writing it. The body
+         * may still access an omitted key, but may then have to run again.
          *
          * @param index the index in the list of declared keys
          */

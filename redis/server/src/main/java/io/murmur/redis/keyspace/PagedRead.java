@@ -1,6 +1,7 @@
 package io.murmur.redis.keyspace;
 
 import io.murmur.datatypes.page.AtomicExecutor;
+import io.murmur.datatypes.page.RunResult;
 import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.model.Consistency;
 import io.murmur.protocol.Failure;
@@ -52,19 +53,21 @@ final class PagedRead<T extends @Nullable Object, R> {
     }
 
     private void runOnLoop(T cells) {
-        call.usePages(new EventLoopPages(operation));
+        call.usePages(operation);
+        operation.startRead(false);
         R result;
         try {
             result = reader.apply(cells);
-        } catch (StagedKeyspace.WorkerNeeded e) {
-            moveToWorker(cells);
-            return;
-        } catch (MissingPages missing) {
-            fetch(missing, cells);
-            return;
         } catch (RuntimeException e) {
-            operation.unpin();
-            throw e;
+            switch (RunResult.of(e)) {
+                case RunResult.NeedWorker<?> ignored -> moveToWorker(cells);
+                case RunResult.NeedPages<?> need -> fetch(need.missing(), cells);
+                default -> {
+                    operation.unpin();
+                    throw e;
+                }
+            }
+            return;
         }
         operation.unpin();
         callback.accept(result);
@@ -83,7 +86,7 @@ final class PagedRead<T extends @Nullable Object, R> {
 
     private void moveToWorker(T cells) {
         operation.unpin();
-        call.usePages(operation);
+        operation.startRead(true);
         CommandWorkerPool.submit(
                 call,
                 () -> {

@@ -1,117 +1,38 @@
 package io.murmur.redis.keyspace;
 
-import io.murmur.cluster.atomic.KeySnapshot;
-import io.murmur.cluster.atomic.TransactionFunction;
-import io.murmur.cluster.atomic.TransactionFunction.Changed;
-import io.murmur.cluster.atomic.UpdateFunction;
-import io.murmur.datatypes.page.AtomicExecutor;
-import io.murmur.datatypes.tree.MissingPages;
-import io.murmur.model.Cell;
-import io.murmur.model.Key;
-import io.murmur.protocol.Failure;
-import io.murmur.redis.keyspace.StagedKeyspace.Mode;
-import io.murmur.redis.resp.CommandException;
-import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.CommandWorkerPool;
-import java.util.ArrayList;
-import java.util.Collections;
+import io.murmur.datatypes.page.RunResult;
+import io.murmur.datatypes.page.TransactionRun;
+import io.murmur.datatypes.tree.PageContext;
+import io.murmur.datatypes.tree.StoredRoot;
+import io.murmur.model.Consistency;
+import io.murmur.model.TypedValue;
+import io.murmur.redis.resp.ClusterErrors;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.Levels;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Runs and commits a transaction or script.
- *
- * <p>The body runs on the coordinating shard, and is retried after a conflict. If it accesses keys that were not
- * loaded, the coordinator adds them to the same transaction and, unless all are absent, runs it again.
- * A new transaction would not suffice: a
- * key that is derived from a contended counter would differ each time. A body that keeps discovering keys,
- * because each depends on the previous value, gets one dry run on a worker thread that reads them as it goes.
- *
- * <p>A slow body runs on a worker thread against a snapshot instead, and commits only if the keys have not changed
- * since. If that fails, a moderately slow body returns to the shard with a longer time limit.
- *
- * <p>A body that needs pages of a large collection runs again when they have been fetched. If that keeps happening, it
- * moves to a worker thread, which can wait for them.
+ * Presents the body of a transaction or script to the engine, which runs it until it commits.
  *
  * @param <R> the result type
  */
-final class StagedCall<R> {
-
-    /** Maximum number of attempts on a worker thread. Each concurrent write to the keys forces another attempt. */
-    private static final int MAX_WORKER_ATTEMPTS = 20;
+final class StagedCall<R> implements TransactionRun.Task<StagedCall.Outcome<R>>, StagedKeyspace.Environment {
 
     /**
-     * Number of times that a transaction adds keys before a worker thread discovers the rest. Doubles with each
-     * discovery, because the keys may have changed since.
-     */
-    private static final int MAX_EXTENSIONS = 16;
-
-    /** Number of attempts on a shard that may end with missing pages. */
-    private static final int MAX_PAGE_ROUNDS = 32;
-
-    /**
-     * The result of an attempt.
+     * The outcome of a run.
      *
-     * @param written the keys that the attempt changed
-     * @param afterCommit the tasks to run after the commit
-     * @param thrown the exception that aborted the attempt, or null on success
+     * @param written the keys that the run changed
+     * @param onCommit passes the body's result to a callback, or throws the body's exception
      */
-    record AttemptResult<R>(
-            @Nullable R result,
-            List<Key> written,
-            List<Runnable> afterCommit,
-            @Nullable RuntimeException thrown) {}
-
-    /** Signals that an attempt was a dry run. Carries all keys for the next attempt. */
-    private static final class KeysNeeded extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-        final transient List<Key> keys;
-
-        KeysNeeded(List<Key> keys) {
-            super(null, null, false, false);
-            this.keys = keys;
-        }
-    }
-
-    /** Signals that the transaction has reached {@link #MAX_EXTENSIONS}. */
-    private static final class DiscoveryNeeded extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
-        DiscoveryNeeded() {
-            super(null, null, false, false);
-        }
-    }
-
-    /** Signals that the body is too slow for the shard's event loop. Carries the snapshot for the worker thread. */
-    private static final class Offloaded extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-        final transient List<Key> keys;
-        final transient List<Cell> cells;
-        final long wallMillis;
-
-        Offloaded(List<Key> keys, List<Cell> cells, long wallMillis) {
-            super(null, null, false, false);
-            this.keys = keys;
-            this.cells = cells;
-            this.wallMillis = wallMillis;
-        }
-    }
-
-    /** Signals that pages cannot be fetched. Unlike the error of one command, it aborts the whole transaction. */
-    private static final class FetchFailed extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-        final transient Failure failure;
-
-        FetchFailed(Failure failure) {
-            super(null, null, false, false);
-            this.failure = failure;
-        }
-    }
+    record Outcome<R>(List<Key> written, Consumer<Consumer<R>> onCommit) {}
 
     private final ClusterKeyspace keyspace;
     private final CommandCall call;
@@ -119,27 +40,15 @@ final class StagedCall<R> {
     private final CollectionCopies copies;
     private final List<Key> declaredKeys;
     private final Keyspace.TransactionBody<R> work;
-    private final Consumer<R> callback;
     private final long startMillis;
     private final long seed = ThreadLocalRandom.current().nextLong();
-    private int workerAttempts;
-    private int pageRounds;
-    private int discoveries;
-
-    /** The duration of the last attempt on a worker thread. */
-    private volatile long workerNanos = Long.MAX_VALUE;
 
     /**
-     * Creates a transaction, which {@link #start} runs.
+     * Creates a transaction.
      *
      * @param declaredKeys the keys named in the command's arguments
      */
-    StagedCall(
-            ClusterKeyspace keyspace,
-            CommandCall call,
-            List<Key> declaredKeys,
-            Keyspace.TransactionBody<R> work,
-            Consumer<R> callback) {
+    StagedCall(ClusterKeyspace keyspace, CommandCall call, List<Key> declaredKeys, Keyspace.TransactionBody<R> work) {
         this.keyspace = keyspace;
         this.call = call;
         this.startMillis = keyspace.wallMillis();
@@ -147,277 +56,101 @@ final class StagedCall<R> {
         this.copies = new CollectionCopies(keyspace);
         this.declaredKeys = declaredKeys;
         this.work = work;
-        this.callback = callback;
     }
 
-    /** Adapts a multi-key function to a single-key operation. */
-    static <R> UpdateFunction.OfCell<R> forSingleKey(TransactionFunction<R> change) {
-        return (current, now) -> {
-            TransactionFunction.Changed<R> changed = change.apply(List.of(current), now);
-            Cell next = changed.next().get(0);
-            if (isUnchanged(current, next)) {
-                return new UpdateFunction.Update.Keep<>(changed.result());
-            }
-            return next instanceof Cell.Live live
-                    ? new UpdateFunction.Update.Put<>(live.value(), live.expiresAtMillis(), changed.result())
-                    : new UpdateFunction.Update.Remove<>(changed.result(), true);
-        };
+    AtomicExecutor operation() {
+        return operation;
     }
 
-    void start() {
-        TreeSet<Key> keys = new TreeSet<>(work.watchedKeys());
+    /** Returns the distinct keys to lock before the first run. */
+    List<Key> expectedKeys() {
+        Set<Key> keys = new LinkedHashSet<>(work.watchedKeys());
         for (int index = 0; index < declaredKeys.size(); index++) {
             if (work.isLikelyToNeed(index)) {
                 keys.add(declaredKeys.get(index));
             }
         }
-        run(List.copyOf(keys), Mode.SHARD);
+        return List.copyOf(keys);
     }
 
-    private void run(List<Key> keys, Mode mode) {
-        // A single key uses a cheaper atomic operation, which cannot add keys.
-        commit(
-                keys,
-                mode,
-                keys.size() > 1 ? new ExtendingFunction(keys, mode) : (cells, now) -> attempt(keys, cells, now, mode));
-    }
-
-    /** Runs the body, and requests any missing keys from the coordinator. */
-    private final class ExtendingFunction implements TransactionFunction<AttemptResult<R>> {
-        private final List<Key> initialKeys;
-        private final Mode mode;
-        private int extensionsLeft = MAX_EXTENSIONS << discoveries;
-
-        /** The keys of the last dry run. A retry starts with them, instead of discovering them again. */
-        private List<Key> expectedKeys;
-
-        ExtendingFunction(List<Key> initialKeys, Mode mode) {
-            this.initialKeys = initialKeys;
-            this.expectedKeys = initialKeys;
-            this.mode = mode;
-        }
-
-        @Override
-        public Changed<AttemptResult<R>> apply(List<Cell> cells, long wallMillis) {
-            List<Key> keys = expectedKeys;
-            return keys.equals(initialKeys)
-                    ? applyTo(keys, cells, wallMillis)
-                    : Changed.needing(keys, (all, now) -> applyTo(keys, all, now));
-        }
-
-        private Changed<AttemptResult<R>> applyTo(List<Key> keys, List<Cell> cells, long wallMillis) {
-            StagedKeyspace staged = stage(keys, cells, wallMillis, mode);
-            Changed<AttemptResult<R>> changed = attempt(keys, cells, staged);
-            if (!(changed.result().thrown() instanceof KeysNeeded needed)) {
-                return changed;
-            }
-            if (extensionsLeft-- <= 0) {
-                return abort(cells, new DiscoveryNeeded());
-            }
-            expectedKeys = needed.keys.stream()
-                    .filter(key -> staged.hasUsed(key) || Collections.binarySearch(initialKeys, key) >= 0)
-                    .toList();
-            R result = changed.result().result();
-            return Changed.needing(
-                    needed.keys,
-                    (all, now) -> result != null && staged.areMissingKeysAbsent(needed.keys, all)
-                            ? succeed(needed.keys, all, staged, result)
-                            : applyTo(needed.keys, all, now));
-        }
-    }
-
-    private void commit(List<Key> keys, Mode mode, TransactionFunction<AttemptResult<R>> change) {
-        if (keys.isEmpty()) {
-            onOutcome(change.apply(List.of(), keyspace.wallMillis()).result(), mode);
-        } else {
-            keyspace.commit(call, operation, keys, change, outcome -> onOutcome(outcome, mode));
-        }
-    }
-
-    private Changed<AttemptResult<R>> attempt(List<Key> keys, List<Cell> cells, long wallMillis, Mode mode) {
-        return attempt(keys, cells, stage(keys, cells, wallMillis, mode));
-    }
-
-    private Changed<AttemptResult<R>> attempt(List<Key> keys, List<Cell> cells, StagedKeyspace staged) {
-        long wallMillis = staged.wallMillis();
-        R result = null;
-        RuntimeException thrown = null;
+    @Override
+    public RunResult<Outcome<R>> run(TransactionRun run) {
+        StagedKeyspace staged = new StagedKeyspace(run, this, startMillis, seed, keyspace.notifier());
         try {
-            result = staged.run(work);
-        } catch (StagedKeyspace.WorkerNeeded e) {
-            return abort(cells, new Offloaded(keys, cells, wallMillis));
+            R result = staged.run(work);
+            if (!new HashSet<>(declaredKeys).containsAll(run.keys())) {
+                work.onUndeclaredKey();
+            }
+            return new RunResult.Commit<>(new Outcome<>(run.writtenKeys(), callback -> {
+                staged.afterCommit().forEach(Runnable::run);
+                if (call.session().tracking().options() != null) {
+                    run.keys().forEach(key -> call.session().tracking().expires(key, staged.liveCell(key)));
+                }
+                callback.accept(result);
+            }));
         } catch (RuntimeException e) {
-            thrown = e;
-        }
-        if (!staged.missingKeys().isEmpty()) {
-            // An error of a dry run means nothing. Its result is valid if the missing keys turn out to be absent.
-            return new Changed<>(cells, new AttemptResult<>(result, List.of(), List.of(), afterDryRun(keys, staged)));
-        }
-        if (thrown instanceof MissingPages) {
-            if (++pageRounds <= MAX_PAGE_ROUNDS) {
-                throw thrown;
+            RunResult<Outcome<R>> result = RunResult.of(e);
+            if (!(result instanceof RunResult.Fail<?> fail && fail.cause() instanceof CommandException error)) {
+                return result;
             }
-            pageRounds = 0;
-            return abort(cells, new Offloaded(keys, cells, wallMillis));
+            // The error is valid only if the reads are, so it takes a commit too.
+            run.discardWrites();
+            return new RunResult.Commit<>(new Outcome<>(List.of(), callback -> call.reply(error.reply())));
         }
-        if (thrown != null) {
-            return abort(cells, thrown);
-        }
-        return succeed(keys, cells, staged, result);
     }
 
-    private Changed<AttemptResult<R>> succeed(
-            List<Key> keys, List<Cell> cells, StagedKeyspace staged, @Nullable R result) {
-        long wallMillis = staged.wallMillis();
-        List<Cell> states = staged.states(keys, cells);
-        List<Key> written = new ArrayList<>();
-        for (int index = 0; index < states.size(); index++) {
-            if (!isUnchanged(cells.get(index), states.get(index))) {
-                written.add(keys.get(index));
-            }
-        }
-        staged.afterCommit(() -> {
-            for (int index = 0; index < states.size(); index++) {
-                call.session().tracking().expires(keys.get(index), Cell.visible(states.get(index), wallMillis));
-            }
-        });
-        return new Changed<>(states, new AttemptResult<>(result, written, staged.afterCommit(), null));
+    @Override
+    public Keyspace cluster() {
+        return keyspace;
     }
 
-    private StagedKeyspace stage(List<Key> keys, List<Cell> cells, long wallMillis, Mode mode) {
-        StagedKeyspace staged = new StagedKeyspace(
-                keys,
-                cells,
-                wallMillis,
-                startMillis,
-                keyspace.leadMillis(),
-                mode,
-                seed,
-                keyspace.notifier(),
-                mode == Mode.SHARD ? new EventLoopPages(operation)::pages : operation::pages);
-        staged.uploadCopiesWith(copies);
-        if (mode == Mode.WORKER) {
-            staged.fetchMissingPagesWith(this::awaitPages);
-        }
-        return staged;
+    @Override
+    public PageContext pages(Key key) {
+        return operation.pages(key);
     }
 
-    private void awaitPages(MissingPages missing) {
+    @Override
+    public TypedValue copy(StoredRoot root, Key source, Key target) {
+        return copies.copy(root, source, target, operation::pages, step -> prepare(call, step));
+    }
+
+    @Override
+    public void awaitPages(MissingPages missing) {
         Failure failure = keyspace.awaitPages(call, operation, missing);
         if (failure != null) {
-            throw new FetchFailed(failure);
+            throw abort(ClusterErrors.reply(failure, call.hasChanged()));
         }
     }
 
-    /** Returns the keys for the next attempt, or an error if the first missing key cannot be added. */
-    private RuntimeException afterDryRun(List<Key> loaded, StagedKeyspace staged) {
-        Set<Key> missing = staged.missingKeys();
-        if (!new HashSet<>(declaredKeys).containsAll(missing)) {
-            work.onUndeclaredKey();
-        }
-        Key first = missing.iterator().next();
-        TreeSet<Key> keys = new TreeSet<>(loaded);
-        if (keys.size() + missing.size() > TransactionFunction.MAX_KEYS) {
-            keys.removeIf(key -> !staged.hasUsed(key));
-        }
-        keys.add(first);
-        if (keys.size() > TransactionFunction.MAX_KEYS) {
-            return new CommandException("ERR a transaction or script can access at most " + TransactionFunction.MAX_KEYS
-                    + " keys; it had no effect, so split it into smaller steps");
-        }
-        for (Key key : missing) {
-            if (keys.size() < TransactionFunction.MAX_KEYS) {
-                keys.add(key);
-            }
-        }
-        return new KeysNeeded(List.copyOf(keys));
+    @Override
+    public <T> T await(CommandCall inner, BiConsumer<CommandCall, Consumer<T>> request) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        // A serial read of a locked key would wait for this transaction.
+        Consistency read = Objects.requireNonNullElse(inner.levels().read(), inner.cache().readLevel());
+        Consistency level = read.equals(Consistency.SERIAL)
+                ? Consistency.QUORUM
+                : read.equals(Consistency.LOCAL_SERIAL) ? Consistency.LOCAL_QUORUM : read;
+        CommandCall part = call.child(
+                inner.cache(),
+                new Levels(level, null, null),
+                error -> result.completeExceptionally(abort((Reply.Failed) error)));
+        call.session().loop().execute(() -> part.runStep(() -> request.accept(part, result::complete)));
+        return keyspace.await(result);
     }
 
-    @SuppressWarnings("ReferenceEquality") // Unchanged cells keep their identity.
-    private static boolean isUnchanged(Cell before, Cell after) {
-        return before == after;
-    }
-
-    private Changed<AttemptResult<R>> abort(List<Cell> cells, RuntimeException cause) {
-        return new Changed<>(cells, new AttemptResult<>(null, List.of(), List.of(), cause));
-    }
-
-    private void onOutcome(AttemptResult<R> outcome, Mode mode) {
-        switch (outcome.thrown()) {
-            case null -> {
-                outcome.afterCommit().forEach(Runnable::run);
-                callback.accept(outcome.result());
-            }
-            case KeysNeeded needed -> run(needed.keys, mode);
-            case StagedKeyspace.PreparationNeeded unprepared -> unprepared.prepare(call, this::start);
-            case DiscoveryNeeded ignored -> discover(mode);
-            case Offloaded offloaded when mode == Mode.SHARD && fitsOnShard() -> run(offloaded.keys, Mode.SHARD_RETRY);
-            case Offloaded offloaded -> runOnWorker(offloaded);
-            case FetchFailed failed -> ClusterKeyspace.fail(call, failed.failure);
-            default -> throw outcome.thrown();
-        }
-    }
-
-    private void discover(Mode mode) {
-        countWorkerAttempt();
-        discoveries++;
-        StagedKeyspace staged = stage(List.of(), List.of(), keyspace.wallMillis(), Mode.WORKER);
-        staged.readMissingKeysWith(key -> keyspace.readForDryRun(call, key));
-        CommandWorkerPool.submit(
-                call, () -> attemptAndUnpin(List.of(), List.of(), staged), done -> onOutcome(done.result(), mode));
-    }
-
-    private boolean fitsOnShard() {
-        return workerNanos < Mode.SHARD_RETRY.timeoutNanos();
-    }
-
-    private void countWorkerAttempt() {
-        if (++workerAttempts > MAX_WORKER_ATTEMPTS) {
-            throw new CommandException(
-                    "TRYAGAIN slow command kept conflicting with concurrent writes; it had no effect");
-        }
-    }
-
-    private void runOnWorker(Offloaded offloaded) {
-        countWorkerAttempt();
-        CommandWorkerPool.submit(call, () -> attemptOnWorker(offloaded), done -> {
-            if (done.result().thrown() == null) {
-                commit(offloaded.keys, Mode.SHARD, (cells, now) -> commitIfUnchanged(offloaded, done, cells, now));
-            } else {
-                onOutcome(done.result(), fitsOnShard() ? Mode.SHARD_RETRY : Mode.SHARD);
-            }
+    @Override
+    public CompletableFuture<?> prepare(CommandCall inner, BiConsumer<CommandCall, Runnable> step) {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        CommandCall part = call.child(inner.cache(), inner.levels(), error -> {
+            call.reply(error);
+            done.cancel(false);
         });
-    }
-
-    private Changed<AttemptResult<R>> attemptOnWorker(Offloaded offloaded) {
-        long startNanos = System.nanoTime();
-        StagedKeyspace staged = stage(offloaded.keys, offloaded.cells, offloaded.wallMillis, Mode.WORKER);
-        Changed<AttemptResult<R>> done = attemptAndUnpin(offloaded.keys, offloaded.cells, staged);
-        workerNanos = System.nanoTime() - startNanos;
+        part.runStep(() -> step.accept(part, () -> done.complete(true)));
         return done;
     }
 
-    /** Runs an attempt outside a commit, which would otherwise release its pages. */
-    private Changed<AttemptResult<R>> attemptAndUnpin(List<Key> keys, List<Cell> cells, StagedKeyspace staged) {
-        try {
-            return attempt(keys, cells, staged);
-        } finally {
-            operation.unpin();
-        }
-    }
-
-    private Changed<AttemptResult<R>> commitIfUnchanged(
-            Offloaded offloaded, Changed<AttemptResult<R>> done, List<Cell> cells, long now) {
-        List<Cell> before = offloaded.cells;
-        List<Cell> next = new ArrayList<>();
-        for (int index = 0; index < cells.size(); index++) {
-            KeySnapshot snapshot = KeySnapshot.of(Keyspace.withoutInlinePages(before.get(index)), offloaded.wallMillis);
-            if (!snapshot.matches(Keyspace.withoutInlinePages(cells.get(index)))) {
-                return abort(cells, new Offloaded(offloaded.keys, cells, now));
-            }
-            Cell after = done.next().get(index);
-            next.add(isUnchanged(before.get(index), after) ? cells.get(index) : after);
-        }
-        return new Changed<>(next, done.result());
+    /** Returns an exception that, unlike the error of one command, aborts the whole transaction. */
+    private static RuntimeException abort(Reply.Failed error) {
+        return new RunResult.Fail<>(new CommandException(error.text())).toException();
     }
 }

@@ -1,7 +1,9 @@
 package io.murmur.redis.keyspace;
 
-import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.datatypes.page.PageSource;
+import io.murmur.datatypes.page.RunResult;
+import io.murmur.datatypes.page.TransactionRun;
 import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.StoredRoot;
@@ -19,14 +21,11 @@ import io.murmur.redis.session.CommandRecorder;
 import io.murmur.redis.session.StagingArea;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.BitSet;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -36,204 +35,110 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An in-memory view of the keys of a transaction or script. Operations complete synchronously, and writes are buffered
+ * The keys as one run of a transaction or script sees them. Operations complete synchronously, and writes are buffered
  * until the commit. Not thread-safe.
- *
- * <p>A key that was not loaded appears to be absent. The attempt is then a dry run, valid only if that is true. It
- * continues, so that one attempt can discover many {@linkplain #missingKeys missing keys}.
  */
 public final class StagedKeyspace implements Keyspace, StagingArea {
 
-    private static final String WHOLE_KEYSPACE_ERROR =
-            "ERR commands on the whole keyspace are not allowed in a transaction or a script";
+    /** The time limit of a script on an event loop, where it delays all other requests. */
+    private static final Duration LOOP_TIMEOUT = Duration.ofMillis(10);
 
-    /** Ends a dry run that has discovered too many keys or cannot read one. Scripts cannot catch it. */
-    private static final class DryRunEnded extends RuntimeException {
-        private static final long serialVersionUID = 1L;
+    /** The time limit of a script on a worker thread. Redis accepts {@code SCRIPT KILL} after the same time. */
+    private static final Duration WORKER_TIMEOUT = Duration.ofSeconds(5);
 
-        private DryRunEnded() {
-            super(null, null, false, false);
-        }
+    /** More accesses to keys would stall the event loop. */
+    private static final int MAX_ACCESSES_ON_LOOP = 10_000;
+
+    /** Each change of a paged collection decodes and encodes its root, so it counts as this many accesses. */
+    private static final int PAGED_CHANGE_ACCESSES = 8;
+
+    /** The services that all runs of a transaction share. The methods that block are called only on a worker thread. */
+    interface Environment extends PageSource {
+
+        /** Returns the keyspace outside the transaction. */
+        Keyspace cluster();
+
+        /** Returns the root of an independent copy of a paged collection. */
+        TypedValue copy(StoredRoot root, Key source, Key target);
+
+        /** Blocks until pages are in memory. A failure aborts the transaction. */
+        void awaitPages(MissingPages missing);
+
+        /** Blocks until a read outside the transaction has completed. A failure aborts the transaction. */
+        <T> T await(CommandCall call, BiConsumer<CommandCall, Consumer<T>> request);
+
+        /** Starts a step on the connection's event loop. A failure becomes the transaction's reply. */
+        CompletableFuture<?> prepare(CommandCall call, BiConsumer<CommandCall, Runnable> step);
     }
 
-    /**
-     * Thrown when a command first needs an asynchronous step, such as loading function libraries. The transaction
-     * restarts after that step.
-     */
-    static final class PreparationNeeded extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-        private final transient BiConsumer<CommandCall, Runnable> preparation;
-
-        private PreparationNeeded(BiConsumer<CommandCall, Runnable> preparation) {
-            super(null, null, false, false);
-            this.preparation = preparation;
-        }
-
-        /** Runs the preparation, and then {@code restart}. */
-        void prepare(CommandCall call, Runnable restart) {
-            preparation.accept(call, restart);
-        }
-    }
-
-    /** Thrown when a transaction or read is too slow for an event loop. It restarts on a worker thread. */
-    static final class WorkerNeeded extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
-        WorkerNeeded() {
-            super(null, null, false, false);
-        }
-    }
-
-    /** Where an attempt runs, which determines the time limit of a script. */
-    enum Mode {
-        /** On a shard's event loop, where it delays all other requests. */
-        SHARD(Duration.ofMillis(10)),
-
-        /** On a shard's event loop, after an attempt on a worker thread. Ends before waiters abort the transaction. */
-        SHARD_RETRY(Duration.ofMillis(200)),
-
-        /** On a worker thread. The limit equals the time after which Redis accepts {@code SCRIPT KILL}. */
-        WORKER(Duration.ofSeconds(5));
-
-        private final long timeoutNanos;
-
-        Mode(Duration timeout) {
-            this.timeoutNanos = timeout.toNanos();
-        }
-
-        long timeoutNanos() {
-            return timeoutNanos;
-        }
-    }
-
-    /** Each change of a paged collection decodes and encodes its root, so more of them would stall the event loop. */
-    private static final int MAX_PAGED_CHANGES_ON_SHARD = 1000;
-
+    private final TransactionRun run;
+    private final Environment environment;
     private final KeyspaceNotifier notifier;
-    private final Function<Key, PageContext> pages;
-    private final List<Key> loadedKeys;
-    private final List<Cell> states;
-    private final boolean[] isUsed;
-    private final BitSet written = new BitSet();
     private final List<Runnable> afterCommit = new ArrayList<>();
     private final DetachedPages detached = new DetachedPages();
     private final long wallMillis;
     private final long startMillis;
-    private final long leadMillis;
-    private final Mode mode;
     private final RandomGenerator random;
-
-    /** The index in {@link #states} of each key that was accessed but not loaded, in order of access. */
-    private final Map<Key, Integer> missing = new LinkedHashMap<>();
-
-    private Function<Key, @Nullable Cell> guess = key -> new Cell.Tombstone(Version.ZERO);
-    private Consumer<MissingPages> fetcher = absent -> {
-        throw absent;
-    };
-    private @Nullable CollectionCopies copies;
     private @Nullable CommandRecorder commands;
-    private int pagedChanges;
+    private @Nullable StagedListings listings;
+    private int accesses;
 
     /**
-     * Creates a view of the given keys.
+     * Creates the keyspace of a run.
      *
-     * @param keys the keys, sorted and distinct
-     * @param current the current cell of each key, in the same order
      * @param seed the seed of {@link #random}
      * @param notifier publishes keyspace notifications after the commit
      */
-    StagedKeyspace(
-            List<Key> keys,
-            List<Cell> current,
-            long wallMillis,
-            long startMillis,
-            long leadMillis,
-            Mode mode,
-            long seed,
-            KeyspaceNotifier notifier,
-            Function<Key, PageContext> pages) {
-        this.pages = pages;
+    StagedKeyspace(TransactionRun run, Environment environment, long startMillis, long seed, KeyspaceNotifier notifier) {
+        this.run = run;
+        this.environment = environment;
         this.notifier = notifier;
-        this.wallMillis = wallMillis;
+        this.wallMillis = run.wallMillis();
         this.startMillis = startMillis;
-        this.leadMillis = leadMillis;
-        this.mode = mode;
         this.random = new SplittableRandom(seed);
-        this.loadedKeys = keys;
-        this.states = new ArrayList<>(current);
-        this.isUsed = new boolean[keys.size()];
     }
 
-    /**
-     * Returns the cells to commit, in key order. Unchanged keys have their instances from {@code current}.
-     *
-     * @param keys the loaded keys, or after a dry run the keys that {@link #areMissingKeysAbsent} has accepted
-     */
-    List<Cell> states(List<Key> keys, List<Cell> current) {
-        if (missing.isEmpty() && detached.isEmpty()) {
-            return states;
-        }
-        List<Cell> next = new ArrayList<>(current);
-        for (int position = 0; position < keys.size(); position++) {
-            int index = indexOf(keys.get(position));
-            if (written.get(index)) {
-                next.set(position, withDetachedPages(keys.get(position), states.get(index)));
+    /** Runs the body of the transaction, and completes the roots that it has written. */
+    <R> R run(TransactionBody<R> work) {
+        R result = work.run(this);
+        for (Key key : detached.isEmpty() ? List.<Key>of() : run.writtenKeys()) {
+            if (run.written(key) instanceof Cell.Live live && live.value().isPaged()) {
+                StoredRoot root = StoredRoot.of(live.value());
+                run.put(key, live.withValue(withPages(() -> detached.attach(root, environment.pages(key)))));
             }
         }
-        return next;
-    }
-
-    private Cell withDetachedPages(Key key, Cell cell) {
-        if (detached.isEmpty()
-                || !(cell instanceof Cell.Live live)
-                || !live.value().isPaged()) {
-            return cell;
-        }
-        TypedValue value = detached.attach(StoredRoot.of(live.value()), pages.apply(key));
-        return value.length() == live.value().length()
-                ? cell
-                : new Cell.Live(Version.ZERO, live.expiresAtMillis(), value);
-    }
-
-    /** Returns whether sorted keys and their cells confirm a dry run, in which all missing keys appeared absent. */
-    boolean areMissingKeysAbsent(List<Key> keys, List<Cell> current) {
-        return missing.keySet().stream()
-                .mapToInt(key -> Collections.binarySearch(keys, key))
-                .allMatch(index -> index >= 0 && current.get(index) instanceof Cell.Tombstone);
-    }
-
-    private int indexOf(Key key) {
-        Integer index = missing.get(key);
-        return index == null ? Collections.binarySearch(loadedKeys, key) : index;
+        return result;
     }
 
     /** Returns the time limit for a script, in nanoseconds. */
     public long timeoutNanos() {
-        return mode.timeoutNanos();
+        return (run.isOnWorker() ? WORKER_TIMEOUT : LOOP_TIMEOUT).toNanos();
     }
 
     /** Returns the exception to throw when a script exceeds the time limit. */
     public RuntimeException timeoutException() {
-        return mode == Mode.WORKER
-                ? new CommandException("ERR the script exceeded the time limit of " + timeoutNanos() / 1_000_000
+        return run.isOnWorker()
+                ? new CommandException("ERR the script exceeded the time limit of " + WORKER_TIMEOUT.toMillis()
                         + " ms; split it into smaller steps")
-                : new WorkerNeeded();
+                : new RunResult.NeedWorker<>().toException();
     }
 
     @Override
     public void requireWorkerThread() {
-        if (mode == Mode.SHARD) {
-            throw new WorkerNeeded();
+        if (!run.isOnWorker()) {
+            throw new RunResult.NeedWorker<>().toException();
         }
     }
 
     /**
-     * Returns an exception that aborts this attempt and restarts the transaction after an asynchronous step.
+     * Returns an exception that releases the transaction's keys, and restarts it after an asynchronous step.
      *
-     * @param preparation receives the enclosing command and a callback to run on completion
+     * @param call a command within the transaction
+     * @param step receives a command outside the transaction, with the same cache and levels, and a callback
      */
-    public static RuntimeException restartAfter(BiConsumer<CommandCall, Runnable> preparation) {
-        return new PreparationNeeded(preparation);
+    public static RuntimeException restartAfter(CommandCall call, BiConsumer<CommandCall, Runnable> step) {
+        Environment environment = ((StagedKeyspace) Objects.requireNonNull(call.stagingArea())).environment;
+        return new RunResult.Restart<>(() -> environment.prepare(call, step)).toException();
     }
 
     @Override
@@ -259,59 +164,25 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
 
     /** Returns the current {@linkplain Cell#valueOrTombstone value or tombstone} of a key. */
     public Cell currentCell(Key key) {
-        return Placeholders.toTombstone(Cell.valueOrTombstone(states.get(use(key)), wallMillis));
-    }
-
-    /**
-     * Returns the keys that were accessed but not loaded, in order of access. Only the first is certain to be needed,
-     * because later accesses may depend on its value.
-     */
-    Set<Key> missingKeys() {
-        return missing.keySet();
-    }
-
-    /** Makes missing keys appear with the cells that {@code reader} returns, instead of as absent. Null ends the run. */
-    void readMissingKeysWith(Function<Key, @Nullable Cell> reader) {
-        guess = reader;
-    }
-
-    /** Makes reads and changes wait for missing pages, instead of ending the attempt. */
-    void fetchMissingPagesWith(Consumer<MissingPages> blockingFetcher) {
-        fetcher = blockingFetcher;
-    }
-
-    void uploadCopiesWith(CollectionCopies uploader) {
-        copies = uploader;
+        countAccesses(1);
+        return Placeholders.toTombstone(Cell.valueOrTombstone(run.get(key), wallMillis));
     }
 
     /** Returns the root of an independent copy of a paged collection. Call it within the target's change function. */
     public TypedValue copyOf(StoredRoot staged, Key source, Key target) {
-        StoredRoot root = StoredRoot.of(detached.attach(staged, pages.apply(source)));
-        return copies == null
-                ? CollectionCopies.inline(root, source, target, pages)
-                : copies.copy(root, source, target, pages);
+        return environment.copy(StoredRoot.of(detached.attach(staged, environment.pages(source))), source, target);
     }
 
-    /** Runs a transaction body. On a worker thread, undoes and repeats it if it lacks pages. */
-    <R> R run(TransactionBody<R> work) {
-        if (mode != Mode.WORKER) {
-            return work.run(this);
-        }
-        List<Cell> savedStates = List.copyOf(states);
-        int savedTasks = afterCommit.size();
-        return withPages(() -> {
-            Collections.copy(states, savedStates);
-            afterCommit.subList(savedTasks, afterCommit.size()).clear();
-            return work.run(this);
-        });
-    }
-
+    /** Applies a function. On a worker thread, waits for missing pages instead of ending the run. */
     private <R> R withPages(Supplier<R> function) {
         while (true) {
             try {
                 return function.get();
             } catch (MissingPages e) {
-                fetcher.accept(e);
+                if (!run.isOnWorker()) {
+                    throw e;
+                }
+                environment.awaitPages(e);
             }
         }
     }
@@ -328,50 +199,39 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
 
     /** Returns whether the transaction has read or written a key. */
     public boolean hasUsed(Key key) {
-        int index = Collections.binarySearch(loadedKeys, key);
-        return index >= 0 ? isUsed[index] : missing.containsKey(key);
+        return run.keys().contains(key);
     }
 
-    /** Marks a key as used and returns its index. */
-    private int use(Key key) {
-        int index = Collections.binarySearch(loadedKeys, key);
-        if (index < 0) {
-            return useMissing(key);
+    private Key use(CommandCall call, byte[] bytes) {
+        countAccesses(1);
+        return new Key(call.cache().name(), call.keyKind(), bytes);
+    }
+
+    private void countAccesses(int count) {
+        accesses += count;
+        if (accesses > MAX_ACCESSES_ON_LOOP) {
+            requireWorkerThread();
         }
-        isUsed[index] = true;
-        return index;
     }
 
-    private int useMissing(Key key) {
-        Integer known = missing.putIfAbsent(key, states.size());
-        if (known != null) {
-            return known;
+    Cell.@Nullable Live liveCell(Key key) {
+        return Placeholders.toNull(Cell.visible(run.get(key), wallMillis));
+    }
+
+    private void stageWrite(Key key, TypedValue value, long expiresAtMillis) {
+        stage(key, new Cell.Live(Version.ZERO, expiresAtMillis, value));
+    }
+
+    private void remove(Key key) {
+        if (Cell.visible(run.get(key), wallMillis) != null) {
+            stage(key, new Cell.Tombstone(Version.ZERO));
         }
-        Cell cell = missing.size() > TransactionFunction.MAX_KEYS ? null : guess.apply(key);
-        if (cell == null) {
-            throw new DryRunEnded();
-        }
-        states.add(cell);
-        return states.size() - 1;
     }
 
-    private int use(CommandCall call, byte[] bytes) {
-        return use(new Key(call.cache().name(), call.keyKind(), bytes));
-    }
-
-    private Cell.@Nullable Live liveCell(int index) {
-        return Placeholders.toNull(Cell.visible(states.get(index), wallMillis));
-    }
-
-    private void stageWrite(int index, TypedValue value, long expiresAtMillis) {
-        written.set(index);
-        states.set(index, new Cell.Live(Version.ZERO, expiresAtMillis, value));
-    }
-
-    private void remove(int index) {
-        if (Cell.visible(states.get(index), wallMillis) != null) {
-            written.set(index);
-            states.set(index, new Cell.Tombstone(Version.ZERO));
+    private void stage(Key key, Cell cell) {
+        run.put(key, cell);
+        if (listings != null) {
+            listings.onWrite(key);
         }
     }
 
@@ -382,8 +242,8 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     }
 
     private <R> R applyChange(CommandCall call, byte[] bytes, UpdateFunction<R> change) {
-        int index = use(call, bytes);
-        Cell.Live before = liveCell(index);
+        Key key = use(call, bytes);
+        Cell.Live before = liveCell(key);
         UpdateFunction.Update<R> step = withPages(() -> change.apply(before, wallMillis));
         KeyChange keyChange = KeyChange.of(before, step);
         if (keyChange != null) {
@@ -391,18 +251,16 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
         }
         switch (step) {
             // A deletion also removes a placeholder, which its function does not see.
-            case UpdateFunction.Update.Keep<R> ignored when change.isDeletion() -> remove(index);
+            case UpdateFunction.Update.Keep<R> ignored when change.isDeletion() -> remove(key);
             case UpdateFunction.Update.Keep<R> ignored -> {}
             case UpdateFunction.Update.Put<R> put
             when put.value().isPaged() -> {
-                if (++pagedChanges > MAX_PAGED_CHANGES_ON_SHARD) {
-                    requireWorkerThread();
-                }
+                countAccesses(PAGED_CHANGE_ACCESSES);
                 stageWrite(
-                        index, detached.detach(put.value(), pages(call, bytes).shape()), put.expiresAtMillis());
+                        key, detached.detach(put.value(), pages(call, bytes).shape()), put.expiresAtMillis());
             }
-            case UpdateFunction.Update.Put<R> put -> stageWrite(index, put.value(), put.expiresAtMillis());
-            case UpdateFunction.Update.Remove<R> ignored -> remove(index);
+            case UpdateFunction.Update.Put<R> put -> stageWrite(key, put.value(), put.expiresAtMillis());
+            case UpdateFunction.Update.Remove<R> ignored -> remove(key);
         }
         return step.result();
     }
@@ -432,7 +290,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
 
     @Override
     public PageContext pages(CommandCall call, byte[] key) {
-        return detached.over(pages.apply(new Key(call.cache().name(), key)));
+        return detached.over(environment.pages(new Key(call.cache().name(), key)));
     }
 
     @Override
@@ -444,9 +302,12 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     @Override
     public void put(CommandCall call, byte[] key, byte[] string, long timeToLiveMillis, Runnable callback) {
         TypedValue value = TypedValue.string(string);
-        int index = use(call, key);
-        notifyAfterCommit(call, key, KeyChange.written(liveCell(index), value, timeToLiveMillis > 0, List.of()));
-        stageWrite(index, value, expiresAtMillis(call, timeToLiveMillis, wallMillis));
+        Key used = use(call, key);
+        // Without notifications, the write does not depend on the previous value.
+        if (!call.cache().events().isEmpty()) {
+            notifyAfterCommit(call, key, KeyChange.written(liveCell(used), value, timeToLiveMillis > 0, List.of()));
+        }
+        stageWrite(used, value, expiresAtMillis(call, timeToLiveMillis, wallMillis));
         callback.run();
     }
 
@@ -473,9 +334,9 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
 
     @Override
     public void delete(CommandCall call, byte[] key, Runnable callback) {
-        int index = use(call, key);
-        notifyAfterCommit(call, key, KeyChange.removed(liveCell(index)));
-        remove(index);
+        Key used = use(call, key);
+        notifyAfterCommit(call, key, KeyChange.removed(liveCell(used)));
+        remove(used);
         callback.run();
     }
 
@@ -494,17 +355,27 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
 
     @Override
     public <R> void transact(CommandCall call, List<byte[]> keys, TransactionBody<R> work, Consumer<R> callback) {
-        callback.accept(run(work));
+        if (!run.isOnWorker()) {
+            callback.accept(work.run(this));
+            return;
+        }
+        int savedTasks = afterCommit.size();
+        CommandRecorder savedCommands = commands;
+        callback.accept(withPages(() -> {
+            afterCommit.subList(savedTasks, afterCommit.size()).clear();
+            commands = savedCommands;
+            return run.undoIfPagesAreMissing(() -> work.run(this));
+        }));
     }
 
     @Override
     public void clear(CommandCall call, Runnable callback) {
-        throw new CommandException(WHOLE_KEYSPACE_ERROR);
+        throw new CommandException("ERR FLUSHDB and FLUSHALL are not allowed in a script");
     }
 
     @Override
     public void count(CommandCall call, int firstSlot, int lastSlot, Consumer<OptionalLong> callback) {
-        throw new CommandException(WHOLE_KEYSPACE_ERROR);
+        listings().count(call, firstSlot, lastSlot, callback);
     }
 
     @Override
@@ -516,17 +387,25 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
             int limit,
             byte @Nullable [] pattern,
             Consumer<KeyspacePage> callback) {
-        throw new CommandException(WHOLE_KEYSPACE_ERROR);
+        listings().list(call, firstSlot, lastSlot, after, limit, pattern, callback);
+    }
+
+    private StagedListings listings() {
+        requireWorkerThread();
+        if (listings == null) {
+            listings = new StagedListings(run, environment);
+        }
+        return listings;
     }
 
     @Override
     public int lastSlotOfPartition(int slot) {
-        return slot;
+        return environment.cluster().lastSlotOfPartition(slot);
     }
 
     @Override
     public long leadMillis() {
-        return leadMillis;
+        return environment.cluster().leadMillis();
     }
 
     @Override

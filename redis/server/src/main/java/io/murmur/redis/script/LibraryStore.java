@@ -62,8 +62,7 @@ final class LibraryStore {
             return;
         }
         if (call.isStaged()) {
-            throw StagedKeyspace.restartAfter((parent, restart) ->
-                    get(parent.child(parent.cache(), call.levels(), parent::reply), ignored -> restart.run()));
+            throw StagedKeyspace.restartAfter(call, (part, restart) -> get(part, ignored -> restart.run()));
         }
         if (isLocal) {
             keyspace.get(call.onScripts(CACHE, LOCAL_REGION), KEY, cell -> {

@@ -8,6 +8,7 @@ import io.murmur.lua.ScriptTimeoutException;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.CommandWorkerPool;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -232,7 +233,11 @@ final class ScriptMachine {
             throw new LuaException("the script was aborted");
         }
         try {
-            return Objects.requireNonNull(executor).call(new CommandRequest(arguments));
+            long blockedNanos = CommandWorkerPool.blockedNanos();
+            Reply reply = Objects.requireNonNull(executor).call(new CommandRequest(arguments));
+            // Waiting for locks, pages and listings does not count towards the time limit.
+            machine.extendTimeout(CommandWorkerPool.blockedNanos() - blockedNanos);
+            return reply;
         } catch (RuntimeException e) {
             thrown = e;
             throw new LuaException("the script was aborted");

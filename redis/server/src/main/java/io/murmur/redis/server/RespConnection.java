@@ -82,12 +82,12 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     private boolean isPaused;
     private boolean isProcessing;
     /** Whether reading has stopped. Requests that were already received still run. */
-    private boolean isDraining;
+    private volatile boolean isDraining;
 
     /** Whether the connection has stopped starting commands. */
     private boolean isClosing;
 
-    private boolean isClosed;
+    private volatile boolean isClosed;
 
     /** Handles flow-control events and prefetch hints from the request stream. */
     private final class RequestListener implements RequestStream.Listener {

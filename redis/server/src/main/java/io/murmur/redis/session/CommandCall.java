@@ -2,6 +2,7 @@ package io.murmur.redis.session;
 
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.page.PageSource;
+import io.murmur.datatypes.page.Workers;
 import io.murmur.datatypes.tree.DamagedCollectionException;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.CacheSettings;
@@ -178,7 +179,12 @@ public final class CommandCall implements AtomicExecutor.Caller {
 
     @Override
     public boolean isClientWaiting() {
-        return !isAbandoned() && !session.connection().isInputClosed();
+        return !session.connection().isInputClosed();
+    }
+
+    @Override
+    public Workers workers() {
+        return CommandWorkerPool.WORKERS;
     }
 
     /** Returns whether the client disconnected while this node was paused. */

@@ -1,7 +1,9 @@
 package io.murmur.redis.session;
 
+import io.murmur.datatypes.page.Workers;
 import io.murmur.redis.resp.CommandException;
-import java.util.concurrent.ExecutorService;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -14,12 +16,58 @@ public final class CommandWorkerPool {
 
     private static final int MAX_QUEUED = 1000;
 
-    private static final ExecutorService THREADS =
+    private static final ThreadPoolExecutor THREADS =
             threads(Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
+
+    private static final ThreadLocal<long[]> BLOCKED_NANOS = ThreadLocal.withInitial(() -> new long[1]);
+
+    /** This pool, as the engine uses it. */
+    static final Workers WORKERS = new Workers() {
+        @Override
+        public void execute(Runnable task) {
+            THREADS.execute(task);
+        }
+
+        @Override
+        public boolean awaitLock(Supplier<CompletableFuture<Void>> lock) {
+            resize(1);
+            try {
+                await(lock.get());
+                return true;
+            } finally {
+                resize(-1);
+            }
+        }
+    };
 
     private CommandWorkerPool() {}
 
-    private static ExecutorService threads(int count) {
+    private static synchronized void resize(int change) {
+        int size = THREADS.getCorePoolSize() + change;
+        // The core size must not exceed the maximum size at any time.
+        THREADS.setMaximumPoolSize(Math.max(size, THREADS.getCorePoolSize()));
+        THREADS.setCorePoolSize(size);
+        THREADS.setMaximumPoolSize(size);
+    }
+
+    /** Blocks the calling worker until a future completes, and returns its result or throws its exception. */
+    public static <T> T await(CompletableFuture<T> future) {
+        long startNanos = System.nanoTime();
+        try {
+            return future.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        } finally {
+            BLOCKED_NANOS.get()[0] += System.nanoTime() - startNanos;
+        }
+    }
+
+    /** Returns the total time that the calling thread has spent in {@link #await}, in nanoseconds. */
+    public static long blockedNanos() {
+        return BLOCKED_NANOS.get()[0];
+    }
+
+    private static ThreadPoolExecutor threads(int count) {
         ThreadPoolExecutor threads = new ThreadPoolExecutor(
                 count,
                 count,

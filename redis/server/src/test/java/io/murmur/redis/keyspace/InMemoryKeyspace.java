@@ -1,7 +1,10 @@
 package io.murmur.redis.keyspace;
 
 import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.datatypes.page.TransactionRun;
+import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.datatypes.tree.PageContext;
+import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.model.Cell;
 import io.murmur.model.Glob;
@@ -15,12 +18,13 @@ import io.murmur.redis.session.CommandCall;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -217,49 +221,56 @@ public final class InMemoryKeyspace implements Keyspace {
         }
         initialKeyCount = all.size();
         long seed = ++versionCounter;
-        callback.accept(pageStore.run(() -> commit(all, work, seed)));
+        callback.accept(pageStore.run(() -> commit(work, seed)));
     }
 
-    private <R> R commit(TreeSet<Key> all, TransactionBody<R> work, long seed) {
-        R result = null;
-        boolean isDone = false;
-        while (!isDone) {
-            List<Cell> found = new ArrayList<>();
-            all.forEach(key -> found.add(Cell.valueOrTombstone(liveCell(key.bytes()), wallMillis)));
-            StagedKeyspace staged = new StagedKeyspace(
-                    List.copyOf(all),
-                    found,
-                    wallMillis,
-                    wallMillis,
-                    0,
-                    StagedKeyspace.Mode.WORKER,
-                    seed,
-                    new KeyspaceNotifier(message -> {}),
-                    key -> pageStore);
-            try {
-                result = work.run(staged);
-            } catch (RuntimeException e) {
-                if (staged.missingKeys().isEmpty()) {
-                    throw e;
-                }
-            }
-            if (all.addAll(staged.missingKeys())) {
-                dryRuns++;
-                continue;
-            }
-            isDone = true;
-            staged.afterCommit().forEach(Runnable::run);
-            Iterator<Key> each = all.iterator();
-            for (Cell state : staged.states(List.copyOf(all), found)) {
-                byte[] key = each.next().bytes();
-                if (!(state instanceof Cell.Live next)) {
-                    cells.remove(name(key));
-                } else if (!found.contains(next)) {
-                    store(key, next.value(), next.expiresAtMillis());
-                }
+    private <R> R commit(TransactionBody<R> work, long seed) {
+        TransactionRun run = new TransactionRun(key -> Cell.valueOrTombstone(liveCell(key.bytes()), wallMillis), wallMillis, true);
+        StagedKeyspace staged = new StagedKeyspace(run, new Environment(), wallMillis, seed, new KeyspaceNotifier(message -> {}));
+        R result = staged.run(work);
+        staged.afterCommit().forEach(Runnable::run);
+        for (Key key : run.writtenKeys()) {
+            if (run.written(key) instanceof Cell.Live next) {
+                store(key.bytes(), next.value(), next.expiresAtMillis());
+            } else {
+                cells.remove(name(key.bytes()));
             }
         }
         return result;
+    }
+
+    private final class Environment implements StagedKeyspace.Environment {
+        @Override
+        public Keyspace cluster() {
+            return InMemoryKeyspace.this;
+        }
+
+        @Override
+        public PageContext pages(Key key) {
+            return pageStore;
+        }
+
+        @Override
+        public TypedValue copy(StoredRoot root, Key source, Key target) {
+            return CollectionCopies.inline(root, source, target, this::pages);
+        }
+
+        @Override
+        public void awaitPages(MissingPages missing) {
+            throw missing;
+        }
+
+        @Override
+        public <T> T await(CommandCall call, BiConsumer<CommandCall, Consumer<T>> request) {
+            List<T> results = new ArrayList<>();
+            request.accept(call, results::add);
+            return results.getFirst();
+        }
+
+        @Override
+        public CompletableFuture<?> prepare(CommandCall call, BiConsumer<CommandCall, Runnable> step) {
+            throw new UnsupportedOperationException();
+        }
     }
 
     @Override

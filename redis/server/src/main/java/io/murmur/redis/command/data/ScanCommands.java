@@ -397,7 +397,7 @@ public final class ScanCommands implements CommandGroup {
      * Scans from a random slot, wrapping around, and picks one of the first keys found. Favours keys after empty slots.
      */
     private void randomKey(CommandCall call) {
-        randomKey(call, random.nextInt(Slots.COUNT), 0, 1);
+        randomKey(call, call.random(random).nextInt(Slots.COUNT), 0, 1);
     }
 
     private void randomKey(CommandCall call, int slot, int slotsScanned, int concurrency) {
@@ -429,7 +429,7 @@ public final class ScanCommands implements CommandGroup {
                     randomKey(call, next, soFar, Math.min(MAX_CONCURRENCY, concurrency * 2));
                 } else {
                     call.reply(new Reply.Bulk(
-                            found.get(random.nextInt(found.size())).bytes()));
+                            found.get(call.random(random).nextInt(found.size())).bytes()));
                 }
             });
         }

@@ -1,0 +1,163 @@
+package io.murmur.datatypes.page;
+
+import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.datatypes.tree.MissingPages;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.protocol.Failure;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The keys that one run of a {@link Task} has used, and its buffered writes. Not thread-safe. */
+public final class TransactionRun {
+    private static final Usage UNUSED = new Usage(null, null);
+
+    private final Function<Key, Cell> reader;
+    private final long wallMillis;
+    private final boolean isOnWorker;
+    private final Map<Key, Usage> used = new LinkedHashMap<>();
+    private long writtenBytes;
+
+    /** The state of each key before the innermost {@link #undoIfPagesAreMissing} wrote it. */
+    private @Nullable Map<Key, Usage> undo;
+
+    /**
+     * The function of a transaction. It must have no side effects, because it may run several times, on any thread, and
+     * on values that turn out to be inconsistent.
+     *
+     * @param <R> the type of the result returned to the caller
+     */
+    @FunctionalInterface
+    public interface Task<R> {
+        /** Runs the function once. An exception is {@linkplain RunResult#of converted} to a result. */
+        RunResult<R> run(TransactionRun run);
+    }
+
+    private record Usage(@Nullable Cell read, @Nullable Cell written) {
+        int writtenBytes() {
+            return written instanceof Cell.Live live ? live.value().length() : 0;
+        }
+    }
+
+    /**
+     * Starts a run.
+     *
+     * @param reader returns the {@linkplain Cell#valueOrTombstone value or tombstone} of a key before this run
+     */
+    public TransactionRun(Function<Key, Cell> reader, long wallMillis, boolean isOnWorker) {
+        this.reader = reader;
+        this.wallMillis = wallMillis;
+        this.isOnWorker = isOnWorker;
+    }
+
+    /** Returns the time of this run in milliseconds since the Unix epoch, from which TTLs are counted. */
+    public long wallMillis() {
+        return wallMillis;
+    }
+
+    /** Returns whether this run is on a worker thread, where it may be slow and may block. */
+    public boolean isOnWorker() {
+        return isOnWorker;
+    }
+
+    /** Returns the value or tombstone of a key, including the writes of this run. */
+    public Cell get(Key key) {
+        Cell written = written(key);
+        return written != null ? written : original(key);
+    }
+
+    /** Returns the value or tombstone that a key had before this run. */
+    Cell original(Key key) {
+        Usage usage = used.getOrDefault(key, UNUSED);
+        Cell cell = usage.read;
+        if (cell == null) {
+            cell = reader.apply(key);
+            set(key, new Usage(cell, usage.written));
+        }
+        return cell;
+    }
+
+    /** Returns the cell that this run has read from a key, or null if it has not read the key. */
+    @Nullable
+    Cell read(Key key) {
+        return used.getOrDefault(key, UNUSED).read;
+    }
+
+    /** Returns the cell that this run has written to a key, or null if there is none. */
+    public @Nullable Cell written(Key key) {
+        return used.getOrDefault(key, UNUSED).written;
+    }
+
+    /** Stores a value, or deletes the key if {@code cell} is a tombstone. The cell's version is ignored. */
+    public void put(Key key, Cell cell) {
+        Usage before = used.getOrDefault(key, UNUSED);
+        if (undo != null) {
+            undo.putIfAbsent(key, before);
+        }
+        set(key, new Usage(before.read, cell));
+    }
+
+    private void set(Key key, Usage usage) {
+        Usage before = used.put(key, usage);
+        writtenBytes += usage.writtenBytes() - (before == null ? 0 : before.writtenBytes());
+        if (used.size() > TransactionFunction.MAX_KEYS) {
+            throw tooLarge("access at most " + TransactionFunction.MAX_KEYS + " keys");
+        }
+        if (writtenBytes > TransactionFunction.MAX_WRITTEN_BYTES) {
+            throw tooLarge("write at most " + (TransactionFunction.MAX_WRITTEN_BYTES >> 20) + " MiB");
+        }
+    }
+
+    private static PageException tooLarge(String limit) {
+        return new PageException(new Failure.BadRequest(
+                "a transaction or script can " + limit + "; it had no effect, so split it into smaller steps"));
+    }
+
+    /** Returns a live view of the keys that this run has read or written, in order of first use. */
+    public Set<Key> keys() {
+        return Collections.unmodifiableSet(used.keySet());
+    }
+
+    /** Returns the keys that this run has written. */
+    public List<Key> writtenKeys() {
+        List<Key> keys = new ArrayList<>();
+        used.forEach((key, usage) -> {
+            if (usage.written != null) {
+                keys.add(key);
+            }
+        });
+        return keys;
+    }
+
+    /** Undoes all writes. */
+    public void discardWrites() {
+        used.replaceAll((key, usage) -> new Usage(usage.read, null));
+        writtenBytes = 0;
+    }
+
+    /** Runs a part of the function, and undoes only the writes of that part if it throws {@link MissingPages}. */
+    public <T> T undoIfPagesAreMissing(Supplier<T> part) {
+        Map<Key, Usage> outer = undo;
+        Map<Key, Usage> saved = new HashMap<>();
+        undo = saved;
+        try {
+            return part.get();
+        } catch (MissingPages e) {
+            saved.forEach((key, before) -> set(key, new Usage(read(key), before.written)));
+            throw e;
+        } finally {
+            undo = outer;
+            if (outer != null) {
+                saved.forEach(outer::putIfAbsent);
+            }
+        }
+    }
+}

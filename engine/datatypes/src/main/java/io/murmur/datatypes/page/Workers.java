@@ -1,0 +1,19 @@
+package io.murmur.datatypes.page;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/** The threads that run the functions that are too slow for an event loop. Thread-safe. */
+@FunctionalInterface
+public interface Workers extends Executor {
+    /**
+     * Blocks the calling worker until a key is locked. Other tasks must run meanwhile, because one of them may hold the
+     * lock.
+     *
+     * @return false if workers cannot block, as in the simulator; the run is then repeated
+     */
+    default boolean awaitLock(Supplier<CompletableFuture<Void>> lock) {
+        return false;
+    }
+}

@@ -1,0 +1,102 @@
+package io.murmur.redis.keyspace;
+
+import io.murmur.datatypes.page.TransactionRun;
+import io.murmur.model.Cell;
+import io.murmur.model.Glob;
+import io.murmur.model.Key;
+import io.murmur.redis.keyspace.Keyspace.KeyspacePage;
+import io.murmur.redis.session.CommandCall;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lists and counts keys for one run of a script, on a worker thread. A listing includes the writes of that run. It
+ * locks nothing, so other clients can add and delete keys between two listings, or during one. Not thread-safe.
+ */
+final class StagedListings {
+
+    private final TransactionRun run;
+    private final StagedKeyspace.Environment environment;
+    private final NavigableMap<Integer, NavigableSet<Key>> writtenBySlot = new TreeMap<>();
+
+    /** The requests that callbacks have made. Running them at once would use stack space for each page. */
+    private final Queue<Runnable> pending = new ArrayDeque<>();
+
+    StagedListings(TransactionRun run, StagedKeyspace.Environment environment) {
+        this.run = run;
+        this.environment = environment;
+        run.writtenKeys().forEach(this::onWrite);
+    }
+
+    void onWrite(Key key) {
+        writtenBySlot.computeIfAbsent(key.slot(), slot -> new TreeSet<>()).add(key);
+    }
+
+    /** Implements {@link Keyspace#count(CommandCall, int, int, Consumer)}. */
+    void count(CommandCall call, int firstSlot, int lastSlot, Consumer<OptionalLong> callback) {
+        runInOrder(() -> callback.accept(writtenKeys(call, firstSlot, lastSlot, null).findAny().isPresent()
+                ? OptionalLong.empty()
+                : environment.await(
+                        call, (part, onCount) -> environment.cluster().count(part, firstSlot, lastSlot, onCount))));
+    }
+
+    /** Implements {@link Keyspace#list}. */
+    void list(
+            CommandCall call,
+            int firstSlot,
+            int lastSlot,
+            @Nullable Key after,
+            int limit,
+            byte @Nullable [] pattern,
+            Consumer<KeyspacePage> callback) {
+        runInOrder(() -> {
+            KeyspacePage stored = environment.await(
+                    call,
+                    (part, onPage) -> environment.cluster().list(part, firstSlot, lastSlot, after, limit, pattern, onPage));
+            Key last = stored.last();
+            Glob glob = pattern == null ? null : new Glob(pattern);
+            NavigableSet<Key> keys = new TreeSet<>(stored.keys());
+            writtenKeys(call, firstSlot, lastSlot, after)
+                    .takeWhile(key -> last == null || key.compareTo(last) <= 0)
+                    .filter(key -> glob == null || glob.matches(key.bytes()))
+                    .forEach(key -> {
+                        if (Cell.visible(run.written(key), run.wallMillis()) == null) {
+                            keys.remove(key);
+                        } else {
+                            keys.add(key);
+                        }
+                    });
+            callback.accept(new KeyspacePage(List.copyOf(keys), last));
+        });
+    }
+
+    /** Returns the keys of the command's cache that the run has written in a range, in key order. */
+    private Stream<Key> writtenKeys(CommandCall call, int firstSlot, int lastSlot, @Nullable Key after) {
+        return writtenBySlot.subMap(firstSlot, true, lastSlot, true).values().stream()
+                .flatMap(keys -> (after == null ? keys : keys.tailSet(after, false)).stream())
+                .filter(key -> key.isEntryOf(call.cache().name()) && run.written(key) != null);
+    }
+
+    private void runInOrder(Runnable request) {
+        pending.add(request);
+        if (pending.size() > 1) {
+            return;
+        }
+        try {
+            for (; !pending.isEmpty(); pending.remove()) {
+                pending.element().run();
+            }
+        } finally {
+            pending.clear();
+        }
+    }
+}
