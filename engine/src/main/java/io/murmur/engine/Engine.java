@@ -11,6 +11,7 @@ import io.murmur.cluster.Disk;
 import io.murmur.cluster.Fatal;
 import io.murmur.cluster.Loop;
 import io.murmur.cluster.RingSource;
+import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.ClockMessage;
@@ -641,7 +642,7 @@ public final class Engine implements Receiver {
         router.prefetch(keys);
     }
 
-    /** Changes a key atomically; see {@link QuorumShard#update}. The callback runs on the caller's event loop. */
+    /** Changes a key atomically; see {@link QuorumShard#submit}. The callback runs on the caller's event loop. */
     public <R> void update(
             Key key,
             Consistency level,
@@ -650,7 +651,8 @@ public final class Engine implements Receiver {
             UpdateFunction<R> change,
             Executor callerLoop,
             Consumer<CasOutcome<R>> callback) {
-        router.shardOf(key).update(key, level, sinceNanos, deadlineNanos, change, callerLoop, callback);
+        router.shardOf(key)
+                .submit(new AtomicRequest.OneKey<>(key, level, sinceNanos, deadlineNanos, null, change), callerLoop, callback);
     }
 
     /**

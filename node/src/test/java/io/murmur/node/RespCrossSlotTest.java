@@ -120,7 +120,7 @@ class RespCrossSlotTest {
     void pipelinedScriptsRunInOrderAndFailSeparately() throws Exception {
         String script = "for i = 1, ARGV[1] do redis.call('EXISTS', i) end return redis.call('INCR', 'b')";
         // The first error comes from Lua. The second aborts the transaction, which has too many keys.
-        Map<Integer, String> invalid = Map.of(20, "text", 60, "5000");
+        Map<Integer, String> invalid = Map.of(20, "text", 60, "140000");
         RespClient client = clients.getFirst();
         for (int index = 0; index < 150; index++) {
             client.send("EVAL", script, "1", "a", invalid.getOrDefault(index, "1"));
@@ -136,12 +136,12 @@ class RespCrossSlotTest {
 
     @Test
     void rejectsTransactionThatReadsTooManyBytes() throws Exception {
-        for (int key = 1; key <= 65; key++) {
+        for (int key = 1; key <= 129; key++) {
             assertThat(run(0, "SETRANGE " + key + " 1048575 x")).isEqualTo("1048576");
         }
 
-        assertThat(eval("for i = 1, 65 do redis.call('DEL', i) end")).contains("too large");
-        assertThat(eval("return redis.call('DEL', 1, 65)")).isEqualTo("2");
+        assertThat(eval("for i = 1, 129 do redis.call('DEL', i) end")).contains("too large");
+        assertThat(eval("return redis.call('DEL', 1, 129)")).isEqualTo("2");
     }
 
     @Test
@@ -164,10 +164,68 @@ class RespCrossSlotTest {
     }
 
     @Test
-    void rejectsOversizedMsetBeforeWriting() throws Exception {
-        String value = "x".repeat(5 << 20);
+    void rejectsOversizedTransactionBeforeWriting() throws Exception {
+        assertThat(eval("for i = 1, 81 do redis.call('SETRANGE', i, 1048575, 'x') end"))
+                .contains("can write at most 80 MiB");
+        assertThat(run(0, "EXISTS 1 81")).isEqualTo("0");
+    }
 
-        assertThat(clients.getFirst().execute("MSET", "a", value, "b", value)).contains("too large");
-        assertThat(run(0, "EXISTS a b")).isEqualTo("0");
+    @Test
+    void scriptListsKeysIncludingItsOwnWrites() throws Exception {
+        run(0, "MSET kept 1 deleted 1 other 1; SELECT 1; SET elsewhere 1; SELECT 0");
+        String writes = "redis.call('DEL', 'deleted') redis.call('SET', 'added', 1) ";
+        String scan = """
+                local cursor, found = '0', {}
+                repeat
+                  local page = redis.call('SCAN', cursor, 'MATCH', '*e[dp]*', 'TYPE', 'string')
+                  cursor = page[1]
+                  for _, key in ipairs(page[2]) do table.insert(found, key) end
+                until cursor == '0'
+                """;
+        String script = writes + scan + "table.sort(found) local all = redis.call('KEYS', '*') table.sort(all)"
+                + " return {found, all, redis.call('DBSIZE')}";
+
+        assertThat(clients.getFirst().execute("EVAL", script, "2", "kept", "deleted"))
+                .isEqualTo("[[\"added\", \"kept\"], [\"added\", \"kept\", \"other\"], 3]");
+        assertThat(eval("redis.call('DEL', 'added', 'kept', 'other') local none = redis.call('RANDOMKEY')"
+                        + " redis.call('SET', 'last', 1) return {none, redis.call('RANDOMKEY')}"))
+                .isEqualTo("[nil, \"last\"]");
+    }
+
+    @Test
+    void serialListingDoesNotWaitForTheScriptsOwnLocks() throws Exception {
+        run(0, "MSET a 1 b 2; MURMUR LEVEL READ serial");
+
+        assertThat(clients.getFirst().execute("EVAL", "redis.call('INCR', 'a') return #redis.call('KEYS', '*')", "2", "a", "b"))
+                .isEqualTo("2");
+    }
+
+    @Test
+    void scriptDeletesTheKeysThatItScans() throws Exception {
+        eval("for i = 1, 2000 do redis.call('SET', '{tag}' .. i, 1) redis.call('SET', i, 1) end");
+
+        assertThat(eval("""
+                local cursor, deleted = '0', 0
+                repeat
+                  local page = redis.call('SCAN', cursor, 'COUNT', 100)
+                  cursor = page[1]
+                  for _, key in ipairs(page[2]) do deleted = deleted + redis.call('DEL', key) end
+                until cursor == '0'
+                return {deleted, redis.call('DBSIZE')}
+                """)).isEqualTo("[4000, 0]");
+    }
+
+    @Test
+    void concurrentScriptsLockChainsInOppositeOrder() throws Exception {
+        eval("for i = 1, 30 do redis.call('HSET', i, 'up', i + 1, 'down', i - 1) end");
+        String walk = "local at = ARGV[1] for i = 1, 30 do redis.call('HINCRBY', at, 'visits', 1)"
+                + " at = redis.call('HGET', at, ARGV[2]) end return at";
+        for (int index = 0; index < clients.size(); index++) {
+            clients.get(index).send("EVAL", walk, "0", index % 2 == 0 ? "1" : "30", index % 2 == 0 ? "up" : "down");
+        }
+        for (int index = 0; index < clients.size(); index++) {
+            assertThat(clients.get(index).receive()).isEqualTo(index % 2 == 0 ? "\"31\"" : "\"0\"");
+        }
+        assertThat(run(0, "HGET 15 visits")).isEqualTo("\"6\"");
     }
 }

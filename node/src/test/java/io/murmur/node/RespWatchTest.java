@@ -79,6 +79,23 @@ class RespWatchTest {
         }
     }
 
+    @Test
+    void execAbortsAfterWatchHasFailed() throws Exception {
+        try (RespClient watcher = connect("a")) {
+            CLUSTER.get().stop("b");
+            CLUSTER.get().stop("c");
+            assertThat(watcher.run("WATCH k")).matches("\\(error\\) (CLUSTERDOWN|TIMEOUT) .*");
+            CLUSTER.get().start("b");
+            while (!watcher.run("WATCH other").equals("OK")) {
+                // Fails until the nodes have found each other.
+            }
+
+            assertThat(commit(watcher)).startsWith("(error) EXECABORT");
+            assertThat(watcher.run("EXISTS k")).isEqualTo("0");
+            assertThat(commit(watcher)).isEqualTo("[OK]");
+        }
+    }
+
     /** A transaction on one key and one on several keys take different paths. */
     private static void check(String setup, String concurrentCommands, String expected) throws Exception {
         try (RespClient watcher = connect("a");

@@ -1,5 +1,6 @@
 package io.murmur.scenarios;
 
+import com.google.common.reflect.Reflection;
 import io.murmur.cluster.AccessCounters;
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Hints;
@@ -7,6 +8,7 @@ import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.cluster.atomic.TransactionView;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.ClockMessage.Reading;
 import io.murmur.cluster.message.DigestsCompared;
@@ -1110,19 +1112,11 @@ enum Mutant {
     /** A rename leaves the owner record unchanged. */
     RENAME_KEEPS_OWNER("PageRulesTest#ownerRecordFollowsTheRoot") {
         @Override
-        <R> TransactionFunction<R> mutateTransaction(List<Key> keys, TransactionFunction<R> function) {
-            return (cells, now) -> {
-                TransactionFunction.Changed<R> changed = function.apply(cells, now);
-                TransactionFunction.Extension<R> more = changed.extension();
-                if (more != null) {
-                    return TransactionFunction.Changed.needing(
-                            more.keys(), mutateTransaction(more.keys(), more.function()));
-                }
-                List<Cell> next = IntStream.range(0, keys.size())
-                        .mapToObj(i -> (SystemCache.is(keys.get(i).cache()) ? cells : changed.next()).get(i))
-                        .toList();
-                return new TransactionFunction.Changed<>(next, changed.result());
-            };
+        <R> TransactionFunction<R> mutatePagedTransaction(TransactionFunction<R> function) {
+            return view -> function.run(Reflection.newProxy(TransactionView.class, (proxy, method, arguments) -> {
+                boolean isOwner = method.getName().equals("put") && SystemCache.is(((Key) arguments[0]).cache());
+                return isOwner ? null : method.invoke(view, arguments);
+            }));
         }
     },
 
@@ -2183,7 +2177,7 @@ enum Mutant {
     }
 
     /** Returns the transaction that the page store submits. */
-    <R> TransactionFunction<R> mutateTransaction(List<Key> keys, TransactionFunction<R> function) {
+    <R> TransactionFunction<R> mutatePagedTransaction(TransactionFunction<R> function) {
         return function;
     }
 

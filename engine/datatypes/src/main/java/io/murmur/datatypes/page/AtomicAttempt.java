@@ -1,7 +1,17 @@
 package io.murmur.datatypes.page;
 
 import io.murmur.cluster.atomic.AtomicRequest;
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.TransactionView;
+import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.datatypes.tree.Page;
+import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
+import io.murmur.model.Key;
+import io.murmur.model.TagGeneration;
+import io.murmur.model.TypedValue;
+import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
 import java.util.List;
 import java.util.Map;

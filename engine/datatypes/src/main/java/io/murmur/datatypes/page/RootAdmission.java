@@ -177,7 +177,7 @@ final class RootAdmission {
                         : () -> writeAhead(previous == null ? next : previous, pending));
             }
             unflushed.put(next.key, pending);
-            return pending.size() == inline.size() ? next.root.value() : next.root.without(this::isDurable);
+            return pending.size() == inline.size() ? next.root.value() : next.root.without(RootAdmission.this::isDurable);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.murmur.redis.keyspace;
 
+import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.PageName;
@@ -20,7 +21,7 @@ final class DetachedPages {
     private static final long MIN_PAGES = 4;
 
     /** Limits the memory, because pages that become unreachable are kept. Further pages stay inline. */
-    private static final long MAX_BYTES = 32 << 20;
+    private static final long MAX_BYTES = 2L * TransactionFunction.MAX_WRITTEN_BYTES;
 
     private final Map<PageName, byte[]> contents = new HashMap<>();
     private long bytes;

@@ -1,13 +1,19 @@
 package io.murmur.redis.keyspace;
 
+import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.page.RunResult;
 import io.murmur.datatypes.page.TransactionRun;
+import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Consistency;
+import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
+import io.murmur.protocol.Failure;
 import io.murmur.redis.resp.ClusterErrors;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.Levels;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

@@ -400,7 +400,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
                     return null;
                 }
                 requests.onRejected(request);
-                session.transaction().abort();
+                session.transaction().onRejected(request, e.reply());
                 rejectRequest(e.reply());
                 if (!hasCapacity()) {
                     return null;

@@ -1,5 +1,6 @@
 package io.murmur.redis.server;
 
+import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Limits;
 import io.murmur.redis.backend.ChangeBackend;
@@ -82,8 +83,8 @@ public final class RespServer implements Clients {
     /** Maximum number of arguments per request, as in Redis. */
     private static final int MAX_ARGUMENTS = 1 << 20;
 
-    /** Maximum request size, which fits several values of the maximum size. */
-    private static final long MAX_REQUEST_BYTES = 64 << 20;
+    /** Maximum request size, which fits the largest transaction. */
+    private static final long MAX_REQUEST_BYTES = TransactionFunction.MAX_WRITTEN_BYTES;
 
     /**
      * The limit for unread large replies, as a multiple of the request budget. Most replies refer to values that are in
@@ -94,8 +95,8 @@ public final class RespServer implements Clients {
     private static final Reply REPLY_BUDGET_EXCEEDED = Reply.error(
             "TRYAGAIN overloaded: too many large replies are waiting to be read; the command had no effect");
 
-    /** The commands queued by {@code MULTI} are limited to the request budget divided by this number. */
-    private static final int TRANSACTION_BUDGET_DIVISOR = 4;
+    /** The commands queued by {@code MULTI} are limited to this multiple of the request budget. */
+    private static final int TRANSACTION_BUDGET_FACTOR = 2;
 
     /** The services that the server needs from its node. All methods are thread-safe and do not block. */
     public interface Host extends CommandPermissions.CacheLookup {
@@ -186,7 +187,7 @@ public final class RespServer implements Clients {
         this.maxConnections = maxConnections;
         this.requestBytes = requestBytes;
         this.buffers = buffers;
-        this.transactionBudget = new Transaction.QueueBudget(requestBytes.maxBytes() / TRANSACTION_BUDGET_DIVISOR);
+        this.transactionBudget = new Transaction.QueueBudget(TRANSACTION_BUDGET_FACTOR * requestBytes.maxBytes());
         this.pauseDetector = pauseDetector;
         this.tracking = new KeyTracking(host.tracker(), this, host::cacheOf);
     }

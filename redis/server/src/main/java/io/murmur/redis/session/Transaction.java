@@ -4,6 +4,7 @@ import io.murmur.cluster.atomic.KeySnapshot;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
 import io.murmur.redis.resp.CommandException;
+import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class Transaction {
 
     /** Maximum number of watched keys per connection. */
-    private static final int MAX_WATCHED_KEYS = 10_000;
+    private static final int MAX_WATCHED_KEYS = 100_000;
 
     /** The commands that run immediately between {@code MULTI} and {@code EXEC}. */
     private static final Set<String> NOT_QUEUED = Set.of("multi", "exec", "discard", "watch", "quit", "reset");
@@ -65,6 +66,10 @@ public final class Transaction {
     private @Nullable CacheSettings watchedCache;
     private boolean isOpen;
     private boolean isAborted;
+
+    /** The number of {@code WATCH} commands that have not succeeded. Their keys are unguarded. */
+    private int incompleteWatches;
+
     private @Nullable QueueBudget budget;
     private long bytes;
 
@@ -113,18 +118,34 @@ public final class Transaction {
     }
 
     private Reply reject(String error) {
-        abort();
+        isAborted = true;
         return Reply.error(error);
     }
 
-    /** Marks an open transaction as aborted after a rejected command, so that {@code EXEC} fails. */
-    public void abort() {
+    /** Records that a command was rejected before it ran, so that {@code EXEC} fails if it depends on the command. */
+    public void onRejected(CommandRequest request, Reply error) {
         isAborted = isOpen;
+        // As in Redis, a WATCH that is invalid, forbidden or redirected has no effect.
+        if (request.name().equals("watch")
+                && error instanceof Reply.Failed failed
+                && (failed.text().startsWith("LOADING") || failed.text().startsWith("TRYAGAIN"))) {
+            beginWatch();
+        }
     }
 
-    /** Returns whether a command was rejected since {@code MULTI}. */
+    /** Makes {@code EXEC} fail until {@link #endWatch} is called, or all keys are unwatched. */
+    public void beginWatch() {
+        incompleteWatches++;
+    }
+
+    /** Records that a {@code WATCH} command has succeeded. */
+    public void endWatch() {
+        incompleteWatches--;
+    }
+
+    /** Returns whether a command was rejected since {@code MULTI}, or a {@code WATCH} command has failed. */
     public boolean isAborted() {
-        return isAborted;
+        return isAborted || incompleteWatches > 0;
     }
 
     /** Returns the number of queued commands, or -1 outside a transaction. */
@@ -148,7 +169,7 @@ public final class Transaction {
         queued = new ArrayList<>();
         isOpen = false;
         isAborted = false;
-        watched.clear();
+        unwatch();
         if (budget != null) {
             budget.bytes.addAndGet(-bytes);
             budget = null;
@@ -172,6 +193,7 @@ public final class Transaction {
 
     /** Unwatches all keys. */
     public void unwatch() {
+        incompleteWatches = 0;
         watched.clear();
     }
 

@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -83,7 +84,7 @@ public final class InMemoryKeyspace implements Keyspace {
         return pageStore.fetchRounds();
     }
 
-    /** Returns the number of attempts that have accessed missing keys. */
+    /** Returns the number of runs that were discarded because they used keys that were not locked. */
     public int dryRuns() {
         return dryRuns;
     }
@@ -221,13 +222,17 @@ public final class InMemoryKeyspace implements Keyspace {
         }
         initialKeyCount = all.size();
         long seed = ++versionCounter;
-        callback.accept(pageStore.run(() -> commit(work, seed)));
+        callback.accept(pageStore.run(() -> commit(all, work, seed)));
     }
 
-    private <R> R commit(TransactionBody<R> work, long seed) {
+    private <R> R commit(Set<Key> locked, TransactionBody<R> work, long seed) {
         TransactionRun run = new TransactionRun(key -> Cell.valueOrTombstone(liveCell(key.bytes()), wallMillis), wallMillis, true);
         StagedKeyspace staged = new StagedKeyspace(run, new Environment(), wallMillis, seed, new KeyspaceNotifier(message -> {}));
         R result = staged.run(work);
+        if (locked.addAll(run.keys())) {
+            dryRuns++;
+            return commit(locked, work, seed);
+        }
         staged.afterCommit().forEach(Runnable::run);
         for (Key key : run.writtenKeys()) {
             if (run.written(key) instanceof Cell.Live next) {

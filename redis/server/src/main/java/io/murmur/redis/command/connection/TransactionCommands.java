@@ -101,10 +101,12 @@ public final class TransactionCommands implements CommandGroup {
         long startMillis = keyspace.wallMillis();
         UpdateFunction.OfCell<KeySnapshot> snapshot =
                 (current, now) -> new Update.Keep<>(KeySnapshot.of(Keyspace.withoutInlinePages(current), startMillis));
+        transaction.beginWatch();
         keyspace.updateEach(call, keys, snapshot, snapshots -> {
             for (int index = 0; index < keys.size(); index++) {
                 transaction.watch(call.cache(), new Key(call.cache().name(), keys.get(index)), snapshots.get(index));
             }
+            transaction.endWatch();
             call.reply(Reply.OK);
         });
     }
@@ -201,6 +203,7 @@ public final class TransactionCommands implements CommandGroup {
         private final Map<Key, KeySnapshot> watched;
         private final Reply[] replies;
         private int next;
+        private int requestedSteps;
 
         Execution(CommandCall call, List<ResolvedCommand> commands, List<Part> parts, Map<Key, KeySnapshot> watched) {
             this.call = call;
@@ -210,7 +213,16 @@ public final class TransactionCommands implements CommandGroup {
             this.replies = new Reply[commands.size()];
         }
 
+        /** Runs the next part. Loops over parts that complete at once, because recursion would overflow the stack. */
         void next() {
+            if (requestedSteps++ == 0) {
+                do {
+                    runNextPart();
+                } while (--requestedSteps > 0);
+            }
+        }
+
+        private void runNextPart() {
             if (next == parts.size()) {
                 call.reply(new Reply.Array(Arrays.asList(replies)));
                 return;
