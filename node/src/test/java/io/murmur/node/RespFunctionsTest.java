@@ -73,6 +73,17 @@ class RespFunctionsTest {
     }
 
     @Test
+    void functionRunsInATransactionThatOutlastsTheLease() throws Exception {
+        load("a", 7);
+        try (RespClient client = new RespClient(cluster.node("c").respPort())) {
+            client.run("MULTI");
+            client.execute("EVAL", "local start = os.clock() while os.clock() - start < 0.1 do end return 1", "1", "k");
+            client.run("FCALL number 1 k");
+            assertThat(client.run("EXEC")).isEqualTo("[1, 7]");
+        }
+    }
+
+    @Test
     void functionRunsInsideTransaction() throws Exception {
         execute(
                 "a",

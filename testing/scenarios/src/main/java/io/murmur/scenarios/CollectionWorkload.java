@@ -257,7 +257,10 @@ final class CollectionWorkload extends AbstractWorkload {
             world.runInProcess(node, process -> {
                 MurmurProcess murmur = (MurmurProcess) process;
                 if (murmur.servesPages()) {
-                    request.accept(murmur.newPageOperation(), murmur.monotonicNanos());
+                    AtomicExecutor operation = random.nextBoolean()
+                            ? murmur.newPageOperation()
+                            : murmur.newPageOperation(Duration.ofMillis(random.nextInt(200)), () -> !isEnded);
+                    request.accept(operation, murmur.monotonicNanos());
                 } else {
                     end(new RegisterOperation.NotDone("not served"));
                 }

@@ -82,6 +82,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 import java.util.function.LongConsumer;
@@ -208,6 +209,13 @@ final class MurmurProcess implements SimulatedProcess {
 
     AtomicExecutor newPageOperation() {
         return engine.pages().newOperation(environment.shard());
+    }
+
+    /** Returns an operation that may outlive its deadline, and whose functions take {@code delay} on a worker. */
+    AtomicExecutor newPageOperation(Duration delay, BooleanSupplier isClientWaiting) {
+        AtomicExecutor operation = newPageOperation();
+        operation.runFor(new SimulatedCaller(environment.shard(), delay, isClientWaiting));
+        return operation;
     }
 
     /** Sets the {@link InterceptedAtomicBackend#gate}. */

@@ -151,7 +151,10 @@ public final class TransactionRun {
         try {
             return part.get();
         } catch (MissingPages e) {
-            saved.forEach((key, before) -> set(key, new Usage(read(key), before.written)));
+            saved.forEach((key, before) -> {
+                set(key, new Usage(read(key), before.written));
+                used.remove(key, UNUSED);
+            });
             throw e;
         } finally {
             undo = outer;

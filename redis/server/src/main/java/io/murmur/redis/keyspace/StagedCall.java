@@ -47,6 +47,7 @@ final class StagedCall<R> implements TransactionRun.Task<StagedCall.Outcome<R>>,
     private final List<Key> declaredKeys;
     private final Keyspace.TransactionBody<R> work;
     private final long startMillis;
+    private final long startNanos = System.nanoTime();
     private final long seed = ThreadLocalRandom.current().nextLong();
 
     /**
@@ -108,6 +109,11 @@ final class StagedCall<R> implements TransactionRun.Task<StagedCall.Outcome<R>>,
     @Override
     public Keyspace cluster() {
         return keyspace;
+    }
+
+    @Override
+    public long startNanos() {
+        return startNanos;
     }
 
     @Override

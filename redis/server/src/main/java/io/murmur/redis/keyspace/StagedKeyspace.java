@@ -58,6 +58,9 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
         /** Returns the keyspace outside the transaction. */
         Keyspace cluster();
 
+        /** Implements {@link StagingArea#startNanos}. */
+        long startNanos();
+
         /** Returns the root of an independent copy of a paged collection. */
         TypedValue copy(StoredRoot root, Key source, Key target);
 
@@ -190,6 +193,11 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     @Override
     public long startMillis() {
         return startMillis;
+    }
+
+    @Override
+    public long startNanos() {
+        return environment.startNanos();
     }
 
     @Override

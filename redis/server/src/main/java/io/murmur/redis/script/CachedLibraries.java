@@ -38,10 +38,10 @@ record CachedLibraries(Libraries libraries, long readStartNanos, long activation
     }
 
     /**
-     * Returns whether the node may use these cached libraries now: their activation time has been reached, and the
-     * lease from the last cluster read has not expired.
+     * Returns whether a command may use these cached libraries: their activation time has been reached, and the lease
+     * from the last cluster read had not expired when the command started.
      */
-    boolean isValid(long nowNanos, Times times) {
-        return nowNanos - readStartNanos < times.lease().toNanos() && nowNanos - activationNanos >= 0;
+    boolean isValid(long startNanos, long nowNanos, Times times) {
+        return startNanos - readStartNanos < times.lease().toNanos() && nowNanos - activationNanos >= 0;
     }
 }

@@ -11,6 +11,7 @@ import io.murmur.redis.keyspace.StagedKeyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.Levels;
+import io.murmur.redis.session.StagingArea;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -57,7 +58,9 @@ final class LibraryStore {
         long startNanos = call.nanos();
         boolean isLocal = call.levels().isLocalSerial();
         CachedLibraries snapshot = isLocal ? regional : cached;
-        if (snapshot.isValid(startNanos, times)) {
+        // A slow transaction could otherwise never reach its function call within one lease.
+        StagingArea staged = call.stagingArea();
+        if (snapshot.isValid(staged == null ? startNanos : staged.startNanos(), startNanos, times)) {
             callback.accept(snapshot.libraries());
             return;
         }

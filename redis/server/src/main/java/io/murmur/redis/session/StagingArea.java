@@ -22,6 +22,9 @@ public interface StagingArea {
      */
     long startMillis();
 
+    /** Returns {@link System#nanoTime} at the start of the first attempt. */
+    long startNanos();
+
     /** Returns the recorder that collects the commands of this transaction or script for statistics and monitoring. */
     CommandRecorder recorderFor(ClientSession session);
 }

@@ -251,6 +251,11 @@ public final class InMemoryKeyspace implements Keyspace {
         }
 
         @Override
+        public long startNanos() {
+            return System.nanoTime();
+        }
+
+        @Override
         public PageContext pages(Key key) {
             return pageStore;
         }

@@ -48,7 +48,7 @@ final class CachedLibrariesTest {
             long requestDelay = random.nextLong(10 * STEP);
             long responseDelay = random.nextLong(10 * STEP);
             events.add(new Event(at, () -> {
-                if (!isChange && nodes[node].isValid(now, times)) {
+                if (!isChange && nodes[node].isValid(now, now, times)) {
                     calls.add(new Call(now, now, nodes[node].libraries().version()));
                     return;
                 }

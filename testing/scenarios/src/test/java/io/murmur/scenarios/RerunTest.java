@@ -1,0 +1,170 @@
+package io.murmur.scenarios;
+
+import static io.murmur.scenarios.PagedCluster.elements;
+import static io.murmur.scenarios.PagedCluster.resultOf;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.atomic.UpdateFunction.Update;
+import io.murmur.datatypes.page.AtomicExecutor;
+import io.murmur.datatypes.page.OwnerRecord;
+import io.murmur.datatypes.page.RunResult;
+import io.murmur.datatypes.page.TransactionRun;
+import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
+import io.murmur.model.Version;
+import io.murmur.simulation.ClusterScenario;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Verifies that the loop that reruns functions completes slow, large and contended requests. */
+class RerunTest {
+    private static final Key A = key("a");
+    private static final Key B = key("b");
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    private final PagedCluster cluster = new PagedCluster(Mutant.NONE, 1, ClusterScenario.CACHE);
+    private final NodeId node = cluster.replicasOf(A).get(1);
+    private final NodeId other = cluster.replicasOf(A).getLast();
+    private boolean isProducing = true;
+    private int produced;
+
+    private static Key key(String name) {
+        return Key.of(ClusterScenario.CACHE.name(), name);
+    }
+
+    private static Cell text(String value) {
+        return new Cell.Live(Version.ZERO, Cell.NEVER, TypedValue.string(value.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private <R> CasOutcome<R> transact(
+            List<Key> keys, Duration workerDelay, Function<AtomicExecutor, TransactionRun.Task<R>> task) {
+        return cluster.inProcess(node, (process, callback) -> {
+            AtomicExecutor operation = process.newPageOperation(workerDelay, () -> true);
+            long now = process.monotonicNanos();
+            operation.transact(keys, Consistency.SERIAL, now, now + TIMEOUT.toNanos(), task.apply(operation), callback);
+        });
+    }
+
+    /** Returns a task that inserts so many elements into the list at {@link #A} that it must write pages ahead. */
+    private TransactionRun.Task<Boolean> largeInsertion(AtomicExecutor operation, boolean isSlow) {
+        return run -> {
+            if (isSlow && !run.isOnWorker()) {
+                return new RunResult.NeedWorker<>();
+            }
+            TypedValue list = cluster.encode(
+                    Cell.visible(run.get(A), run.wallMillis()), operation.pages(A), it -> it.insert(0, elements(1000)));
+            run.put(A, new Cell.Live(Version.ZERO, Cell.NEVER, list));
+            return new RunResult.Commit<>(true);
+        };
+    }
+
+    /** Keeps appending to the list at {@link #A} through another node. */
+    private void produce() {
+        cluster.world().runInProcess(other, simulated -> {
+            MurmurProcess process = (MurmurProcess) simulated;
+            AtomicExecutor operation = process.newPageOperation();
+            long now = process.monotonicNanos();
+            UpdateFunction<Boolean> append = (cell, wallMillis) -> new Update.Put<>(
+                    cluster.encode(cell, operation.pages(A), it -> it.insert(it.size(), elements(5))), Cell.NEVER, true);
+            operation.update(A, Consistency.SERIAL, now, now + TIMEOUT.toNanos(), null, append, outcome -> {
+                produced += outcome instanceof CasOutcome.Done ? 5 : 0;
+                if (isProducing) {
+                    cluster.world().after(Duration.ZERO, this::produce);
+                }
+            });
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void largeChangeOfOneKeyCompletesWhileAProducerAppends(boolean isSlow) {
+        cluster.append(node, A, 30);
+        produce();
+        cluster.world().run(Duration.ofMillis(100));
+
+        resultOf(transact(List.of(A), Duration.ofMillis(700), operation -> largeInsertion(operation, isSlow)));
+
+        isProducing = false;
+        assertThat(cluster.audit()).isEmpty();
+        assertThat(produced).isPositive();
+        assertThat(resultOf(cluster.read(other, A))).isGreaterThanOrEqualTo(1030 + produced);
+    }
+
+    @Test
+    void slowTransactionOutlivesItsDeadline() {
+        resultOf(transact(List.of(A, B), TIMEOUT.plusSeconds(2), operation -> largeInsertion(operation, true)));
+
+        assertThat(resultOf(cluster.read(other, A))).isEqualTo(1000);
+        assertThat(cluster.audit()).isEmpty();
+    }
+
+    @Test
+    void transactionCreatesAMissingOwnerRecordBeforeItWritesPages() {
+        cluster.hold(request -> request instanceof OwnerRecord.Create);
+        cluster.append(other, A, 30);
+        cluster.awaitHeld();
+        cluster.hold(request -> false);
+
+        resultOf(transact(List.of(A, B), Duration.ZERO, operation -> largeInsertion(operation, false)));
+
+        assertThat(cluster.audit()).isEmpty();
+        assertThat(resultOf(cluster.read(other, A))).isEqualTo(1030);
+    }
+
+    @Test
+    void transactionMovesAndEnlargesACollection() {
+        cluster.append(node, A, 30);
+        cluster.run(1);
+
+        resultOf(transact(List.of(A), Duration.ZERO, operation -> run -> {
+            RunResult<Boolean> result = largeInsertion(operation, false).run(run);
+            run.put(B, run.get(A));
+            run.put(A, new Cell.Tombstone(Version.ZERO));
+            return result;
+        }));
+
+        assertThat(cluster.audit()).isEmpty();
+        assertThat(resultOf(cluster.read(other, B))).isEqualTo(1030);
+    }
+
+    @Test
+    void transactionFollowsAChainOfUndeclaredKeys() {
+        resultOf(transact(List.of(), Duration.ZERO, operation -> run -> {
+            IntStream.range(0, 30).forEach(index -> run.put(key("link" + index), text("link" + (index + 1))));
+            return new RunResult.Commit<>(true);
+        }));
+
+        CasOutcome<String> last = transact(List.of(), Duration.ZERO, operation -> run -> {
+            String name = "link0";
+            while (run.get(key(name)) instanceof Cell.Live live) {
+                name = new String(live.bytes(), StandardCharsets.UTF_8);
+            }
+            return new RunResult.Commit<>(name);
+        });
+
+        assertThat(resultOf(last)).isEqualTo("link30");
+    }
+
+    @Test
+    void failedRunCommitsNothing() {
+        CasOutcome<Boolean> outcome = transact(List.of(A, B), Duration.ZERO, operation -> run -> {
+            IntStream.rangeClosed(0, TransactionFunction.MAX_KEYS).forEach(index -> run.put(key("k" + index), text("")));
+            return new RunResult.Commit<>(true);
+        });
+
+        assertThat(outcome.toString()).contains("can access at most");
+        assertThat(cluster.snapshot(node)).doesNotContainKey(key("k0"));
+    }
+}
