@@ -549,15 +549,17 @@ public final class Engine implements Receiver {
                 }
             }
             case DigestsCompared reply -> routeReply(from, reply);
-            case TransactionMessage.Join join -> {
+            case TransactionMessage.Requests requests -> {
                 if (ring() != null) {
-                    EngineShard shard = join.isCrossSlot()
-                            ? router.crossSlotShard()
-                            : router.shardOf(join.keys().getFirst());
-                    shard.loop().run(() -> shard.quorum().receive(from, join));
+                    router.serve(from, requests);
                 }
             }
-            case TransactionMessage reply -> routeReply(from, (Message.Reply) reply);
+            case TransactionMessage.ChangeLocks change -> {
+                if (ring() != null) {
+                    router.serve(from, change);
+                }
+            }
+            case TransactionMessage.Replies replies -> routeReply(from, replies);
             case SyncRequest request -> {
                 if (ring() != null) {
                     EngineShard shard = shards.get(request.partition() % shards.size());

@@ -1,12 +1,11 @@
 package io.murmur.engine;
 
+import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.TransactionFunction;
-import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.CompareDigests;
-import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
-import io.murmur.model.Consistency;
+import io.murmur.cluster.message.TransactionMessage;
+import io.murmur.model.Cell;
 import io.murmur.model.Glob;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -24,12 +23,15 @@ import io.murmur.quorum.transaction.TransactionRouter;
 import io.murmur.quorum.write.ClearResult;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,48 +100,49 @@ final class ShardRouter {
         };
     }
 
-    /**
-     * Returns the shard that coordinates cross-slot transactions, so that all overlapping requests meet in one queue.
-     */
-    EngineShard crossSlotShard() {
-        return shards.getFirst();
-    }
-
     /** Returns the router for a shard's transactions. */
     TransactionRouter transactionsFrom(EngineShard caller) {
         return new TransactionRouter() {
             @Override
-            public <R> void update(
-                    Key key,
-                    Consistency level,
-                    long deadlineNanos,
-                    UpdateFunction<R> step,
-                    Consumer<CasOutcome<R>> callback) {
+            public <R> void submit(Key key, AtomicRequest<R> request, Consumer<CasOutcome<R>> callback) {
                 EngineShard shard = shardOf(key);
-                shard.loop()
-                        .run(() -> shard.quorum()
-                                .localRouter()
-                                .update(key, level, deadlineNanos, step, onCaller(callback)));
+                shard.loop().run(() -> shard.quorum().run(request, outcome -> caller.loop().run(() -> callback.accept(outcome))));
             }
 
             @Override
-            public <R> void transactAcrossSlots(
-                    List<Key> keys,
-                    Consistency level,
-                    long deadlineNanos,
-                    TransactionFunction<R> change,
-                    Consumer<CasOutcome<R>> callback) {
-                EngineShard shard = crossSlotShard();
-                shard.loop()
-                        .run(() -> shard.quorum()
-                                .localRouter()
-                                .transactAcrossSlots(keys, level, deadlineNanos, change, onCaller(callback)));
+            public void storeHint(NodeId target, Key key, Cell cell) {
+                shardOf(key).loop().run(() -> shardOf(key).quorum().storeHint(target, key, cell));
             }
 
-            private <T> Consumer<T> onCaller(Consumer<T> callback) {
-                return outcome -> caller.loop().run(() -> callback.accept(outcome));
+            @Override
+            public void execute(Runnable task) {
+                caller.loop().execute(task);
+            }
+
+            @Override
+            public boolean isOnShardOf(Key key) {
+                return shardOf(key).equals(caller) && caller.loop().isCurrent();
             }
         };
+    }
+
+    /** Splits the requests of a transaction by shard, and passes each part to its shard. */
+    void serve(NodeId from, TransactionMessage.Requests all) {
+        forEachShard(all.requests(), request -> request.key().slot(), (shard, part) -> shard.quorum()
+                .receive(from, new TransactionMessage.Requests(all.id(), all.epoch(), all.deadlineNanos(), all.owner(), all.priority(), part)));
+    }
+
+    /** Passes a change of a transaction's locks to each shard that may have some. */
+    void serve(NodeId from, TransactionMessage.ChangeLocks change) {
+        forEachShard(change.slots(), slot -> slot, (shard, part) -> shard.quorum().receive(from, change));
+    }
+
+    /** Groups items by the shard of their slot, and handles each group on its shard's event loop. */
+    private <T> void forEachShard(List<T> items, ToIntFunction<T> slotOf, BiConsumer<EngineShard, List<T>> handler) {
+        Map<Integer, List<T>> byShard = shards.size() == 1
+                ? Map.of(0, items)
+                : items.stream().collect(Collectors.groupingBy(item -> shardOfSlot.applyAsInt(slotOf.applyAsInt(item))));
+        byShard.forEach((index, part) -> shards.get(index).loop().run(() -> handler.accept(shards.get(index), part)));
     }
 
     /** Sends a clear request to every shard that has partitions, and combines the results. */
@@ -161,34 +164,13 @@ final class ShardRouter {
 
     /** Splits a peer's write batch by shard, and passes each part to its shard. */
     void store(NodeId from, StoreWrites request) {
-        BitSet targetShards = new BitSet();
-        request.writes()
-                .forEach(write ->
-                        targetShards.set(shardOfSlot.applyAsInt(write.key().slot())));
-        for (int index = targetShards.nextSetBit(0); index >= 0; index = targetShards.nextSetBit(index + 1)) {
-            EngineShard shard = shards.get(index);
-            StoreWrites shardWrites = targetShards.cardinality() == 1 ? request : filterByShard(shard, request);
-            shard.loop().run(() -> shard.quorum().receive(from, shardWrites));
-        }
-    }
-
-    private StoreWrites filterByShard(EngineShard shard, StoreWrites all) {
-        List<PeerRequest.Write> shardWrites = all.writes().stream()
-                .filter(write -> shardOf(write.key()).equals(shard))
-                .toList();
-        return new StoreWrites(all.id(), all.epoch(), all.deadlineNanos(), shardWrites);
+        forEachShard(request.writes(), write -> write.key().slot(), (shard, part) -> shard.quorum()
+                .receive(from, new StoreWrites(request.id(), request.epoch(), request.deadlineNanos(), part)));
     }
 
     /** Passes a peer's read batch to each shard that owns at least one of its keys. */
     void compare(NodeId from, CompareDigests request) {
-        BitSet targetShards = new BitSet();
-        request.reads()
-                .forEach(read ->
-                        targetShards.set(shardOfSlot.applyAsInt(read.key().slot())));
-        for (int index = targetShards.nextSetBit(0); index >= 0; index = targetShards.nextSetBit(index + 1)) {
-            EngineShard shard = shards.get(index);
-            shard.loop().run(() -> shard.quorum().receive(from, request));
-        }
+        forEachShard(request.reads(), read -> read.key().slot(), (shard, part) -> shard.quorum().receive(from, request));
     }
 
     /** Prefetches the keys of the caller's shard into the CPU cache. Skips other keys, which other cores will read. */

@@ -2,8 +2,8 @@ package io.murmur.quorum;
 
 import io.murmur.cluster.PaxosPromises;
 import io.murmur.cluster.Storage;
+import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.PeerRequest;
@@ -48,6 +48,7 @@ import io.murmur.quorum.replica.WriteAcknowledgements;
 import io.murmur.quorum.transaction.TransactionCoordinator;
 import io.murmur.quorum.transaction.TransactionRouter;
 import io.murmur.quorum.write.WriteCoordinator;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -66,8 +67,7 @@ public final class QuorumShard {
     private final Coordinator coordinator;
     private final KeyScanner keyScanner;
     private RequestRouter router = (key, request, callback) -> coordinate(request, callback);
-    private final TransactionRouter localRouter = new LocalRouter();
-    private TransactionRouter transactionRouter = localRouter;
+    private TransactionRouter transactionRouter = new LocalRouter();
     private int backgroundChanges;
 
     /**
@@ -94,7 +94,7 @@ public final class QuorumShard {
                 (key, request, callback) -> router.route(key, request, callback));
         this.clockGate = context.clockGate();
         this.atomics = new CasCoordinator(context, this::sendBatches, this::resolveLock);
-        this.transactions = new TransactionCoordinator(context, () -> transactionRouter);
+        this.transactions = new TransactionCoordinator(context, () -> transactionRouter, this::sendBatches);
         ReadCoordinator reads = new ReadCoordinator(context, replica, atomics, this::sendWritesOf);
         this.writes = new WriteCoordinator(context, replica, atomics, reads::sendBatches);
         this.coordinator = new Coordinator(context, reads, writes, atomics);
@@ -111,34 +111,27 @@ public final class QuorumShard {
         transactionRouter = router;
     }
 
-    /** Returns the router that runs everything on this shard, to which the routers of other shards delegate. */
-    public TransactionRouter localRouter() {
-        return localRouter;
-    }
-
+    /** The router of a node with one shard and one thread. */
     private final class LocalRouter implements TransactionRouter {
+
         @Override
-        public <R> void update(
-                Key key,
-                Consistency level,
-                long deadlineNanos,
-                UpdateFunction<R> step,
-                Consumer<CasOutcome<R>> callback) {
-            QuorumShard.this.update(key, level, context.now(), deadlineNanos, step, callback);
+        public <R> void submit(Key key, AtomicRequest<R> request, Consumer<CasOutcome<R>> callback) {
+            run(request, callback);
         }
 
         @Override
-        public <R> void transactAcrossSlots(
-                List<Key> keys,
-                Consistency level,
-                long deadlineNanos,
-                TransactionFunction<R> change,
-                Consumer<CasOutcome<R>> callback) {
-            if (clockGate.mustDelay()) {
-                clockGate.delay(() -> transactAcrossSlots(keys, level, deadlineNanos, change, callback));
-                return;
-            }
-            transactions.transactAcrossSlots(keys, level, deadlineNanos, change, callback);
+        public void storeHint(NodeId target, Key key, Cell cell) {
+            QuorumShard.this.storeHint(target, key, cell);
+        }
+
+        @Override
+        public void execute(Runnable task) {
+            environment.timers().after(Duration.ZERO, task);
+        }
+
+        @Override
+        public boolean isOnShardOf(Key key) {
+            return true;
         }
     }
 
@@ -151,7 +144,7 @@ public final class QuorumShard {
     }
 
     private void resolveLock(Key key, TransactionLock lock) {
-        transactions.resolveLock(key, lock);
+        transactions.resolver().resolve(key, lock);
     }
 
     /**
@@ -187,9 +180,20 @@ public final class QuorumShard {
         DigestComparison.handle(environment, settings, replica, from, request);
     }
 
-    /** Includes another coordinator's requests in one of this shard's next transactions. */
-    public void receive(NodeId from, TransactionMessage.Join join) {
-        transactions.host(from, join);
+    /** Serves the requests of a transaction. All their keys must belong to this shard. */
+    public void receive(NodeId from, TransactionMessage.Requests requests) {
+        replica.handle(from, requests);
+    }
+
+    /** Renews or releases the locks that a transaction has on this shard. */
+    public void receive(NodeId from, TransactionMessage.ChangeLocks change) {
+        replica.handle(from, change);
+    }
+
+    /** Stores a cell of this shard for a replica that has missed it. */
+    public void storeHint(NodeId target, Key key, Cell cell) {
+        environment.hints().store(target, key, cell, isStored -> context.counters()
+                .increment(isStored ? QuorumCounter.HINTS_STORED : QuorumCounter.HINTS_REJECTED));
     }
 
     /** Notifies the storage that these keys are about to be read; see {@link Storage#prefetch}. */
@@ -217,78 +221,40 @@ public final class QuorumShard {
     }
 
     /**
-     * Applies a function to a key atomically across the cluster. Calls {@code callback} exactly once, possibly before
-     * returning.
-     *
-     * @param deadlineNanos the deadline, on the monotonic clock
+     * Applies a function atomically across the cluster. An operation on one key must be submitted to that key's shard.
+     * A transaction may be submitted to any shard, and moves to another one if its keys are contended. Calls {@code
+     * callback} exactly once on this shard, possibly before returning.
      */
+    public <R> void submit(AtomicRequest<R> request, Consumer<CasOutcome<R>> callback) {
+        Key contended = request instanceof AtomicRequest.Transaction<R> it ? transactions.preferredShard(it) : null;
+        if (contended == null) {
+            run(request, callback);
+        } else {
+            transactionRouter.submit(contended, request, callback);
+        }
+    }
+
+    /** Like {@link #submit}, but keeps a transaction on this shard. */
+    public <R> void run(AtomicRequest<R> request, Consumer<CasOutcome<R>> callback) {
+        if (clockGate.mustDelay()) {
+            clockGate.delay(() -> run(request, callback));
+            return;
+        }
+        switch (request) {
+            case AtomicRequest.OneKey<R> it -> {
+                IdempotencyKey origin = it.origin();
+                // A request with an id may start late, because the replicas detect a retry.
+                long sinceNanos = origin == null ? it.sinceNanos() : context.now();
+                long deadlineNanos = origin == null ? it.deadlineNanos() : context.times().deadline(it.deadlineNanos(), origin);
+                atomics.update(it.key(), it.level(), sinceNanos, deadlineNanos, it.function(), origin, callback);
+            }
+            case AtomicRequest.Transaction<R> it -> transactions.submit(it, callback);
+        }
+    }
+
+    /** Submits a SERIAL operation on one key that arrives now. The deadline is on the monotonic clock. */
     public <R> void update(Key key, long deadlineNanos, UpdateFunction<R> change, Consumer<CasOutcome<R>> callback) {
-        update(key, Consistency.SERIAL, context.now(), deadlineNanos, change, callback);
-    }
-
-    /**
-     * Applies a function to a key atomically, measuring timeouts from the arrival time {@code sinceNanos}.
-     *
-     * @param level see {@link ReplicaPlan#paxosLevel}
-     */
-    public <R> void update(
-            Key key,
-            Consistency level,
-            long sinceNanos,
-            long deadlineNanos,
-            UpdateFunction<R> change,
-            Consumer<CasOutcome<R>> callback) {
-        if (clockGate.mustDelay()) {
-            clockGate.delay(() -> update(key, level, sinceNanos, deadlineNanos, change, callback));
-            return;
-        }
-        atomics.update(key, level, sinceNanos, deadlineNanos, change, null, callback);
-    }
-
-    /**
-     * Applies a function to a key atomically and at most once per {@code origin}, even if it is retried on another
-     * node.
-     */
-    public <R> void updateOnce(
-            Key key,
-            Consistency level,
-            long deadlineNanos,
-            UpdateFunction<R> change,
-            IdempotencyKey origin,
-            Consumer<CasOutcome<R>> callback) {
-        if (clockGate.mustDelay()) {
-            clockGate.delay(() -> updateOnce(key, level, deadlineNanos, change, origin, callback));
-            return;
-        }
-        atomics.update(
-                key, level, context.now(), context.times().deadline(deadlineNanos, origin), change, origin, callback);
-    }
-
-    /**
-     * Runs a transaction whose first key belongs to this shard. Calls {@code callback} exactly once, possibly before
-     * returning.
-     *
-     * @param keys the keys, sorted and distinct
-     * @param deadlineNanos the deadline, on the monotonic clock
-     */
-    public <R> void transact(
-            List<Key> keys, long deadlineNanos, TransactionFunction<R> change, Consumer<CasOutcome<R>> callback) {
-        transact(keys, Consistency.SERIAL, context.now(), deadlineNanos, change, callback);
-    }
-
-    /** Runs a transaction at a serial level, measuring timeouts from the arrival time {@code sinceNanos}. */
-    public <R> void transact(
-            List<Key> keys,
-            Consistency level,
-            long sinceNanos,
-            long deadlineNanos,
-            TransactionFunction<R> change,
-            Consumer<CasOutcome<R>> callback) {
-        if (clockGate.mustDelay()) {
-            clockGate.delay(() -> transact(keys, level, sinceNanos, deadlineNanos, change, callback));
-            return;
-        }
-        transactions.transact(keys, level, sinceNanos, deadlineNanos, change, callback);
+        run(new AtomicRequest.OneKey<>(key, Consistency.SERIAL, context.now(), deadlineNanos, null, change), callback);
     }
 
     /** Lists one page of a cache's keys. Calls {@code callback} exactly once, possibly before returning. */
@@ -365,6 +331,7 @@ public final class QuorumShard {
     public void hintLateReplicas() {
         writes.detachBatchedWrites();
         context.lateAcknowledgements().hintAll();
+        transactions.hintLateReplicas();
     }
 
     /**

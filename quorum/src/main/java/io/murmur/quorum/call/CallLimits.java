@@ -181,6 +181,11 @@ public final class CallLimits {
             return new Failure.BadRequest("key too large: " + key.bytes().length + " bytes; at most "
                     + settings.limits().maxKeyBytes() + " are allowed (limits.max-key-bytes)");
         }
+        return overload(pendingRequests);
+    }
+
+    /** Returns the failure for a new request if too many are in flight, otherwise null. */
+    public @Nullable Failure overload(int pendingRequests) {
         if (pendingRequests >= settings.maxPending()) {
             counters.increment(QuorumCounter.OVERLOADED);
             return new Failure.Overloaded(pendingRequests + " requests are pending at the coordinator");

@@ -52,6 +52,20 @@ public enum QuorumCounter {
     CHANGES_IN_ONE_TRIP,
     /** Paxos prepare and accept requests whose ballot this shard's replica rejected. */
     BALLOTS_REJECTED,
+    /** Successful transaction requests. */
+    TRANSACTIONS,
+    /** Failed transaction requests. */
+    TRANSACTIONS_FAILED,
+    /** Stored commit decisions. Each commits a batch of requests. */
+    TRANSACTION_COMMITS,
+    /** Attempts to commit a batch that were aborted and repeated because of a competitor or a new ring. */
+    TRANSACTION_CONFLICTS,
+    /** Runs of a function that were repeated because a key did not have the guessed value. */
+    TRANSACTION_RERUNS,
+    /** Microseconds that batches have waited for their locks, including the round trips. */
+    TRANSACTION_WAIT_MICROS,
+    /** Lookups of the outcome of an abandoned transaction. */
+    TRANSACTION_RECOVERIES,
     /** Requests in flight. */
     PENDING
 }

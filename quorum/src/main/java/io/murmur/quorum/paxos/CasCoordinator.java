@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 /** Starts the atomic operations that one shard coordinates, with one {@link CasProposer} per key and level. */
 public final class CasCoordinator {
 
+    /** A younger intent is normally about to be replaced by its own transaction. */
+    private static final long MIN_ABANDONED_MILLIS = 400;
+
     private final CallContext context;
     private final Runnable sendBatches;
     private final Map<Key, List<CasProposer>> proposers = new HashMap<>();
@@ -219,9 +222,14 @@ public final class CasCoordinator {
         shared.preparedBallots().drop(key);
     }
 
-    /** Reports that a read has found a transaction's lock, so that an abandoned transaction gets finished. */
+    /** Reports that a read has found a transaction's intent, so that an abandoned one gets resolved. */
     public void lockFound(Key key, TransactionLock lock) {
-        shared.resolveLock().accept(key, lock);
+        long now = context.now();
+        if (!isChanging(key) && context.wallMillis() - lock.transactionId().wallMillis() >= MIN_ABANDONED_MILLIS) {
+            UpdateFunction<Boolean> read = (current, wallMillis) -> new UpdateFunction.Update.Keep<>(true);
+            Consistency level = lock.levelFrom(context.plans().localRegion());
+            update(key, level, now, now + writeTimeoutNanos, read, null, outcome -> {});
+        }
     }
 
     /** Holds the outcome of an operation without a client request until its trace has ended, and then reports it. */

@@ -80,10 +80,10 @@ final class CasProposer implements PendingOperation {
     /** Interval for checking whether enough replicas are reachable again to resolve an in-doubt proposal. */
     private static final Duration IN_DOUBT_POLL_INTERVAL = Duration.ofMillis(100);
 
-    /** Interval for checking the local replica for a lock whose release needs another region. */
-    private static final long REMOTE_LOCK_POLL_NANOS = Duration.ofMillis(30).toNanos();
+    /** Delay of the next prepare phase after finding a transaction's intent, unless this shard resolves it sooner. */
+    private static final long LOCK_BACKOFF_NANOS = Duration.ofMillis(20).toNanos();
 
-    /** Delay of the next prepare phase under such a lock. Fast local rounds would preempt every attempt to release it. */
+    /** The same if that needs another region. Fast local rounds would preempt every attempt to resolve the intent. */
     private static final long REMOTE_LOCK_BACKOFF_NANOS = Duration.ofMillis(400).toNanos();
 
     /** No request has this id. */
@@ -102,7 +102,7 @@ final class CasProposer implements PendingOperation {
      * The state that all proposers of one shard share.
      *
      * @param preparedBallots the ballots that were prepared in advance
-     * @param resolveLock called when an operation has to wait for a transaction's lock
+     * @param resolveLock called when a prepare phase has found a transaction's intent
      * @param onEnd called when a proposer has completed all its operations
      */
     record Shared(
@@ -131,7 +131,6 @@ final class CasProposer implements PendingOperation {
     private final CasQueue queue;
     private final InDoubtProposals doubts = new InDoubtProposals();
     private final CasTimer timer;
-    private final TransactionLockWaiter lockWaiter;
     private TraceRecorder trace;
     private Phase phase = Phase.PAUSED;
     private CasRound round;
@@ -139,6 +138,9 @@ final class CasProposer implements PendingOperation {
     private Version ballot;
     private long deadlineNanos;
     private @Nullable Proposal proposal;
+
+    /** The intent that has blocked the last round, if any. */
+    private @Nullable TransactionLock blockingLock;
     /** Whether this shard has recently run another atomic operation on the key. */
     private boolean isFollowUp;
 
@@ -156,7 +158,6 @@ final class CasProposer implements PendingOperation {
         this.level = level;
         this.queue = new CasQueue(context);
         this.timer = new CasTimer(context, shared.fairness(), key);
-        this.lockWaiter = new TransactionLockWaiter(shared.resolveLock(), key);
         this.round = new CasRound(context, plan, level, 0);
         this.trace = first.trace();
         this.ballot = Version.ZERO;
@@ -193,7 +194,7 @@ final class CasProposer implements PendingOperation {
         long remainingNanos = call.trace().deadlineNanos() - context.now();
         call.setDeadlineTimer(
                 context.timers().after(Duration.ofNanos(Math.max(0, remainingNanos)), () -> expire(call)));
-        if (lockWaiter.canBypass(call)) {
+        if (blockingLock != null && call.canBypass(blockingLock)) {
             start();
         }
     }
@@ -203,7 +204,7 @@ final class CasProposer implements PendingOperation {
     /** Starts a round with a new ballot, using the current ring. */
     void start() {
         timer.stop();
-        lockWaiter.reset();
+        blockingLock = null;
         if (expireOverdue()) {
             return;
         }
@@ -234,10 +235,6 @@ final class CasProposer implements PendingOperation {
         }
         ReadOutcome.Found local =
                 plan.self() >= 0 && doubts.isEmpty() ? context.replica().readFromMemory(key, true) : null;
-        if (prepared == null && local != null && lockWaiter.isLockedLocally(local.cell(), queue)) {
-            pause(isWaitingForOtherRegion() ? REMOTE_LOCK_POLL_NANOS : CasTimer.LOCK_POLL_NANOS, this::start);
-            return;
-        }
         if (local != null && canUseFastPath(plan) && tryFastPath(local.cell(), plan)) {
             if (prepared != null && phase == Phase.CONFIRMING) {
                 // A confirmation sends no ballot, so the next change can still use the prepared one.
@@ -456,15 +453,18 @@ final class CasProposer implements PendingOperation {
         }
         context.hybridClock().observe(version);
         context.counters().increment(QuorumCounter.CHANGE_CONFLICTS);
-        pause(timer.nextBackoffNanos(round.startedNanos(), deadlineNanos), () -> {
+        pause(round.isReserved() ? 0 : timer.nextBackoffNanos(round.startedNanos(), deadlineNanos), () -> {
             trace.startNextAttempt(Reason.CONFLICT, round.plan());
             start();
         });
     }
 
-    private boolean isWaitingForOtherRegion() {
-        return round.plan().staysInRegion(level)
-                && lockWaiter.isWaitingOutside(context.plans().localRegion());
+    /** Pauses until an abandoned intent has been resolved. The step that resolves it ends the pause. */
+    private void awaitResolution(TransactionLock lock) {
+        boolean needsOtherRegion = round.plan().staysInRegion(level) && !context.plans().localRegion().equals(lock.region());
+        pause(needsOtherRegion ? REMOTE_LOCK_BACKOFF_NANOS : LOCK_BACKOFF_NANOS, this::start);
+        blockingLock = lock;
+        shared.resolveLock().accept(key, lock);
     }
 
     private void pause(long nanos, Runnable callback) {
@@ -550,12 +550,7 @@ final class CasProposer implements PendingOperation {
             return;
         }
         if (batch.isEmpty() && batch.lock() != null) {
-            // Steps of the transaction that holds the lock run immediately. Other operations wait for its release.
-            pause(CasTimer.LOCK_POLL_NANOS, this::start);
-            lockWaiter.onLockFound(batch.lock());
-            if (isWaitingForOtherRegion() && phase == Phase.PAUSED) {
-                pause(REMOTE_LOCK_BACKOFF_NANOS, this::start);
-            }
+            awaitResolution(batch.lock());
         } else if (batch.isEmpty()) {
             start();
         } else if (!batch.isChanged()

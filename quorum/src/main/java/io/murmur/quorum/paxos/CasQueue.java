@@ -50,11 +50,6 @@ final class CasQueue {
         return waiting.size() == 1 ? List.of(waiting.getFirst()) : List.copyOf(waiting);
     }
 
-    /** Returns whether any operation may run while a transaction holds {@code lock}. */
-    boolean canAnyBypass(TransactionLock lock) {
-        return waiting.stream().anyMatch(call -> call.canBypass(lock));
-    }
-
     /** Returns whether any queued operation is a transaction step that blocks other operations. */
     boolean isAnyUrgent() {
         return waiting.stream().anyMatch(CasCall::isUrgent);

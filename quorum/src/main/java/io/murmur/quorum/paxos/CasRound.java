@@ -51,6 +51,7 @@ final class CasRound {
     private @Nullable Version preemptingVersion;
     private @Nullable Failure rejection;
     private long rejectionEpoch;
+    private boolean isReserved;
 
     /**
      * Creates a Paxos phase, without sending its request.
@@ -163,6 +164,7 @@ final class CasRound {
                 preempted |= rejected.version().isSynthetic() ? 0 : bit;
                 rejecting |= request instanceof PeerRequest.Accept accept && rejected.isBelow(accept.cell()) ? bit : 0;
                 responses.markFailed(index);
+                isReserved |= rejected.isReserved();
                 if (preemptingVersion == null || rejected.version().isAfter(preemptingVersion)) {
                     preemptingVersion = rejected.version();
                 }
@@ -213,6 +215,11 @@ final class CasRound {
         return preemptingVersion;
     }
 
+    /** Returns whether a replica that rejected the ballot holds transactions back for the next one. */
+    boolean isReserved() {
+        return isReserved;
+    }
+
     /** Returns whether a replica rejected the request because of a ring that this node does not have yet. */
     boolean isAwaitingNewerRing() {
         return context.plans().isFutureEpoch(rejectionEpoch);
@@ -251,7 +258,7 @@ final class CasRound {
      * @return whether late replies to request {@code id} are now awaited
      */
     boolean propagate(long id, TraceRecorder trace, Cell cell) {
-        // A transaction's lock would only block the key in other regions.
+        // A transaction's intent would only block the key in other regions.
         int recipients = learners == 0 || TransactionLock.of(cell) != null ? 0 : learners;
         int sent = recipients == 0 ? 0 : recipients & context.plans().alive(plan);
         for (int left = sent; left != 0; left &= left - 1) {
@@ -273,7 +280,7 @@ final class CasRound {
     }
 
     /** Returns whether every operation with a higher ballot is certain to see the cell. */
-    boolean isSettled(Cell current) {
+    boolean isSettled(@Nullable Cell current) {
         return rule.isMetBy(promised().settled() & holdersOf(current), plan);
     }
 
@@ -282,8 +289,8 @@ final class CasRound {
      * just expired: a node with a lagging clock could still see such a value, so a tombstone must replace it.
      */
     boolean canSkipAccept(@Nullable Cell current) {
-        return current == null
-                || (!context.limits().expiredWithinClockSkew(current, context.wallMillis()) && isSettled(current));
+        return isSettled(current)
+                && (current == null || !context.limits().expiredWithinClockSkew(current, context.wallMillis()));
     }
 
     Failure unavailable() {

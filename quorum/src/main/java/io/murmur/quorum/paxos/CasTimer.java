@@ -26,8 +26,6 @@ final class CasTimer {
     /** A backoff lasts at most the remaining time divided by this number. */
     private static final int BACKOFF_DIVISOR = 8;
 
-    /** Interval for checking whether a transaction has released its lock on the key. */
-    static final long LOCK_POLL_NANOS = 2_000_000;
 
     private final CallContext context;
     private final CasFairness fairness;

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,6 +75,7 @@ public final class CasAcceptor implements PaxosPromises {
     private final int[] evictions = new int[Slots.COUNT];
 
     private long highestPromise;
+    private Predicate<Key> isLocked = key -> false;
     /** The current promise of each key, oldest first. */
     private final SequencedMap<Key, Promise> promises = new LinkedHashMap<>();
     /** Total size of the keys that have a promise. */
@@ -105,6 +107,9 @@ public final class CasAcceptor implements PaxosPromises {
 
         /** The slot's eviction count at the first of this key's consecutive promises. */
         private final int evictionsBefore;
+
+        /** Whether the key had no promise before this one. */
+        private boolean isFirst;
 
         private Promise(
                 Version ballot,
@@ -244,14 +249,35 @@ public final class CasAcceptor implements PaxosPromises {
         Promise promise = previous == null
                 ? new Promise(ballot, requestId, null, isPromisedAhead, evictions[key.slot()])
                 : new Promise(ballot, requestId, previous.unsettled, isPromisedAhead, previous.evictionsBefore);
+        promise.isFirst = previous == null;
         promises.putLast(key, promise);
         bytes += previous == null ? key.bytes().length : 0;
         updateHighestPromise(promise.ballot.timestamp());
         while (promises.size() > MAX_KEYS || bytes > MAX_BYTES) {
             Map.Entry<Key, Promise> oldest = promises.entrySet().iterator().next();
+            if (isLocked.test(oldest.getKey())) {
+                // A large transaction would otherwise preempt itself.
+                return;
+            }
             int slot = oldest.getKey().slot();
             raise(slot, slot, oldest.getValue().ballot.timestamp());
             remove(oldest.getKey());
+        }
+    }
+
+    /** Lets the promises exceed their limits for as long as the oldest one belongs to a locked key. */
+    void retainPromisesWhile(Predicate<Key> isKeyLocked) {
+        isLocked = isKeyLocked;
+    }
+
+    /**
+     * Forgets a promise whose proposer no longer needs it, so that keys that transactions only read do not raise the
+     * floor. Keeps it if it has replaced another promise, or has marked a cell as unsettled.
+     */
+    void withdraw(Key key, Version ballot) {
+        Promise promise = promises.get(key);
+        if (promise != null && promise.isFirst && promise.ballot.equals(ballot)) {
+            remove(key);
         }
     }
 

@@ -3,6 +3,7 @@ package io.murmur.quorum.replica;
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Timers;
+import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Pauses transaction commits on a shard's replica, so that a backup contains each transaction completely or not at all.
- * Requests that store a {@code TransactionDecision} are delayed, as if by a slow network. Use it only on the
+ * Requests that store a decision are delayed, as if by a slow network. Use it only on the
  * shard's thread.
  *
  * <p>All nodes of a backup pause from before the first snapshot until after the last, and every majority of replicas

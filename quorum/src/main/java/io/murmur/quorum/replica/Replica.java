@@ -11,6 +11,7 @@ import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
@@ -48,7 +49,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>For atomic operations, the replica is a CASPaxos acceptor (Rystsov 2018): the stored cell is its accepted state,
  * and {@link CasAcceptor} holds its promises. Promises are checked when a request arrives, and the commit log preserves
- * that order: a promise returns the cell after all earlier writes have taken effect.
+ * that order: a promise returns the cell after all earlier writes have taken effect. Requests for a key that a
+ * transaction has locked first wait in {@link KeyLocks}.
  */
 public final class Replica {
 
@@ -62,6 +64,7 @@ public final class Replica {
     private final Hints hints;
     private final ParkedRequests parked;
     private final CasAcceptor acceptor;
+    private final KeyLocks locks;
     private final PromiseBound promiseBound;
     private final RecentWrites recentWrites;
     private final QuorumSettings settings;
@@ -89,6 +92,8 @@ public final class Replica {
         this.decisionPause = new DecisionPause(storage, environment.timers(), this::serveParked);
         this.hybridClock = hybridClock;
         this.acceptor = new CasAcceptor(hybridClock, storage, greatestTimestamp, greatestPromise);
+        this.locks = new KeyLocks(environment, acceptor, this::serve);
+        acceptor.retainPromisesWhile(locks::isLocked);
         this.promiseBound = new PromiseBound(storage, settings.maxClockDrift());
         this.recentWrites = new RecentWrites(clock, settings.maxClockDrift(), greatestTimestamp);
         this.settings = settings;
@@ -106,6 +111,20 @@ public final class Replica {
 
     /** Serves a request with a given arrival time, so that a batch reads the clock only once. */
     void handle(NodeId from, PeerRequest request, long arrivedNanos, Consumer<PeerReply> reply) {
+        locks.handle(from, request, arrivedNanos, reply);
+    }
+
+    /** Serves the requests of a transaction, whose keys must belong to this shard, and replies over the network. */
+    public void handle(NodeId from, TransactionMessage.Requests requests) {
+        locks.handle(from, requests);
+    }
+
+    /** Renews or releases the locks that a transaction has on this shard. */
+    public void handle(NodeId from, TransactionMessage.ChangeLocks change) {
+        locks.handle(from, change);
+    }
+
+    private void serve(NodeId from, PeerRequest request, long arrivedNanos, Consumer<PeerReply> reply) {
         long remainingNanos = request.deadlineNanos() - arrivedNanos;
         if (remainingNanos <= 0) {
             counters.increment(QuorumCounter.EXPIRED_REQUESTS);
@@ -230,6 +249,9 @@ public final class Replica {
 
     /** Reads a key without disk I/O, or returns null if that is not possible; see {@link Storage#readFromMemory}. */
     public ReadOutcome.@Nullable Found readFromMemory(Key key, boolean countsAsAccess) {
+        if (locks.hasWaitingWrite(key)) {
+            return null;
+        }
         AccessCounters.AccessCount before =
                 countsAsAccess ? null : storage.uses().of(key);
         ReadOutcome.Found found = storage.readFromMemory(key);
@@ -357,10 +379,10 @@ public final class Replica {
 
     /**
      * Promises the ballot of this shard's own proposal, which must be based on a {@link #readFromMemory} in the same
-     * task. Returns false if the promise would not be durable yet, is preempted, or is for a duplicate operation.
+     * task. Returns false if the key is locked, or the promise would not be durable yet, is preempted, or is for a duplicate operation.
      */
     public boolean tryPromise(Key key, PeerReply.ProposalRecord proposal, long requestId) {
-        return promiseBound.covers(proposal.version()) && promise(key, proposal, requestId) == null;
+        return !locks.isLocked(key) && promiseBound.covers(proposal.version()) && promise(key, proposal, requestId) == null;
     }
 
     /** Promises a proposal's ballot in memory. Returns the conflicting version, or null on success. */
@@ -384,7 +406,7 @@ public final class Replica {
                     Version rejected = checkCondition(accept, found.cell());
                     if (rejected == null) {
                         // Check the request again, because the ring may have changed during the read.
-                        handle(from, accept.unconditional(), reply);
+                        serve(from, accept.unconditional(), clock.monotonicNanos(), reply);
                     } else {
                         rejectProposal(accept, epoch, rejected, reply);
                     }
@@ -444,7 +466,7 @@ public final class Replica {
     /** Retries all parked requests after a ring change or the end of a pause. A request may be parked again. */
     public void serveParked() {
         for (ParkedRequests.Waiting waiting : parked.release()) {
-            handle(waiting.from(), waiting.request(), waiting.reply());
+            serve(waiting.from(), waiting.request(), clock.monotonicNanos(), waiting.reply());
         }
     }
 

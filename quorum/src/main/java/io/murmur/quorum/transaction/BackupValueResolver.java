@@ -24,13 +24,7 @@ public final class BackupValueResolver {
         if (lock == null) {
             return cell instanceof Cell.Live live && live.kind() != TypedValue.Kind.DECISION ? live : null;
         }
-        Cell decided = others.get(TransactionDecision.keyOf(key, lock));
-        TransactionDecision decision = decided instanceof Cell.Live live ? TransactionDecision.of(live) : null;
-        if (decision != null
-                && decision.transactionId().equals(lock.transactionId())
-                && decision.newValues().containsKey(key)) {
-            return decision.newValues().get(key);
-        }
-        return lock.previous();
+        Decide decision = Decide.of(others.get(lock.decisionKey()));
+        return lock.outcome(decision != null && decision.commits(lock.transactionId()));
     }
 }

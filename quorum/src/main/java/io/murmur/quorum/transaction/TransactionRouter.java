@@ -1,28 +1,24 @@
 package io.murmur.quorum.transaction;
 
+import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.TransactionFunction;
-import io.murmur.cluster.atomic.UpdateFunction;
-import io.murmur.model.Consistency;
+import io.murmur.model.Cell;
 import io.murmur.model.Key;
-import java.util.List;
+import io.murmur.model.NodeId;
 import java.util.function.Consumer;
 
-/**
- * Connects a shard's transactions to the other shards of its node. Each method calls {@code callback} exactly once on
- * the caller's thread, possibly before returning. Times are on the monotonic clock.
- */
+/** Connects a shard's transactions to the other threads of its node. */
 public interface TransactionRouter {
 
-    /** Runs an atomic operation on the shard of {@code key}. */
-    <R> void update(
-            Key key, Consistency level, long deadlineNanos, UpdateFunction<R> step, Consumer<CasOutcome<R>> callback);
+    /** Runs a request on the shard of {@code key}. Calls {@code callback} once on this shard, possibly at once. */
+    <R> void submit(Key key, AtomicRequest<R> request, Consumer<CasOutcome<R>> callback);
 
-    /** Passes a request to the shard that coordinates all cross-slot transactions of the node. */
-    <R> void transactAcrossSlots(
-            List<Key> keys,
-            Consistency level,
-            long deadlineNanos,
-            TransactionFunction<R> change,
-            Consumer<CasOutcome<R>> callback);
+    /** Stores a hint on the shard of its key. */
+    void storeHint(NodeId target, Key key, Cell cell);
+
+    /** Runs a task on this shard, after the current one. Thread-safe. */
+    void execute(Runnable task);
+
+    /** Returns whether the key belongs to this shard, and the caller is on this shard's thread. Thread-safe. */
+    boolean isOnShardOf(Key key);
 }

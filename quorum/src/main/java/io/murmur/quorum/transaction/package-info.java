@@ -1,8 +1,8 @@
 /**
- * Transactions over several keys, built from single-key atomic operations. {@link
- * io.murmur.quorum.transaction.TransactionCoordinator} describes and runs the protocol, and a {@link
- * io.murmur.cluster.atomic.TransactionFunction} says what a transaction does. {@link
- * io.murmur.quorum.transaction.BackupValueResolver} resolves the locks in a backup.
+ * Transactions over several keys. {@link io.murmur.quorum.transaction.TransactionCoordinator} batches the requests,
+ * {@code Transaction} describes the protocol and its phases, and a {@link io.murmur.cluster.atomic.TransactionFunction}
+ * says what a request does. {@link io.murmur.quorum.transaction.LockResolver} resolves abandoned intents, and {@link
+ * io.murmur.quorum.transaction.BackupValueResolver} those in a backup.
  */
 @NullMarked
 package io.murmur.quorum.transaction;

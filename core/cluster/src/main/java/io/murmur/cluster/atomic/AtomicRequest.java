@@ -1,7 +1,7 @@
 package io.murmur.cluster.atomic;
 
 import io.murmur.model.Consistency;
-import io.murmur.model.IdempotencyKey;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.model.Key;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 /**
  * The API of atomic operations, shared by the modules that define such operations and the one that executes them. A
  * {@link io.murmur.cluster.atomic.UpdateFunction} changes one key, a
- * {@link io.murmur.cluster.atomic.TransactionFunction} changes several keys of one slot, and
+ * {@link io.murmur.cluster.atomic.TransactionFunction} changes several keys, and
  * {@link io.murmur.cluster.atomic.CasOutcome} is the result of either.
  */
 @NullMarked

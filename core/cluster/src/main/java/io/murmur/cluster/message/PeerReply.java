@@ -133,8 +133,14 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
      *
      * @param version the higher ballot, the newer cell's version, or {@link Version#ZERO} if a later request overtook
      *     a conditional proposal
+     * @param isReserved whether the replica holds transactions back for the proposer, which should retry at once
      */
-    record BallotRejected(long id, long epoch, Version version) implements PeerReply {
+    record BallotRejected(long id, long epoch, Version version, boolean isReserved) implements PeerReply {
+
+        /** Creates a rejection without a reservation. */
+        public BallotRejected(long id, long epoch, Version version) {
+            this(id, epoch, version, false);
+        }
         /**
          * Returns whether a proposal failed only its {@linkplain PeerRequest.Accept#basis condition}. The replica then
          * needs a hint if the other replicas commit the proposal.

@@ -1,70 +1,72 @@
 package io.murmur.cluster.message;
 
-import io.murmur.model.Cell;
+import com.google.common.collect.Lists;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.protocol.Message;
 import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A message with which coordinators that contend for the same keys share one transaction. The <i>host</i> locks the
- * keys and commits. Each <i>guest</i> applies its own requests to the locked values, and returns the changes.
+ * A message between the coordinator of a transaction and a replica. All messages of one attempt have the same id. Each
+ * shard of the replica handles its own keys, and replies separately.
  */
 public sealed interface TransactionMessage extends PeerMessage {
 
-    /** Maximum number of keys in a message. */
-    int MAX_KEYS = 1024;
+    /** Maximum number of requests or replies in a message. */
+    int MAX_PARTS = 256;
+
+    /** A message takes no further requests or replies once their keys and cells have this size. */
+    int FULL_BYTES = 1 << 20;
 
     /**
-     * Asks a host to include the sender in a transaction. The replies are an {@link Offer} and an {@link Outcome}.
+     * The requests of one phase for one replica. A {@link PeerRequest.Prepare} first waits for the lock on its key.
      *
-     * @param keys 1 to {@link #MAX_KEYS} sorted keys
-     * @param isLocal whether the level is LOCAL_SERIAL instead of SERIAL
-     * @param isCrossSlot whether to join a cross-slot transaction; if not, the keys belong to one cache and slot
+     * @param owner identifies the attempt as the owner of locks
+     * @param priority the transaction's age, which it keeps in all attempts; older transactions get locks first
      */
-    record Join(long id, long epoch, long deadlineNanos, List<Key> keys, boolean isLocal, boolean isCrossSlot)
+    record Requests(
+            long id, long epoch, long deadlineNanos, Version owner, Version priority, List<PeerRequest> requests)
+            implements TransactionMessage, Message.Request {
+
+        @Override
+        public List<Key> orderingKeys() {
+            return Lists.transform(requests, PeerRequest::key);
+        }
+    }
+
+    /**
+     * Renews or releases the locks of an attempt, including those for which it still waits.
+     *
+     * @param slots a slot of each partition in which the attempt has keys on this replica
+     */
+    record ChangeLocks(long id, long epoch, long deadlineNanos, Version owner, LockAction action, List<Integer> slots)
             implements TransactionMessage, Message.Request {}
 
-    /**
-     * Gives a guest the values of its keys, including the uncommitted changes of earlier guests.
-     *
-     * @param changesId the id with which the guest sends its {@link Changes}
-     * @param decisionKey the key under which the host decides the transaction
-     */
-    record Offer(long id, long epoch, long changesId, Version transactionId, Key decisionKey, Map<Key, Cell> cells)
+    /** Answers some {@link Requests}. Without replies, it answers a renewal or reports contention. */
+    record Replies(long id, long epoch, List<PeerReply> replies, Contention contention)
             implements TransactionMessage, Message.Reply {}
 
-    /**
-     * Returns the cells that the guest's requests have changed, with a tombstone for each deletion.
-     *
-     * @param guessed further keys that the requests have used, assuming that they are absent. If one is present, the host
-     *     discards the changes and sends a larger offer.
-     */
-    record Changes(long id, long epoch, Map<Key, Cell> cells, List<Key> guessed)
-            implements TransactionMessage, Message.Reply {}
+    /** What to do with the locks of an attempt. The ordinal is the wire code, so only append constants. */
+    enum LockAction {
+        /** Extends the lease. */
+        RENEW,
+        /**
+         * Unlocks the keys without an intent, and withdraws their promises. Allowed only if a majority has accepted
+         * each proposal of the attempt, or none was made.
+         */
+        UNLOCK_UNCHANGED,
+        /** Unlocks all keys. */
+        UNLOCK_ALL
+    }
 
-    /**
-     * Reports whether a guest's changes took effect. A host that cannot find out stops replying.
-     *
-     * @param transactionId the transaction of the {@link Offer}, or null if the host made none
-     * @param holders the number of replicas that have acknowledged the commit
-     */
-    record Outcome(long id, long epoch, @Nullable Version transactionId, Verdict verdict, int holders)
-            implements TransactionMessage, Message.Reply {}
-
-    /** The result of a {@link Join}. The ordinal is the wire code, so only append constants. */
-    enum Verdict {
-        /** The changes took effect, and another node used one of the keys in the same transaction. */
-        COMMITTED,
-        /** The changes took effect, and no other node used the keys. */
-        COMMITTED_UNCONTENDED,
-        /** The changes will never take effect. The guest may join again. */
-        ABORTED,
-        /** The changes will never take effect. The guest should run its own transactions for a while. */
-        DECLINED,
-        /** The host is still working on the request, and the guest should keep waiting. */
-        PENDING
+    /** How an attempt competes for locks on a replica. The ordinal is the wire code, so only append constants. */
+    enum Contention {
+        NONE,
+        /** The requests that this message answers had to wait for their locks. */
+        WAITED,
+        /** Other requests wait for a lock of this attempt. */
+        BLOCKING,
+        /** An older transaction waits for a lock of this attempt, which must therefore not wait for others. */
+        WOUNDED
     }
 }

@@ -127,6 +127,7 @@ final class PeerCodec {
         } else if (reply instanceof PeerReply.BallotRejected m) {
             HeaderCodec.writeReply(out, BALLOT_REJECTED, m);
             CellCodec.writeVersion(out, m.version());
+            FieldCodec.writeBoolean(out, m.isReserved());
         } else if (reply instanceof PeerReply.Refused m) {
             HeaderCodec.writeReply(out, REFUSED, m);
             FailureCodec.write(out, m.failure());
@@ -200,7 +201,7 @@ final class PeerCodec {
                         FieldCodec.readList(in, PeerRequest.MAX_OPERATIONS, CellCodec::readVersion),
                         readHistory(in));
             case ACCEPTED -> new PeerReply.Accepted(id, epoch);
-            case BALLOT_REJECTED -> new PeerReply.BallotRejected(id, epoch, CellCodec.readVersion(in));
+            case BALLOT_REJECTED -> new PeerReply.BallotRejected(id, epoch, CellCodec.readVersion(in), in.readBoolean());
             case HINT_STORED -> new PeerReply.HintStored(id, epoch);
             case DUPLICATE_WRITE -> new PeerReply.DuplicateWrite(id, epoch, FieldCodec.readOptionalVersion(in));
             case REFUSED -> new PeerReply.Refused(id, epoch, FailureCodec.read(in));

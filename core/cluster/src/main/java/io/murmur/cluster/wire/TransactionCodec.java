@@ -1,61 +1,56 @@
 package io.murmur.cluster.wire;
 
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage;
-import io.murmur.cluster.message.TransactionMessage.Changes;
-import io.murmur.cluster.message.TransactionMessage.Join;
-import io.murmur.cluster.message.TransactionMessage.Offer;
-import io.murmur.cluster.message.TransactionMessage.Outcome;
-import io.murmur.cluster.message.TransactionMessage.Verdict;
-import io.murmur.model.Cell;
-import io.murmur.model.Key;
-import io.murmur.model.ring.Ring;
+import io.murmur.cluster.message.TransactionMessage.ChangeLocks;
+import io.murmur.cluster.message.TransactionMessage.Contention;
+import io.murmur.cluster.message.TransactionMessage.LockAction;
+import io.murmur.cluster.message.TransactionMessage.Replies;
+import io.murmur.cluster.message.TransactionMessage.Requests;
+import io.murmur.model.Slots;
 import io.murmur.protocol.wire.CellCodec;
 import io.murmur.protocol.wire.FieldCodec;
 import io.murmur.protocol.wire.HeaderCodec;
 import io.murmur.protocol.wire.MalformedException;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /** Encodes and decodes {@link TransactionMessage}s. */
 final class TransactionCodec {
 
-    private static final int JOIN = 112;
-    private static final int OFFER = 113;
-    private static final int CHANGES = 114;
-    private static final int OUTCOME = 115;
+    private static final int REQUESTS = 112;
+    private static final int CHANGE_LOCKS = 113;
+    private static final int REPLIES = 114;
 
-    private static final List<Verdict> VERDICTS = List.of(Verdict.values());
+    private static final List<LockAction> ACTIONS = List.of(LockAction.values());
+    private static final List<Contention> CONTENTIONS = List.of(Contention.values());
 
     private TransactionCodec() {}
 
     static boolean isType(int type) {
-        return type >= JOIN && type <= OUTCOME;
+        return type >= REQUESTS && type <= REPLIES;
     }
 
     static void write(WireWriter out, TransactionMessage message, HeaderCodec header) {
-        if (message instanceof Join m) {
-            header.writeRequest(out, JOIN, m);
-            writeKeys(out, m.keys());
-            FieldCodec.writeBoolean(out, m.isLocal());
-            FieldCodec.writeBoolean(out, m.isCrossSlot());
-        } else if (message instanceof Offer m) {
-            HeaderCodec.writeReply(out, OFFER, m);
-            out.writeLong(m.changesId());
-            CellCodec.writeVersion(out, m.transactionId());
-            CellCodec.writeKey(out, m.decisionKey());
-            writeCells(out, m.cells());
-        } else if (message instanceof Changes m) {
-            HeaderCodec.writeReply(out, CHANGES, m);
-            writeCells(out, m.cells());
-            writeKeys(out, m.guessed());
-        } else if (message instanceof Outcome m) {
-            HeaderCodec.writeReply(out, OUTCOME, m);
-            FieldCodec.writeOptionalVersion(out, m.transactionId());
-            out.writeCount(VERDICTS.indexOf(m.verdict()), VERDICTS.size() - 1);
-            out.writeCount(m.holders(), Ring.MAX_OWNERS);
+        if (message instanceof Requests m) {
+            header.writeRequest(out, REQUESTS, m);
+            CellCodec.writeVersion(out, m.owner());
+            CellCodec.writeVersion(out, m.priority());
+            out.writeCount(m.requests().size(), TransactionMessage.MAX_PARTS);
+            m.requests().forEach(request -> PeerCodec.write(out, request, header));
+        } else if (message instanceof ChangeLocks m) {
+            header.writeRequest(out, CHANGE_LOCKS, m);
+            CellCodec.writeVersion(out, m.owner());
+            out.writeCount(m.action().ordinal(), ACTIONS.size() - 1);
+            out.writeCount(m.slots().size(), Slots.COUNT);
+            m.slots().forEach(slot -> out.writeCount(slot, Slots.COUNT - 1));
+        } else if (message instanceof Replies m) {
+            HeaderCodec.writeReply(out, REPLIES, m);
+            out.writeCount(m.replies().size(), TransactionMessage.MAX_PARTS);
+            m.replies().forEach(reply -> PeerCodec.write(out, reply));
+            out.writeCount(m.contention().ordinal(), CONTENTIONS.size() - 1);
         } else {
             throw new IllegalStateException("unknown transaction message type: " + message);
         }
@@ -65,52 +60,37 @@ final class TransactionCodec {
         long id = in.readLong();
         long epoch = in.readVarint();
         return switch (type) {
-            case JOIN -> new Join(id, epoch, header.readDeadline(in), readKeys(in), in.readBoolean(), in.readBoolean());
-            case OFFER ->
-                new Offer(id, epoch, in.readLong(), CellCodec.readVersion(in), CellCodec.readKey(in), readCells(in));
-            case CHANGES ->
-                new Changes(
+            case REQUESTS ->
+                new Requests(
                         id,
                         epoch,
-                        readCells(in),
-                        FieldCodec.readList(in, TransactionMessage.MAX_KEYS, CellCodec::readKey));
-            case OUTCOME ->
-                new Outcome(
+                        header.readDeadline(in),
+                        CellCodec.readVersion(in),
+                        CellCodec.readVersion(in),
+                        FieldCodec.readList(in, TransactionMessage.MAX_PARTS, part -> readRequest(part, header)));
+            case CHANGE_LOCKS ->
+                new ChangeLocks(
                         id,
                         epoch,
-                        FieldCodec.readOptionalVersion(in),
-                        VERDICTS.get(in.readCount(VERDICTS.size() - 1)),
-                        in.readCount(Ring.MAX_OWNERS));
+                        header.readDeadline(in),
+                        CellCodec.readVersion(in),
+                        ACTIONS.get(in.readCount(ACTIONS.size() - 1)),
+                        FieldCodec.readList(in, Slots.COUNT, slot -> slot.readCount(Slots.COUNT - 1)));
+            case REPLIES ->
+                new Replies(
+                        id,
+                        epoch,
+                        FieldCodec.readList(in, TransactionMessage.MAX_PARTS, TransactionCodec::readReply),
+                        CONTENTIONS.get(in.readCount(CONTENTIONS.size() - 1)));
             default -> throw new MalformedException("unknown transaction message type: " + type);
         };
     }
 
-    private static void writeKeys(WireWriter out, List<Key> keys) {
-        out.writeCount(keys.size(), TransactionMessage.MAX_KEYS);
-        keys.forEach(key -> CellCodec.writeKey(out, key));
+    private static PeerRequest readRequest(WireReader in, HeaderCodec header) {
+        return PeerCodec.readRequest(in.readByte(), in.readLong(), in.readVarint(), header.readDeadline(in), in, header);
     }
 
-    private static List<Key> readKeys(WireReader in) {
-        List<Key> keys = FieldCodec.readList(in, TransactionMessage.MAX_KEYS, CellCodec::readKey);
-        if (keys.isEmpty()) {
-            throw new MalformedException("request to join a transaction has no keys");
-        }
-        return keys;
-    }
-
-    private static void writeCells(WireWriter out, Map<Key, Cell> cells) {
-        out.writeCount(cells.size(), TransactionMessage.MAX_KEYS);
-        cells.forEach((key, cell) -> {
-            CellCodec.writeKey(out, key);
-            CellCodec.writeCell(out, cell);
-        });
-    }
-
-    private static Map<Key, Cell> readCells(WireReader in) {
-        Map<Key, Cell> cells = new LinkedHashMap<>();
-        for (int left = in.readCount(TransactionMessage.MAX_KEYS); left > 0; left--) {
-            cells.put(CellCodec.readKey(in), CellCodec.readCell(in));
-        }
-        return cells;
+    private static PeerReply readReply(WireReader in) {
+        return PeerCodec.readReply(in.readByte(), in.readLong(), in.readVarint(), in);
     }
 }

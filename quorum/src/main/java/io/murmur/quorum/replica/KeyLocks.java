@@ -1,0 +1,416 @@
+package io.murmur.quorum.replica;
+
+import com.google.common.collect.Iterables;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.TransactionMessage;
+import io.murmur.cluster.message.TransactionMessage.Contention;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.quorum.common.QuorumEnvironment;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Queues the requests for keys that transactions have locked on this replica. The locks are in memory, and only make
+ * everyone take turns: Paxos and validation keep the data correct if a lock is lost. Confined to the shard's thread.
+ *
+ * <p>Transactions get a lock in order of age. One that waits for a younger one <i>wounds</i> it, which avoids deadlock
+ * (D. Rosenkrantz, R. Stearns and P. Lewis, "System Level Concurrency Control for Distributed Database Systems", 1978).
+ *
+ * <p>Other requests keep their order of arrival. A prepare request, or a write that will be restamped, needs a second
+ * message to succeed. After waiting for a transaction it therefore <i>reserves</i> the key briefly for its node, or the
+ * next transaction would always preempt it.
+ */
+final class KeyLocks {
+
+    private static final Duration SWEEP_INTERVAL = Duration.ofMillis(50);
+
+    /** The lease of 400 ms. Counted in sweeps: after a pause of this node, the renewals may still be unread. */
+    private static final int LEASE_SWEEPS = 8;
+
+    private static final long MIN_RESERVATION_NANOS = Duration.ofMillis(5).toNanos();
+    private static final long MAX_RESERVATION_NANOS = SWEEP_INTERVAL.toNanos() * LEASE_SWEEPS;
+
+    /** Serves a request without regard to locks. */
+    interface Server {
+        void serve(NodeId from, PeerRequest request, long arrivedNanos, Consumer<PeerReply> reply);
+    }
+
+    private final QuorumEnvironment environment;
+    private final CasAcceptor acceptor;
+    private final Server server;
+    private final Map<Key, Lock> locks = new HashMap<>();
+    private final Map<Version, Owner> owners = new LinkedHashMap<>();
+    private boolean isSweepScheduled;
+
+    /** An attempt of a transaction. */
+    private static final class Owner {
+        private final Version id;
+        private final NodeId node;
+        private final long callId;
+        private final Version priority;
+        private final List<Entry> entries = new ArrayList<>();
+        private int heldOrAwaited;
+        private int idleSweeps;
+
+        Owner(NodeId node, TransactionMessage.Requests first) {
+            this.id = first.owner();
+            this.node = node;
+            this.callId = first.id();
+            this.priority = first.priority();
+        }
+    }
+
+    private static final class Lock {
+        private final Key key;
+
+        /** The holder, followed by the waiting requests. */
+        private final List<Entry> queue = new ArrayList<>(2);
+
+        /** The highest ballot that a transaction has used here. */
+        private Version highest = Version.ZERO;
+
+        Lock(Key key) {
+            this.key = key;
+        }
+
+        @Nullable
+        Entry entryOf(@Nullable Owner owner) {
+            return owner == null ? null : Iterables.find(queue, entry -> owner.equals(entry.owner), null);
+        }
+
+        boolean isHeldBy(Entry entry) {
+            return !queue.isEmpty() && queue.getFirst().equals(entry);
+        }
+
+        boolean hasWaitingWrite() {
+            return queue.stream().skip(1).anyMatch(entry -> entry.request instanceof PeerRequest.Write);
+        }
+
+        void observe(Version ballot) {
+            highest = ballot.isAfter(highest) ? ballot : highest;
+        }
+
+        /** Returns whether a request outside a transaction is likely to need a second one. */
+        boolean needsReservation(PeerRequest request) {
+            return request instanceof PeerRequest.Prepare
+                    || (request instanceof PeerRequest.Write write
+                            && write.origin() != null
+                            && highest.isAfter(write.cell().version()));
+        }
+    }
+
+    /** A request that holds or awaits a lock. */
+    private static final class Entry {
+        private final Lock lock;
+        private final @Nullable Owner owner;
+        private final NodeId from;
+        private final long sinceNanos;
+        private final boolean isBehindTransaction;
+        private PeerRequest request;
+        private Consumer<PeerReply> reply;
+        private boolean hasIntent;
+
+        Entry(
+                Lock lock,
+                @Nullable Owner owner,
+                NodeId from,
+                PeerRequest request,
+                long sinceNanos,
+                Consumer<PeerReply> reply) {
+            this.lock = lock;
+            this.owner = owner;
+            this.from = from;
+            this.request = request;
+            this.sinceNanos = sinceNanos;
+            this.reply = reply;
+            this.isBehindTransaction = !lock.queue.isEmpty() && lock.queue.getFirst().owner != null;
+        }
+
+        /** Returns the ballot of a transaction's entry. */
+        Version ballot() {
+            return ((PeerRequest.Prepare) request).ballot();
+        }
+
+        boolean isYoungerThan(Owner other) {
+            return owner != null && owner.priority.isAfter(other.priority);
+        }
+    }
+
+    KeyLocks(QuorumEnvironment environment, CasAcceptor acceptor, Server server) {
+        this.environment = environment;
+        this.acceptor = acceptor;
+        this.server = server;
+    }
+
+    boolean isLocked(Key key) {
+        return !locks.isEmpty() && locks.containsKey(key);
+    }
+
+    /** Returns whether a read would overtake a write that waits for the key's lock. */
+    boolean hasWaitingWrite(Key key) {
+        Lock lock = locks.isEmpty() ? null : locks.get(key);
+        return lock != null && lock.hasWaitingWrite();
+    }
+
+    // ---- requests outside transactions
+
+    /** Serves a request now, or when it is its turn. */
+    void handle(NodeId from, PeerRequest request, long arrivedNanos, Consumer<PeerReply> reply) {
+        Lock lock = locks.isEmpty() ? null : locks.get(request.key());
+        if (lock == null || !mustWait(lock, request)) {
+            server.serve(from, request, arrivedNanos, reply);
+            return;
+        }
+        Entry entry = new Entry(lock, null, from, request, arrivedNanos, reply);
+        Entry holder = lock.queue.getFirst();
+        if (holder.owner == null && holder.from.equals(from) && !isRead(request)) {
+            serveReserved(holder, entry);
+            return;
+        }
+        // A long transaction must not collect the requests whose coordinators have given up.
+        if (lock.queue.size() > 1 && lock.queue.get(1).owner == null && isOverdue(lock.queue.get(1), arrivedNanos)) {
+            lock.queue.remove(1);
+        }
+        lock.queue.add(entry);
+    }
+
+    private static boolean mustWait(Lock lock, PeerRequest request) {
+        return switch (request) {
+            case PeerRequest.Hint ignored -> false;
+            case PeerRequest.Read ignored -> lock.hasWaitingWrite();
+            case PeerRequest.ReadDigest ignored -> lock.hasWaitingWrite();
+            // A preempted proposal is better rejected at once than left in doubt.
+            case PeerRequest.Accept accept -> accept.cell().version().isAfter(lock.highest);
+            case PeerRequest.Write ignored -> true;
+            case PeerRequest.Prepare ignored -> true;
+        };
+    }
+
+    private static boolean isRead(PeerRequest request) {
+        return request instanceof PeerRequest.Read || request instanceof PeerRequest.ReadDigest;
+    }
+
+    private static boolean isOverdue(Entry entry, long nowNanos) {
+        return nowNanos - entry.request.deadlineNanos() >= 0;
+    }
+
+    /** Serves a request of the node that has reserved the key, and ends the reservation if none will follow. */
+    private void serveReserved(Entry reservation, Entry entry) {
+        server.serve(entry.from, entry.request, now(), reply -> entry.reply.accept(asReserved(entry.request, reply)));
+        if (!isRead(entry.request) && !entry.lock.needsReservation(entry.request)) {
+            environment.storage().afterPendingWrites(() -> remove(reservation));
+        }
+    }
+
+    /** Makes a proposer use its reservation: it retries without a backoff, and does not skip the accept phase. */
+    private static PeerReply asReserved(PeerRequest request, PeerReply reply) {
+        if (request instanceof PeerRequest.Prepare && reply instanceof PeerReply.BallotRejected it) {
+            return new PeerReply.BallotRejected(it.id(), it.epoch(), it.version(), true);
+        }
+        return reply instanceof PeerReply.Promised it
+                ? new PeerReply.Promised(
+                        it.id(), it.epoch(), it.cell(), false, it.links(), it.applied(), it.forgotten(), it.history())
+                : reply;
+    }
+
+    // ---- transactions
+
+    /** Serves the requests of one phase. All their keys must belong to this shard. */
+    void handle(NodeId from, TransactionMessage.Requests message) {
+        long arrivedNanos = now();
+        TransactionReplies replies = new TransactionReplies(environment, from, message, Contention.NONE);
+        TransactionReplies lateReplies = new TransactionReplies(environment, from, message, Contention.WAITED);
+        Owner owner = owners.get(message.owner());
+        if (owner != null) {
+            owner.idleSweeps = 0;
+        }
+        List<Entry> resolved = new ArrayList<>();
+        for (PeerRequest request : message.requests()) {
+            if (request instanceof PeerRequest.Prepare prepare) {
+                owner = owner == null ? addOwner(from, message) : owner;
+                if (!acquire(owner, prepare, arrivedNanos, lateReplies)) {
+                    continue;
+                }
+            } else if (request instanceof PeerRequest.Accept accept) {
+                trackIntent(owner, accept, resolved);
+            }
+            server.serve(from, request, arrivedNanos, replies);
+        }
+        if (!resolved.isEmpty()) {
+            // A waiting write in the same log record would hide whether the final value was accepted.
+            environment.storage().afterPendingWrites(() -> resolved.forEach(this::remove));
+        }
+    }
+
+    private Owner addOwner(NodeId from, TransactionMessage.Requests first) {
+        Owner owner = new Owner(from, first);
+        owners.put(first.owner(), owner);
+        scheduleSweep();
+        return owner;
+    }
+
+    /** Returns true if the owner holds the lock. Otherwise queues the request, in place of any earlier one. */
+    private boolean acquire(Owner owner, PeerRequest.Prepare prepare, long arrivedNanos, Consumer<PeerReply> reply) {
+        Lock lock = locks.computeIfAbsent(prepare.key(), Lock::new);
+        Entry entry = lock.entryOf(owner);
+        if (entry == null) {
+            entry = new Entry(lock, owner, owner.node, prepare, arrivedNanos, reply);
+            owner.entries.add(entry);
+            owner.heldOrAwaited++;
+            int position = Math.min(1, lock.queue.size());
+            while (position < lock.queue.size() && !lock.queue.get(position).isYoungerThan(owner)) {
+                position++;
+            }
+            lock.queue.add(position, entry);
+            Entry holder = lock.queue.getFirst();
+            if (holder.owner != null && holder.isYoungerThan(owner)) {
+                report(holder.owner.node, holder.owner.callId, Contention.WOUNDED);
+            }
+        }
+        entry.request = prepare;
+        entry.reply = reply;
+        if (lock.isHeldBy(entry)) {
+            lock.observe(prepare.ballot());
+        }
+        return lock.isHeldBy(entry);
+    }
+
+    /** Records an intent, or adds the entry to {@code resolved} if the proposal replaces its intent. */
+    private void trackIntent(@Nullable Owner owner, PeerRequest.Accept accept, List<Entry> resolved) {
+        Lock lock = locks.get(accept.key());
+        Entry entry = lock == null ? null : lock.entryOf(owner);
+        if (entry == null) {
+            return;
+        }
+        entry.lock.observe(accept.cell().version());
+        if (accept.next() != null) {
+            entry.hasIntent = true;
+        } else if (accept.cell().version().isAfter(entry.ballot())) {
+            resolved.add(entry);
+        }
+    }
+
+    /** Renews or releases the locks of a transaction. */
+    void handle(NodeId from, TransactionMessage.ChangeLocks message) {
+        Owner owner = owners.get(message.owner());
+        if (message.action() == TransactionMessage.LockAction.RENEW) {
+            if (owner != null) {
+                owner.idleSweeps = 0;
+            }
+            report(from, message.id(), owner == null ? Contention.NONE : contentionOf(owner));
+        } else if (owner != null) {
+            boolean isAll = message.action() == TransactionMessage.LockAction.UNLOCK_ALL;
+            for (Entry entry : List.copyOf(owner.entries)) {
+                if (isAll) {
+                    remove(entry);
+                } else if (!entry.hasIntent) {
+                    acceptor.withdraw(entry.lock.key, entry.ballot());
+                    remove(entry);
+                }
+            }
+        }
+    }
+
+    private static Contention contentionOf(Owner owner) {
+        Contention contention = Contention.NONE;
+        for (Entry held : owner.entries) {
+            if (held.lock.queue.size() > 1 && held.lock.isHeldBy(held)) {
+                if (held.lock.queue.stream().anyMatch(other -> other.owner != null && held.isYoungerThan(other.owner))) {
+                    return Contention.WOUNDED;
+                }
+                contention = Contention.BLOCKING;
+            }
+        }
+        return contention;
+    }
+
+    private void report(NodeId coordinator, long callId, Contention contention) {
+        long epoch = environment.ring().current().epoch();
+        environment.network().send(coordinator, new TransactionMessage.Replies(callId, epoch, List.of(), contention));
+    }
+
+    // ---- passing a lock on
+
+    /** Removes an entry if it is still queued, and passes its lock on if it was the holder. */
+    private void remove(Entry entry) {
+        Lock lock = entry.lock;
+        boolean wasHolder = lock.isHeldBy(entry);
+        if (!lock.queue.remove(entry)) {
+            return;
+        }
+        if (entry.owner != null && --entry.owner.heldOrAwaited == 0) {
+            owners.remove(entry.owner.id);
+        }
+        if (wasHolder) {
+            passOn(lock);
+        }
+    }
+
+    private void passOn(Lock lock) {
+        // Serving can call back into this class, so the queue is updated first.
+        List<Entry> ready = new ArrayList<>(0);
+        while (!lock.queue.isEmpty() && !takesLock(lock.queue.getFirst())) {
+            ready.add(lock.queue.removeFirst());
+        }
+        Entry holder = lock.queue.isEmpty() ? null : lock.queue.getFirst();
+        if (holder == null) {
+            locks.remove(lock.key);
+        }
+        ready.forEach(entry -> server.serve(entry.from, entry.request, now(), entry.reply));
+        if (holder != null && holder.owner != null) {
+            lock.observe(holder.ballot());
+            server.serve(holder.from, holder.request, holder.sinceNanos, holder.reply);
+        } else if (holder != null) {
+            reserve(holder);
+        }
+    }
+
+    private boolean takesLock(Entry entry) {
+        return entry.owner != null
+                || (entry.isBehindTransaction && entry.lock.needsReservation(entry.request) && !isOverdue(entry, now()));
+    }
+
+    /** Reserves a key for as long as the request has waited, which scales with the round trips of the cluster. */
+    private void reserve(Entry holder) {
+        long nanos = Math.clamp(now() - holder.sinceNanos, MIN_RESERVATION_NANOS, MAX_RESERVATION_NANOS);
+        environment.timers().after(Duration.ofNanos(nanos), () -> remove(holder));
+        List<Entry> waiting = holder.lock.queue.subList(1, holder.lock.queue.size());
+        Predicate<Entry> isOfNode = entry -> entry.owner == null && entry.from.equals(holder.from);
+        List<Entry> followers = waiting.stream().filter(isOfNode).toList();
+        waiting.removeIf(isOfNode);
+        serveReserved(holder, holder);
+        followers.forEach(entry -> serveReserved(holder, entry));
+    }
+
+    private void scheduleSweep() {
+        if (!isSweepScheduled && !owners.isEmpty()) {
+            isSweepScheduled = true;
+            environment.timers().after(SWEEP_INTERVAL, this::sweep);
+        }
+    }
+
+    /** Releases the locks whose coordinator has become silent. */
+    private void sweep() {
+        isSweepScheduled = false;
+        for (Owner owner : List.copyOf(owners.values())) {
+            if (++owner.idleSweeps >= LEASE_SWEEPS) {
+                owner.entries.forEach(this::remove);
+            }
+        }
+        scheduleSweep();
+    }
+
+    private long now() {
+        return environment.clock().monotonicNanos();
+    }
+}

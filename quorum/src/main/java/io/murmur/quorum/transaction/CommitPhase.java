@@ -1,0 +1,197 @@
+package io.murmur.quorum.transaction;
+
+import com.google.common.collect.Sets;
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.TransactionMessage.LockAction;
+import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
+import io.murmur.model.Key;
+import io.murmur.model.Version;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Failure.Effect;
+import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.common.QuorumCounter;
+import io.murmur.quorum.paxos.TransactionLock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Commits the changes of a {@link Transaction} in three round trips:
+ *
+ * <ol>
+ *   <li><i>Accept</i> an intent ({@link TransactionLock}) in each changed key. Readers now wait for the decision. A key
+ *       that was only read is rewritten if a later operation could otherwise miss its value.
+ *   <li><i>Validate</i> that no key has a newer cell. All values were then current at the start of this step, which is
+ *       the transaction's place in the serial order. Validating before all intents are stored would be serializable,
+ *       but not strictly: a client could change a validated key, and then read an old value of another one.
+ *   <li><i>Decide</i> in a {@linkplain DecisionRecords decision record}. This is the commit point.
+ * </ol>
+ *
+ * <p>A transaction that changes nothing only validates.
+ */
+final class CommitPhase {
+
+    private final Transaction transaction;
+    private final TransactionCoordinator coordinator;
+    private final CallContext context;
+    private final Map<Key, Cell> changes;
+    private final List<KeyState> used = new ArrayList<>();
+    private final Map<KeyState, TransactionLock> intents = new LinkedHashMap<>();
+    private final Set<KeyState> accepted = new HashSet<>();
+    private final DecisionRecords.@Nullable Lease record;
+    private boolean isDeciding;
+
+    CommitPhase(Transaction transaction, Map<Key, Cell> changes, Set<Key> usedKeys) {
+        this.transaction = transaction;
+        this.coordinator = transaction.coordinator();
+        this.context = coordinator.context();
+        this.changes = changes;
+        usedKeys.forEach(key -> used.add(Objects.requireNonNull(transaction.keys().get(key))));
+        this.record = changes.isEmpty() ? null : coordinator.decisions().acquire(mostSharedKey(), transaction.level());
+    }
+
+    /** Returns the changed key that most requests use, so that they depend on no partition but their own. */
+    private Key mostSharedKey() {
+        List<TransactionCall<?>> calls = transaction.calls();
+        Key best = changes.keySet().iterator().next();
+        if (calls.stream().allMatch(call -> call.keys().contains(changes.keySet().iterator().next()))) {
+            return best;
+        }
+        Map<Key, Integer> users = new HashMap<>(Map.of(best, 0));
+        for (TransactionCall<?> call : calls) {
+            for (Key key : call.keys()) {
+                if (changes.containsKey(key) && users.merge(key, 1, Integer::sum) > users.getOrDefault(best, 0)) {
+                    best = key;
+                }
+            }
+        }
+        return best;
+    }
+
+    void start() {
+        long wallMillis = context.wallMillis();
+        String region = transaction.level().equals(Consistency.LOCAL_SERIAL) ? context.plans().localRegion() : null;
+        List<KeyState> proposing = new ArrayList<>();
+        for (KeyState key : used) {
+            Cell found = key.found();
+            Cell change = changes.get(key.key());
+            Version lastChange = found == null ? Version.ZERO : found.lastChange();
+            if (change != null && record != null) {
+                TransactionLock intent = new TransactionLock(
+                        record.transactionId(),
+                        record.key(),
+                        found instanceof Cell.Live live && isKept(live, wallMillis) ? live : null,
+                        change instanceof Cell.Live live ? live : null,
+                        region);
+                intents.put(key, intent);
+                key.propose(new Cell.Live(key.ballot(), Cell.NEVER, intent.value(), lastChange));
+                proposing.add(key);
+            } else if (found != null && (!key.isSettled() || context.limits().expiredWithinClockSkew(found, wallMillis))) {
+                key.propose(
+                        found instanceof Cell.Live live && isKept(live, wallMillis)
+                                ? new Cell.Live(key.ballot(), live.expiresAtMillis(), live.value(), lastChange)
+                                : new Cell.Tombstone(key.ballot(), lastChange));
+                proposing.add(key);
+            }
+        }
+        transaction.exchange(proposing, new Accept(transaction, accepted::add, () -> transaction.exchange(used, new Validate())));
+    }
+
+    /** Returns whether a rewrite keeps a value. A tombstone in place of an evicted value would report a deletion. */
+    private boolean isKept(Cell.Live live, long wallMillis) {
+        return Cell.visible(live, wallMillis) != null || Cell.isEvictionTombstone(live);
+    }
+
+    private final class Validate implements Round.Exchange {
+
+        @Override
+        public PeerRequest request(KeyState key, long id, long deadlineNanos) {
+            return new PeerRequest.ReadDigest(id, key.plan().epoch(), deadlineNanos, key.key(), false);
+        }
+
+        @Override
+        public boolean isSuccess(KeyState key, int replica, PeerReply reply) {
+            return reply instanceof PeerReply.DigestReply found && key.isUnchanged(found.digest());
+        }
+
+        @Override
+        public void onNoMajority(KeyState key, @Nullable Failure failure) {
+            transaction.onNoMajority(key.key(), failure);
+        }
+
+        @Override
+        public void onDone() {
+            if (record == null) {
+                transaction.end();
+                transaction.unlock(LockAction.UNLOCK_UNCHANGED);
+                complete(coordinator.stamp(), 0);
+            } else if (transaction.calls().stream().allMatch(TransactionCall::isPending)) {
+                decide(record);
+            } else {
+                // A request has been told that it had no effect.
+                transaction.abort(Duration.ZERO);
+            }
+        }
+    }
+
+    boolean isDeciding() {
+        return isDeciding;
+    }
+
+    private void decide(DecisionRecords.Lease lease) {
+        isDeciding = true;
+        transaction.calls().forEach(call -> call.setInDoubt(!call.isRejected()));
+        if (transaction.keys().size() > intents.size()) {
+            transaction.participants().changeLocks(LockAction.UNLOCK_UNCHANGED);
+        }
+        coordinator.decisions().commit(lease, outcome -> {
+            switch (outcome) {
+                case CasOutcome.Done<Boolean> done when done.result() -> {
+                    context.counters().increment(QuorumCounter.TRANSACTION_COMMITS);
+                    transaction.end();
+                    transaction.release(new ReleasePhase(transaction, intents, Set.of(), lease, true));
+                    // All ballots are higher than the priority, so WAIT finds this version in each key.
+                    complete(transaction.calls().getFirst().priority(), done.holders());
+                }
+                case CasOutcome.Done<Boolean> ignored -> transaction.retry();
+                case CasOutcome.Failed<Boolean> failed -> onDecisionFailed(failed.failure());
+            }
+        });
+    }
+
+    private void onDecisionFailed(Failure failure) {
+        if (failure.effect() == Effect.NONE) {
+            transaction.calls().forEach(call -> call.setInDoubt(false));
+            transaction.calls().forEach(call -> call.fail(failure));
+            transaction.abort(Duration.ZERO);
+        } else {
+            // The next user of each key finds out. The decision record is never used again.
+            transaction.end();
+            transaction.unlock(LockAction.UNLOCK_ALL);
+            transaction.calls().forEach(call -> call.fail(failure));
+        }
+    }
+
+    private void complete(Version version, int holders) {
+        transaction.calls().forEach(call -> call.complete(version, holders));
+    }
+
+    /** Restores the previous values. The transaction must be certain never to commit. */
+    void rollBack() {
+        if (record == null) {
+            transaction.unlock(LockAction.UNLOCK_ALL);
+        } else {
+            transaction.release(new ReleasePhase(transaction, intents, Sets.difference(intents.keySet(), accepted), record, false));
+        }
+    }
+}

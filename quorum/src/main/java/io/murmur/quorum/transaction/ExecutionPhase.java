@@ -1,0 +1,331 @@
+package io.murmur.quorum.transaction;
+
+import io.murmur.cluster.Storage.ReadOutcome;
+import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.cluster.atomic.TransactionView;
+import io.murmur.cluster.atomic.TransactionView.TooManyKeysException;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
+import io.murmur.model.Version;
+import io.murmur.protocol.Failure;
+import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.call.TagEnvelope;
+import io.murmur.quorum.common.QuorumCounter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the functions of a {@link Transaction} one after another, each on the uncommitted changes of the earlier ones.
+ *
+ * <p>The value of a key that is not locked is guessed: it is the local replica's if that is in memory, and otherwise
+ * absent. After a pass over all functions, the guessed keys are locked in one round trip. The next pass starts at the
+ * first function that has used a wrong guess.
+ */
+final class ExecutionPhase {
+
+    /** Time after which the event loop serves other requests before the next function runs. */
+    private static final long MAX_SLICE_NANOS = Duration.ofMillis(5).toNanos();
+
+    /** Number of passes after which the functions that still guess wrong are left to another transaction. */
+    private static final int MAX_SHARED_PASSES = 3;
+
+    /** A guessed cell, and the index of the first run that used it. */
+    private record Guess(@Nullable Cell cell, int run) {}
+
+    private final Transaction transaction;
+    private final TransactionCoordinator coordinator;
+    private final CallContext context;
+    private final LockPhase locks;
+    private final List<Run> runs = new ArrayList<>();
+    private final Map<Key, Cell> changes = new LinkedHashMap<>();
+    private final Map<Key, Guess> guesses = new LinkedHashMap<>();
+    private Runnable next = () -> {};
+    private @Nullable CompletableFuture<Void> awaitedLock;
+    private long writtenBytes;
+    private long elapsedNanos;
+    private int passes;
+
+    ExecutionPhase(Transaction transaction, LockPhase locks) {
+        this.transaction = transaction;
+        this.coordinator = transaction.coordinator();
+        this.context = coordinator.context();
+        this.locks = locks;
+    }
+
+    /** Runs the functions, and then {@code onDone} unless the transaction is aborted. */
+    void start(Runnable onDone) {
+        next = onDone;
+        runRemaining();
+    }
+
+    /** Returns the new cell of each changed key, in stored form but without its final version. */
+    Map<Key, Cell> changes() {
+        return changes;
+    }
+
+    /** Returns the keys that the functions have read or written. */
+    Set<Key> usedKeys() {
+        if (runs.size() == 1) {
+            return runs.getFirst().used;
+        }
+        Set<Key> used = new LinkedHashSet<>();
+        runs.forEach(run -> used.addAll(run.used));
+        return used;
+    }
+
+    /** Returns the time that the functions have taken so far. */
+    long elapsedNanos() {
+        return elapsedNanos;
+    }
+
+    /** Ends a run that waits for a lock. */
+    void cancel() {
+        if (awaitedLock != null) {
+            awaitedLock.cancel(false);
+        }
+    }
+
+    private void runRemaining() {
+        long sliceEndNanos = context.now() + MAX_SLICE_NANOS;
+        List<TransactionCall<?>> calls = transaction.calls();
+        while (!transaction.isOver() && runs.size() < calls.size()) {
+            long now = context.now();
+            if (!calls.get(runs.size()).isPending()) {
+                calls.remove(runs.size());
+            } else if (writtenBytes > TransactionFunction.MAX_WRITTEN_BYTES || guesses.size() > TransactionFunction.MAX_KEYS) {
+                deferRemaining();
+            } else if (now - sliceEndNanos > 0) {
+                context.timers().after(Duration.ZERO, this::runRemaining);
+                return;
+            } else if (!new Run(calls.get(runs.size()), now).start()) {
+                return;
+            }
+        }
+        if (!transaction.isOver()) {
+            locks.acquireAndRead(guesses.keySet(), this::checkGuesses);
+        }
+    }
+
+    private void deferRemaining() {
+        List<TransactionCall<?>> remaining = transaction.calls().subList(runs.size(), transaction.calls().size());
+        transaction.resubmit(List.copyOf(remaining), Duration.ZERO);
+        remaining.clear();
+    }
+
+    private void checkGuesses() {
+        int firstWrong = runs.size();
+        for (Map.Entry<Key, Guess> guess : guesses.entrySet()) {
+            Cell found = Objects.requireNonNull(transaction.keys().get(guess.getKey())).found();
+            if (!isSameValue(guess.getValue().cell(), found)) {
+                firstWrong = Math.min(firstWrong, guess.getValue().run());
+            }
+        }
+        guesses.clear();
+        if (firstWrong == runs.size()) {
+            next.run();
+            return;
+        }
+        context.counters().add(QuorumCounter.TRANSACTION_RERUNS, runs.size() - firstWrong);
+        runs.get(firstWrong).call.countWrongRun();
+        runs.subList(firstWrong, runs.size()).clear();
+        changes.clear();
+        writtenBytes = 0;
+        runs.forEach(this::addChanges);
+        if (++passes >= MAX_SHARED_PASSES && firstWrong > 0) {
+            deferRemaining();
+        }
+        runRemaining();
+    }
+
+    /** Returns whether a function sees no difference between two cells, apart from the versions of absent keys. */
+    private static boolean isSameValue(@Nullable Cell guessed, @Nullable Cell found) {
+        return guessed instanceof Cell.Live && found != null
+                ? Cell.compare(guessed, found) == 0
+                : !(guessed instanceof Cell.Live) && !(found instanceof Cell.Live);
+    }
+
+    private void addChanges(Run run) {
+        changes.putAll(run.writes);
+        writtenBytes += run.bytes;
+    }
+
+    /** One run of a function. Its view may be used on another thread while the shard waits for the run to end. */
+    private final class Run implements TransactionView {
+        private final TransactionCall<?> call;
+        private final long startNanos;
+        private final long wallMillis = context.wallMillis();
+        private final Set<Key> used = new LinkedHashSet<>();
+        private final Map<Key, Cell> writes = new LinkedHashMap<>();
+        private final List<Key> guessed = new ArrayList<>();
+        private long bytes;
+        private boolean hasTooManyKeys;
+        private boolean isStarting = true;
+        private boolean hasEnded;
+
+        Run(TransactionCall<?> call, long startNanos) {
+            this.call = call;
+            this.startNanos = startNanos;
+        }
+
+        /** Starts the function. Returns true if it has ended, and otherwise continues the phase when it does. */
+        boolean start() {
+            call.run(this, coordinator.router(), this::end);
+            isStarting = false;
+            return hasEnded;
+        }
+
+        private void end() {
+            hasEnded = true;
+            if (transaction.isOver()) {
+                return;
+            }
+            elapsedNanos += context.now() - startNanos;
+            Failure rejection = hasTooManyKeys ? TransactionCall.TOO_MANY_KEYS : null;
+            for (Key key : guessed) {
+                Failure ofKey = coordinator.rejection(key, transaction.level());
+                if (ofKey != null) {
+                    rejection = ofKey;
+                    guesses.remove(key);
+                    used.remove(key);
+                }
+            }
+            rejection = rejection == null && !call.isRejected() ? toStoredForm() : rejection;
+            if (rejection != null) {
+                call.reject(rejection);
+            }
+            if (call.isRejected()) {
+                writes.clear();
+                bytes = 0;
+            }
+            call.setDiscoveredKeys(used);
+            runs.add(this);
+            addChanges(this);
+            if (!isStarting) {
+                runRemaining();
+            }
+        }
+
+        /** Gives the written cells their tags and a new version, or returns why they exceed a limit. */
+        private @Nullable Failure toStoredForm() {
+            Version version = coordinator.stamp();
+            for (Map.Entry<Key, Cell> write : writes.entrySet()) {
+                if (!(write.getValue() instanceof Cell.Live live)) {
+                    write.setValue(new Cell.Tombstone(version));
+                    continue;
+                }
+                Cell.Live previous = Cell.visible(stored(write.getKey()), wallMillis);
+                TypedValue value = TagEnvelope.wrap(live.value(), TagEnvelope.tags(previous));
+                Failure rejection = context.limits().replacementRejection(write.getKey(), value, previous);
+                if (rejection != null) {
+                    return rejection;
+                }
+                bytes += value.length();
+                Cell.Live cell = new Cell.Live(version, live.expiresAtMillis(), value);
+                write.setValue(context.limits().updatedCell(write.getKey(), previous, cell));
+            }
+            return bytes <= TransactionFunction.MAX_WRITTEN_BYTES
+                    ? null
+                    : new Failure.BadRequest("transaction too large: it writes " + bytes + " bytes; at most "
+                            + TransactionFunction.MAX_WRITTEN_BYTES + " are allowed, so split it into smaller steps");
+        }
+
+        /** Returns a key's cell before this run. */
+        private @Nullable Cell stored(Key key) {
+            Cell changed = changes.get(key);
+            if (changed != null) {
+                return changed;
+            }
+            KeyState state = transaction.keys().get(key);
+            if (state != null) {
+                return state.found();
+            }
+            Guess guess = guesses.get(key);
+            if (guess == null) {
+                guess = new Guess(localCell(key), runs.size());
+                guesses.put(key, guess);
+                guessed.add(key);
+            }
+            return guess.cell();
+        }
+
+        private @Nullable Cell localCell(Key key) {
+            ReadOutcome.Found local =
+                    coordinator.router().isOnShardOf(key) ? context.replica().readFromMemory(key, false) : null;
+            return local == null || TypedValue.dependsOnOtherKeys(local.cell()) ? null : local.cell();
+        }
+
+        private void use(Key key) {
+            if (used.size() == TransactionFunction.MAX_KEYS && !used.contains(key)) {
+                hasTooManyKeys = true;
+                throw new TooManyKeysException();
+            }
+            used.add(key);
+        }
+
+        @Override
+        public long wallMillis() {
+            return wallMillis;
+        }
+
+        @Override
+        public Cell get(Key key) {
+            Cell written = writes.get(key);
+            if (written != null) {
+                return Cell.valueOrTombstone(written, wallMillis);
+            }
+            use(key);
+            return TagEnvelope.unwrap(Cell.valueOrTombstone(stored(key), wallMillis));
+        }
+
+        @Override
+        public void put(Key key, Cell cell) {
+            use(key);
+            stored(key);
+            writes.put(key, cell);
+        }
+
+        @Override
+        public void discardWrites() {
+            writes.clear();
+        }
+
+        @Override
+        public boolean isLocked(Key key) {
+            return transaction.keys().containsKey(key);
+        }
+
+        @Override
+        public CompletableFuture<Void> lock(Key key) {
+            use(key);
+            CompletableFuture<Void> locked = new CompletableFuture<>();
+            coordinator.router().execute(() -> {
+                awaitedLock = locked;
+                // Lets a failure find this request, and a restart lock all these keys at once.
+                call.setDiscoveredKeys(used);
+                Failure rejection = coordinator.rejection(key, transaction.level());
+                if (transaction.isOver()) {
+                    cancel();
+                } else if (rejection != null) {
+                    transaction.fail(key, rejection);
+                } else {
+                    locks.acquireAndRead(List.of(key), () -> locked.complete(null));
+                }
+            });
+            return locked;
+        }
+
+        @Override
+        public int wrongRuns() {
+            return call.wrongRuns();
+        }
+    }
+}

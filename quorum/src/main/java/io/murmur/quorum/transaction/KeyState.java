@@ -1,0 +1,127 @@
+package io.murmur.quorum.transaction;
+
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
+import io.murmur.model.Digest;
+import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
+import io.murmur.model.Version;
+import io.murmur.quorum.plan.QuorumRule;
+import io.murmur.quorum.plan.ReplicaPlan;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** One key within one {@link Transaction}. Sets of replicas are bit masks of indexes in the plan. */
+final class KeyState {
+
+    private final Key key;
+
+    /** The same in all phases, because a promise is valid for one epoch of the partition. */
+    private final ReplicaPlan plan;
+
+    private final QuorumRule rule;
+    private final int acceptors;
+    private Version ballot = Version.ZERO;
+    private @Nullable Cell found;
+    private int holders;
+    private boolean isLocked;
+    private @Nullable Cell proposed;
+
+    KeyState(Key key, ReplicaPlan plan, Consistency level) {
+        this.key = key;
+        this.plan = plan;
+        this.rule = plan.rule(plan.paxosLevel(level));
+        this.acceptors = plan.all() & ~(plan.staysInRegion(level) ? plan.remoteReplicas() : 0);
+    }
+
+    Key key() {
+        return key;
+    }
+
+    ReplicaPlan plan() {
+        return plan;
+    }
+
+    /** Returns the replicas that take part in Paxos. At LOCAL_SERIAL, the others only receive the final value. */
+    int acceptors() {
+        return acceptors;
+    }
+
+    boolean isMajority(int replicas) {
+        return rule.isMetBy(replicas & acceptors, plan);
+    }
+
+    /** Starts a prepare phase. */
+    void prepare(Version newBallot) {
+        ballot = newBallot;
+        found = null;
+        holders = 0;
+    }
+
+    /** Returns the version of the intent, or of a rewritten value. */
+    Version ballot() {
+        return ballot;
+    }
+
+    /** Returns the version of the cell that replaces the intent. */
+    Version nextBallot() {
+        return new Version(ballot.timestamp() + 1, ballot.node());
+    }
+
+    void addPromise(int replica, PeerReply.Promised promise) {
+        Cell cell = promise.cell();
+        int order = cell == null ? -1 : found == null ? 1 : Cell.compare(cell, found);
+        if (order > 0) {
+            found = cell;
+            holders = 0;
+        }
+        holders |= order >= 0 && promise.settled() ? 1 << replica : 0;
+    }
+
+    /** Returns the newest cell of the majority that has promised, or null if none of them has one. */
+    @Nullable
+    Cell found() {
+        return found;
+    }
+
+    /** Returns whether every later operation is certain to see the cell that was found. */
+    boolean isSettled() {
+        return found == null || isMajority(holders);
+    }
+
+    boolean isLocked() {
+        return isLocked;
+    }
+
+    void markLocked() {
+        isLocked = true;
+    }
+
+    /** Sets the cell that replaces the one that was found. Its version is the ballot. */
+    void propose(Cell cell) {
+        proposed = cell;
+    }
+
+    /** Returns the request to accept the proposed cell. An intent also prepares the ballot of the final value. */
+    PeerRequest accept(long id, long deadlineNanos) {
+        Cell cell = Objects.requireNonNull(proposed);
+        boolean isIntent = cell instanceof Cell.Live live && live.kind() == TypedValue.Kind.LOCK;
+        return accept(id, deadlineNanos, cell, found == null ? null : found.version(), isIntent ? nextBallot() : null);
+    }
+
+    PeerRequest accept(long id, long deadlineNanos, Cell cell, @Nullable Version basis, @Nullable Version next) {
+        List<PeerReply.ProposalRecord> links = List.of(new PeerReply.ProposalRecord(cell.version(), basis));
+        return new PeerRequest.Accept(id, plan.epoch(), deadlineNanos, key, cell, links, next);
+    }
+
+    /** Returns whether a replica's cell is no newer than the last one that this transaction has read or written. */
+    boolean isUnchanged(@Nullable Digest digest) {
+        Cell expected = proposed == null ? found : proposed;
+        return digest == null
+                || (expected != null
+                        && (expected.version().isAfter(digest.version()) || digest.equals(Digest.of(expected))));
+    }
+}

@@ -1,0 +1,228 @@
+package io.murmur.quorum.transaction;
+
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
+import io.murmur.model.Version;
+import io.murmur.protocol.Failure;
+import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.common.QuorumCounter;
+import io.murmur.quorum.paxos.TransactionLock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Locks and reads keys for a {@link Transaction}. One request waits for a key's lock on a replica, and then runs the
+ * prepare phase of Paxos, which writes nothing. The phase runs again whenever functions need further keys.
+ */
+final class LockPhase {
+
+    private final Transaction transaction;
+    private final TransactionCoordinator coordinator;
+    private final CallContext context;
+
+    /** Locked keys whose value depends on a decision record or on tags. */
+    private final List<KeyState> undetermined = new ArrayList<>();
+
+    private long readBytes;
+    private boolean isWaiting;
+    private boolean hasProposed;
+
+    LockPhase(Transaction transaction) {
+        this.transaction = transaction;
+        this.coordinator = transaction.coordinator();
+        this.context = coordinator.context();
+    }
+
+    /** Returns whether locks have been requested and not yet granted. */
+    boolean isWaiting() {
+        return isWaiting;
+    }
+
+    /** Returns whether this phase has asked replicas to accept a cell. */
+    boolean hasProposed() {
+        return hasProposed;
+    }
+
+    /** Locks the keys that are not locked yet. Runs {@code next} unless the transaction is aborted. */
+    void acquire(Collection<Key> wanted, Runnable next) {
+        List<KeyState> added = new ArrayList<>();
+        for (Key key : wanted) {
+            if (!transaction.keys().containsKey(key)) {
+                added.add(new KeyState(key, coordinator.plan(key), transaction.level()));
+                transaction.keys().put(key, added.getLast());
+            }
+        }
+        prepare(added, next);
+    }
+
+    /** Like {@link #acquire}, and also ensures that the cell of every locked key is its value. */
+    void acquireAndRead(Collection<Key> wanted, Runnable next) {
+        acquire(wanted, () -> determineValues(next));
+    }
+
+    private void prepare(List<KeyState> keys, Runnable next) {
+        if (keys.isEmpty()) {
+            next.run();
+            return;
+        }
+        Version ballot = coordinator.stamp();
+        keys.forEach(key -> key.prepare(ballot));
+        isWaiting = true;
+        transaction.exchange(keys, new Prepare(next));
+        transaction.yieldIfWounded();
+    }
+
+    /** A preempted key keeps its lock, so the next ballot has no competitor. */
+    private final class Prepare implements Round.Exchange {
+        private final Runnable next;
+        private final List<KeyState> preempted = new ArrayList<>();
+        private final long startNanos = context.now();
+
+        Prepare(Runnable next) {
+            this.next = next;
+        }
+
+        @Override
+        public PeerRequest request(KeyState key, long id, long deadlineNanos) {
+            return new PeerRequest.Prepare(id, key.plan().epoch(), deadlineNanos, key.key(), key.ballot(), key.ballot());
+        }
+
+        @Override
+        public boolean isSuccess(KeyState key, int replica, PeerReply reply) {
+            if (reply instanceof PeerReply.Promised promise) {
+                key.addPromise(replica, promise);
+            }
+            return reply instanceof PeerReply.Promised;
+        }
+
+        @Override
+        public void onMajority(KeyState key) {
+            Cell found = key.found();
+            if (found != null && !key.ballot().isAfter(found.version())) {
+                onNoMajority(key, Transaction.observe(context, found.version()));
+                return;
+            }
+            key.markLocked();
+            if (TypedValue.dependsOnOtherKeys(found)) {
+                undetermined.add(key);
+            }
+            readBytes += found instanceof Cell.Live live ? live.value().length() : 0;
+            if (readBytes > TransactionFunction.MAX_READ_BYTES) {
+                onTooLarge();
+            }
+        }
+
+        @Override
+        public void onNoMajority(KeyState key, @Nullable Failure failure) {
+            if (failure == null) {
+                preempted.add(key);
+            } else {
+                transaction.onNoMajority(key.key(), failure);
+            }
+        }
+
+        @Override
+        public void onDone() {
+            isWaiting = false;
+            context.counters().add(QuorumCounter.TRANSACTION_WAIT_MICROS, (context.now() - startNanos) / 1000);
+            prepare(preempted, next);
+        }
+    }
+
+    private void onTooLarge() {
+        if (transaction.calls().size() > 1) {
+            transaction.split();
+            return;
+        }
+        transaction.calls().getFirst()
+                .fail(new Failure.BadRequest("transaction too large: its keys hold more than "
+                        + TransactionFunction.MAX_READ_BYTES + " bytes; split it into smaller steps"));
+        transaction.abort(Duration.ZERO);
+    }
+
+    /**
+     * Validates tags and resolves intents. An intent under this transaction's lock is abandoned, because its own
+     * transaction would still hold the lock. If any cell must be replaced, stores the new ones and restarts.
+     */
+    private void determineValues(Runnable next) {
+        List<KeyState> replaced = new ArrayList<>();
+        int[] outstanding = {1};
+        Runnable onAnswer = () -> {
+            if (--outstanding[0] == 0 && !transaction.isOver()) {
+                replace(replaced, next);
+            }
+        };
+        Map<Version, List<KeyState>> byTransaction = new LinkedHashMap<>();
+        for (KeyState key : undetermined) {
+            TransactionLock intent = TransactionLock.of(key.found());
+            if (intent == null) {
+                outstanding[0]++;
+                validateTags(key, replaced, onAnswer);
+            } else {
+                byTransaction.computeIfAbsent(intent.transactionId(), id -> new ArrayList<>()).add(key);
+            }
+        }
+        undetermined.clear();
+        outstanding[0] += byTransaction.size();
+        byTransaction.values().forEach(keys -> resolve(keys, replaced, onAnswer));
+        onAnswer.run();
+    }
+
+    private void validateTags(KeyState key, List<KeyState> replaced, Runnable onAnswer) {
+        context.tags()
+                .validate(
+                        key.key(),
+                        (Cell.Live) Objects.requireNonNull(key.found()),
+                        key.plan().majorityLevel(transaction.level()),
+                        transaction.participants().nextDeadline(),
+                        areValid -> {
+                            if (!areValid) {
+                                key.propose(new Cell.Tombstone(key.ballot()));
+                                replaced.add(key);
+                            }
+                            onAnswer.run();
+                        },
+                        failure -> transaction.fail(key.key(), failure));
+    }
+
+    /** Resolves the intents of one abandoned transaction. */
+    private void resolve(List<KeyState> keys, List<KeyState> replaced, Runnable onAnswer) {
+        TransactionLock first = intentOf(keys.getFirst());
+        coordinator.decisions().abortIfUndecided(first, outcome -> {
+            if (!(outcome instanceof CasOutcome.Done<Boolean> done)) {
+                transaction.fail(keys.getFirst().key(), ((CasOutcome.Failed<Boolean>) outcome).failure());
+                return;
+            }
+            for (KeyState key : keys) {
+                Version lastChange = Objects.requireNonNull(key.found()).lastChange();
+                key.propose(intentOf(key).resolve(done.result(), key.ballot(), lastChange));
+            }
+            replaced.addAll(keys);
+            onAnswer.run();
+        });
+    }
+
+    private static TransactionLock intentOf(KeyState key) {
+        return Objects.requireNonNull(TransactionLock.of(key.found()));
+    }
+
+    private void replace(List<KeyState> keys, Runnable next) {
+        if (keys.isEmpty()) {
+            next.run();
+        } else {
+            hasProposed = true;
+            transaction.exchange(keys, new Accept(transaction, key -> {}, () -> transaction.abort(Duration.ZERO)));
+        }
+    }
+}

@@ -1,0 +1,174 @@
+package io.murmur.quorum.transaction;
+
+import com.google.common.collect.Iterables;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.TransactionMessage.LockAction;
+import io.murmur.model.Cell;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.protocol.Failure;
+import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.paxos.TransactionLock;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replaces the intents of a decided {@link Transaction} with the final values, which also unlocks their keys. Each
+ * intent has prepared the ballot for this, so one round trip suffices. Replicas that miss a value get a hint.
+ */
+final class ReleasePhase implements Round.Exchange {
+
+    /** Maximum number of keys that are released one by one if the round fails. Their next user releases the others. */
+    private static final int MAX_SEPARATE_RELEASES = 1024;
+
+    private final Transaction transaction;
+    private final TransactionCoordinator coordinator;
+    private final CallContext context;
+    private final Map<KeyState, TransactionLock> intents;
+    private final DecisionRecords.Lease record;
+    private final boolean isCommitted;
+    private final List<KeyState> keys = new ArrayList<>();
+    private final Set<KeyState> unconfirmed;
+    private final Round round;
+    private boolean hasMajorities;
+    private int lateTicks;
+
+    /** The number of keys at the start of the list that all replicas have confirmed. */
+    private int fullyConfirmed;
+
+    /**
+     * Creates the phase.
+     *
+     * @param unaccepted the keys whose intent, and with it the next ballot, no majority is known to have accepted
+     */
+    ReleasePhase(
+            Transaction transaction,
+            Map<KeyState, TransactionLock> intents,
+            Set<KeyState> unaccepted,
+            DecisionRecords.Lease record,
+            boolean isCommitted) {
+        this.transaction = transaction;
+        this.coordinator = transaction.coordinator();
+        this.context = coordinator.context();
+        this.intents = intents;
+        this.record = record;
+        this.isCommitted = isCommitted;
+        this.unconfirmed = new LinkedHashSet<>(intents.keySet());
+        intents.keySet().stream().filter(key -> !unaccepted.contains(key)).forEach(keys::add);
+        this.round = transaction.newRound(keys, this);
+    }
+
+    void start() {
+        context.requestStarted();
+        coordinator.releases().add(this);
+        round.advance();
+        endIfConfirmed();
+    }
+
+    private Cell finalCell(KeyState key) {
+        Cell found = key.found();
+        return Objects.requireNonNull(intents.get(key))
+                .resolve(isCommitted, key.nextBallot(), found == null ? Version.ZERO : found.lastChange());
+    }
+
+    @Override
+    public PeerRequest request(KeyState key, long id, long deadlineNanos) {
+        Cell cell = finalCell(key);
+        int learners = recipients(key) & ~key.acceptors();
+        if (learners != 0) {
+            PeerRequest write = new PeerRequest.Write(id, key.plan().epoch(), deadlineNanos, key.key(), cell);
+            transaction.participants().send(key.plan(), learners & context.plans().alive(key.plan()), write);
+        }
+        return key.accept(id, deadlineNanos, cell, key.ballot(), null);
+    }
+
+    /** Returns the replicas that need the final value. Other regions have not seen a LOCAL_SERIAL intent. */
+    private int recipients(KeyState key) {
+        return isCommitted ? key.plan().all() : key.acceptors();
+    }
+
+    @Override
+    public void onMajority(KeyState key) {
+        unconfirmed.remove(key);
+        context.tags().extendRecords(key.key(), finalCell(key));
+    }
+
+    @Override
+    public void onNoMajority(KeyState key, @Nullable Failure failure) {
+        // The key stays unconfirmed.
+    }
+
+    /** Releases the unconfirmed keys through both phases of Paxos, and then frees the decision record. */
+    @Override
+    public void onDone() {
+        hasMajorities = true;
+        context.requestEnded();
+        if (!isCommitted || !unconfirmed.isEmpty()) {
+            transaction.participants().changeLocks(LockAction.UNLOCK_ALL);
+        }
+        // A later decision in the record counts as an abort of this transaction.
+        if (!isCommitted || unconfirmed.isEmpty()) {
+            coordinator.decisions().free(record);
+        }
+        int[] outstanding = {unconfirmed.size()};
+        for (KeyState key : Iterables.limit(unconfirmed, MAX_SEPARATE_RELEASES)) {
+            coordinator.resolver().release(key.key(), Objects.requireNonNull(intents.get(key)), isCommitted, isDone -> {
+                if (isDone && --outstanding[0] == 0 && isCommitted) {
+                    coordinator.decisions().free(record);
+                }
+            });
+        }
+    }
+
+    void tick() {
+        if (hasMajorities ? ++lateTicks >= Transaction.MAX_IDLE_TICKS : round.idleTicks() >= Transaction.MAX_IDLE_TICKS) {
+            end();
+        } else {
+            endIfConfirmed();
+        }
+    }
+
+    /** Ends the phase if no live replica is left to confirm a value. */
+    void endIfConfirmed() {
+        while (hasMajorities && fullyConfirmed < keys.size() && !awaitsReplica(fullyConfirmed)) {
+            fullyConfirmed++;
+        }
+        if (hasMajorities && fullyConfirmed == keys.size()) {
+            end();
+        }
+    }
+
+    private boolean awaitsReplica(int index) {
+        KeyState key = keys.get(index);
+        int missing = recipients(key) & ~round.succeeded(index);
+        return missing != 0 && (missing & context.plans().alive(key.plan())) != 0;
+    }
+
+    /** Stops waiting for replies, and stores hints for the replicas that have not confirmed a value. */
+    void end() {
+        if (!coordinator.releases().remove(this)) {
+            return;
+        }
+        round.cancel();
+        if (!hasMajorities) {
+            onDone();
+        }
+        transaction.close();
+        for (int index = 0; index < keys.size(); index++) {
+            KeyState key = keys.get(index);
+            storeHints(key, recipients(key) & ~round.succeeded(index) & ~key.plan().localMask());
+        }
+    }
+
+    private void storeHints(KeyState key, int replicas) {
+        for (int left = replicas; left != 0; left &= left - 1) {
+            NodeId target = key.plan().node(Integer.numberOfTrailingZeros(left));
+            coordinator.router().storeHint(target, key.key(), finalCell(key));
+        }
+    }
+}

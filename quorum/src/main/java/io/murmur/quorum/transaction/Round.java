@@ -1,0 +1,238 @@
+package io.murmur.quorum.transaction;
+
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.TransactionMessage;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Failure.Effect;
+import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.common.QuorumFailures;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends one request for each of several keys to their replicas, in one message per replica, and waits for a majority
+ * for each key. Limits the requests in flight, and resends those without a reply. Sets of replicas are bit masks of
+ * indexes in a key's plan.
+ */
+final class Round {
+
+    private static final int MAX_KEYS_IN_FLIGHT = 2 * TransactionMessage.MAX_PARTS;
+    private static final long MAX_BYTES_IN_FLIGHT = 4L * TransactionMessage.FULL_BYTES;
+
+    /** Resending backs off until it happens once in this many ticks. */
+    private static final int MAX_RESEND_TICKS = 8;
+
+    /** The content of a round. */
+    interface Exchange {
+
+        /** Returns the request for a key. Called once per key, and again for each resend. */
+        PeerRequest request(KeyState key, long id, long deadlineNanos);
+
+        /** Returns whether a reply counts towards the key's majority. */
+        default boolean isSuccess(KeyState key, int replica, PeerReply reply) {
+            return isStored(reply);
+        }
+
+        /** Called when a key has its majority. */
+        default void onMajority(KeyState key) {}
+
+        /** Called when a key gets no majority. The failure is null if that is due to a competitor or a new ring. */
+        void onNoMajority(KeyState key, @Nullable Failure failure);
+
+        /** Called when each key has had one of the two outcomes. */
+        void onDone();
+    }
+
+    /** The replies for one key. */
+    private static final class Votes {
+        private final KeyState key;
+        private final long id;
+        private int bytes;
+        private int succeeded;
+        private int failed;
+        private @Nullable Failure failure;
+
+        Votes(KeyState key, long id) {
+            this.key = key;
+            this.id = id;
+        }
+    }
+
+    private final CallContext context;
+    private final Participants participants;
+    private final List<KeyState> keys;
+    private final Exchange exchange;
+    private final long firstId;
+    private final List<Votes> sent = new ArrayList<>();
+    private final Set<Votes> inFlight = new LinkedHashSet<>();
+    private long bytesInFlight;
+    private int idleTicks;
+    private boolean isOver;
+
+    Round(CallContext context, Participants participants, List<KeyState> keys, Exchange exchange) {
+        this.context = context;
+        this.participants = participants;
+        this.keys = keys;
+        this.exchange = exchange;
+        this.firstId = participants.reserveIds(keys.size());
+    }
+
+    /** Sends further requests if the limits allow it, and ends the round if no key is left. */
+    void advance() {
+        long deadlineNanos = participants.nextDeadline();
+        // Refilling only at half of the limit keeps the messages large.
+        boolean hasCapacity = inFlight.size() <= MAX_KEYS_IN_FLIGHT / 2;
+        while (hasCapacity
+                && !isOver
+                && sent.size() < keys.size()
+                && inFlight.size() < MAX_KEYS_IN_FLIGHT
+                && bytesInFlight < MAX_BYTES_IN_FLIGHT) {
+            Votes votes = new Votes(keys.get(sent.size()), firstId + sent.size());
+            sent.add(votes);
+            inFlight.add(votes);
+            int alive = context.plans().alive(votes.key.plan());
+            if (votes.key.isMajority(alive)) {
+                votes.bytes = send(votes, alive, deadlineNanos);
+                bytesInFlight += votes.bytes;
+            } else {
+                giveUp(votes, unavailable());
+            }
+        }
+        participants.flush();
+        if (!isOver && inFlight.isEmpty()) {
+            isOver = true;
+            exchange.onDone();
+        }
+    }
+
+    private int send(Votes votes, int replicas, long deadlineNanos) {
+        PeerRequest request = exchange.request(votes.key, votes.id, deadlineNanos);
+        return participants.send(votes.key.plan(), replicas & votes.key.acceptors(), request);
+    }
+
+    /** Counts replies. Those for keys that already have an outcome only add to {@link #succeeded}. */
+    void receive(NodeId from, TransactionMessage.Replies message, Consumer<Key> onAnswered) {
+        for (PeerReply reply : message.replies()) {
+            long index = reply.id() - firstId;
+            if (index >= 0 && index < sent.size()) {
+                Votes votes = sent.get((int) index);
+                onAnswered.accept(votes.key.key());
+                count(votes, votes.key.plan().indexOf(from), reply);
+            }
+        }
+        if (!isOver) {
+            advance();
+        }
+    }
+
+    private void count(Votes votes, int replica, PeerReply reply) {
+        if (replica < 0 || (votes.succeeded & 1 << replica) != 0) {
+            return;
+        }
+        if (isOver || !inFlight.contains(votes)) {
+            votes.succeeded |= isStored(reply) ? 1 << replica : 0;
+        } else if (exchange.isSuccess(votes.key, replica, reply)) {
+            votes.succeeded |= 1 << replica;
+            if (votes.key.isMajority(votes.succeeded)) {
+                finish(votes);
+                exchange.onMajority(votes.key);
+            }
+        } else {
+            votes.failed |= 1 << replica;
+            recordFailure(votes, reply);
+            if (!votes.key.isMajority(votes.succeeded | (context.plans().alive(votes.key.plan()) & ~votes.failed))) {
+                giveUp(votes, votes.failure);
+            }
+        }
+    }
+
+    private static boolean isStored(PeerReply reply) {
+        return reply instanceof PeerReply.Accepted || reply instanceof PeerReply.WriteReply;
+    }
+
+    private void recordFailure(Votes votes, PeerReply reply) {
+        if (reply instanceof PeerReply.BallotRejected rejected) {
+            Failure drift = Transaction.observe(context, rejected.version());
+            votes.failure = drift == null ? votes.failure : drift;
+        } else if (reply instanceof PeerReply.Refused refused) {
+            votes.failure = QuorumFailures.mostRelevant(votes.failure, refused.failure());
+        }
+    }
+
+    /** Resends requests, and gives up the keys whose replicas are down. Call it at regular intervals. */
+    void tick() {
+        idleTicks++;
+        boolean isResendDue = idleTicks > 1 && (Integer.bitCount(idleTicks) == 1 || idleTicks % MAX_RESEND_TICKS == 0);
+        long deadlineNanos = participants.nextDeadline();
+        for (Votes votes : List.copyOf(inFlight)) {
+            int alive = context.plans().alive(votes.key.plan());
+            if (isOver) {
+                return;
+            } else if (context.plans().isOutdated(votes.key.plan())) {
+                giveUp(votes, new Failure.StaleRing(votes.key.plan().epoch(), Effect.NONE));
+            } else if (!votes.key.isMajority(alive | votes.succeeded)) {
+                giveUp(votes, unavailable());
+            } else if (votes.failed != 0 && votes.failure == null && idleTicks > 1) {
+                // The deciding replica may be frozen, and another attempt does not need it.
+                giveUp(votes, null);
+            } else if (isResendDue) {
+                send(votes, alive & ~votes.succeeded, deadlineNanos);
+            }
+        }
+        if (!isOver) {
+            advance();
+        }
+    }
+
+    private static Failure unavailable() {
+        return new Failure.Unavailable(0, 1);
+    }
+
+    private void giveUp(Votes votes, @Nullable Failure failure) {
+        finish(votes);
+        exchange.onNoMajority(votes.key, failure);
+    }
+
+    private void finish(Votes votes) {
+        inFlight.remove(votes);
+        bytesInFlight -= votes.bytes;
+        idleTicks = 0;
+    }
+
+    /** Ends the round without further calls of its exchange. */
+    void cancel() {
+        isOver = true;
+    }
+
+    boolean isOver() {
+        return isOver;
+    }
+
+    /** Returns the number of ticks since a key last had an outcome. */
+    int idleTicks() {
+        return idleTicks;
+    }
+
+    /** Returns a key in flight that cannot get a majority without the silent replicas, or null if there is none. */
+    @Nullable
+    KeyState silentKey() {
+        for (Votes votes : inFlight) {
+            if (!votes.key.isMajority(votes.succeeded | participants.responsive(votes.key.plan()))) {
+                return votes.key;
+            }
+        }
+        return null;
+    }
+
+    /** Returns the replicas whose replies have counted for the key with this index. */
+    int succeeded(int index) {
+        return index < sent.size() ? sent.get(index).succeeded : 0;
+    }
+}
