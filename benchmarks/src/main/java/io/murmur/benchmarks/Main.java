@@ -2,6 +2,7 @@ package io.murmur.benchmarks;
 
 import io.murmur.benchmarks.collections.CollectionsCommand;
 import io.murmur.benchmarks.cost.CostCommand;
+import io.murmur.benchmarks.cost.TransactionsCommand;
 import io.murmur.benchmarks.failover.FailoverCommand;
 import io.murmur.benchmarks.hitratio.HitRatioCommand;
 import io.murmur.benchmarks.jmh.JmhCommand;
@@ -19,6 +20,7 @@ import picocli.CommandLine.Command;
         description = "Run a benchmark. See docs/benchmarks.md.",
         subcommands = {
             CostCommand.class,
+            TransactionsCommand.class,
             CollectionsCommand.class,
             PeersCommand.class,
             CacheableCommand.class,

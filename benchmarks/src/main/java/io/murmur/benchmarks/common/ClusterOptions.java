@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -36,6 +37,12 @@ public final class ClusterOptions {
     private List<String> settings = List.of();
 
     @Option(
+            names = "--jvm-option",
+            paramLabel = "OPTION",
+            description = "a JVM option for the nodes of this build, but not of a baseline; repeatable")
+    private List<String> jvmOptions = List.of();
+
+    @Option(
             names = "--data",
             paramLabel = "FOLDER",
             defaultValue = ".murmur/bench",
@@ -51,7 +58,7 @@ public final class ClusterOptions {
 
     /** Starts the nodes with the launcher and waits until they are ready. They stop when this process exits. */
     public LocalCluster start() throws IOException, InterruptedException {
-        return start(Path.of(System.getProperty("murmur.home", ".")), data, basePort);
+        return start(Path.of(System.getProperty("murmur.home", ".")), data, basePort, jvmOptions);
     }
 
     /** Adds node settings that {@code --set} can override. */
@@ -66,7 +73,7 @@ public final class ClusterOptions {
      * @param portOffset the distance of their ports from {@code --base-port}
      */
     public LocalCluster startBuild(Path home, String folder, int portOffset) throws IOException, InterruptedException {
-        return start(home, data.resolve(folder), basePort + portOffset);
+        return start(home, data.resolve(folder), basePort + portOffset, List.of());
     }
 
     /** Rejects a {@code --baseline} folder that {@link #startBuild} could not start. */
@@ -77,7 +84,7 @@ public final class ClusterOptions {
         }
     }
 
-    private static LocalCluster.Hosts launchedFrom(Path home) {
+    private static LocalCluster.Hosts launchedFrom(Path home, List<String> jvmOptions) {
         return new LocalCluster.Hosts() {
             @Override
             public String address(int node) {
@@ -86,14 +93,19 @@ public final class ClusterOptions {
 
             @Override
             public List<String> run(int node, List<String> command) {
-                List<String> line = new ArrayList<>(command.subList(command.indexOf("node"), command.size()));
-                line.addFirst(home.resolve("murmur").toAbsolutePath().toString());
+                String inherited = Objects.requireNonNullElse(System.getenv("MURMUR_JAVA_OPTIONS"), "");
+                List<String> line = new ArrayList<>(List.of(
+                        "env",
+                        "MURMUR_JAVA_OPTIONS=" + inherited + " " + String.join(" ", jvmOptions),
+                        home.resolve("murmur").toAbsolutePath().toString()));
+                line.addAll(command.subList(command.indexOf("node"), command.size()));
                 return line;
             }
         };
     }
 
-    private LocalCluster start(Path home, Path folder, int port) throws IOException, InterruptedException {
+    private LocalCluster start(Path home, Path folder, int port, List<String> jvmOptions)
+            throws IOException, InterruptedException {
         if (nodes < 1 || (shards != null && shards < 1)) {
             throw new IOException("--nodes and --shards must be at least 1");
         }
@@ -102,7 +114,8 @@ public final class ClusterOptions {
             flags.addAll(List.of("--set", "shards=" + shards));
         }
         settings.forEach(setting -> flags.addAll(List.of("--set", setting)));
-        LocalCluster cluster = new LocalCluster(folder, port, nodes, nodes, flags, List.of(), launchedFrom(home));
+        LocalCluster cluster =
+                new LocalCluster(folder, port, nodes, nodes, flags, List.of(), launchedFrom(home, jvmOptions));
         cluster.checkPorts();
         cluster.prepareFolder();
         Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "stop-nodes"));
@@ -127,6 +140,10 @@ public final class ClusterOptions {
     /** Returns the data directory, which {@link #start()} empties. Other servers may use its subdirectories. */
     public Path data() {
         return data;
+    }
+
+    public int basePort() {
+        return basePort;
     }
 
     public static MurmurClient connect(List<String> seeds) {

@@ -1,5 +1,7 @@
 package io.murmur.benchmarks.cost;
 
+import static io.murmur.benchmarks.cost.TurnOptions.alternate;
+
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import io.murmur.benchmarks.common.ClusterOptions;
@@ -10,15 +12,12 @@ import io.murmur.benchmarks.common.Results;
 import io.murmur.cli.common.Subcommand;
 import io.murmur.cli.demo.LocalCluster;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -31,14 +30,13 @@ import picocli.CommandLine.Option;
             "Measure the CPU time of Redis commands, compared with Valkey and with another build.",
             "Sends plain and atomic commands, pipelines, scripts, key scans and a bulk load to three nodes, and reads"
                     + " their peak memory. Also measures one Valkey that fsyncs each write and one that keeps"
-                    + " nothing on disk. Each figure is the median of several measurements.",
+                    + " nothing on disk. Each figure is the median of several measurements. Cold starts, key scans,"
+                    + " bulk loads and Valkey are measured twice at most.",
             "Needs valkey-server and valkey-benchmark (version 9), redis-cli and redis-benchmark on the path."
         },
         footer = {"", "Example: ./murmur bench cost --baseline ../murmur-before"})
 public final class CostCommand extends Subcommand {
     private static final int MAX_LONG_TURNS = 2;
-    private static final int BASELINE_OFFSET = 100;
-    private static final int PEER_OFFSET = 4000;
 
     @Option(
             names = "--rows",
@@ -65,32 +63,8 @@ public final class CostCommand extends Subcommand {
             description = "new keys per bulk load (default: ${DEFAULT-VALUE})")
     private int bulk;
 
-    @Option(
-            names = "--warmup",
-            paramLabel = "TURNS",
-            defaultValue = "3",
-            description = "unmeasured passes through the loads (default: ${DEFAULT-VALUE})")
-    private int warmupTurns;
-
-    @Option(names = "--seconds", defaultValue = "1", description = "time per measurement (default: ${DEFAULT-VALUE})")
-    private double seconds;
-
-    @Option(
-            names = "--turns",
-            defaultValue = "6",
-            description = "measurements per row; cold starts, key scans, bulk loads and Valkey use " + MAX_LONG_TURNS
-                    + " at most (default: ${DEFAULT-VALUE})")
-    private int turns;
-
-    @Option(
-            names = "--server",
-            paramLabel = "PROGRAM",
-            defaultValue = "valkey-server",
-            description = "the server to compare with, such as redis-server (default: ${DEFAULT-VALUE})")
-    private String program = "valkey-server";
-
-    @Option(names = "--baseline", paramLabel = "FOLDER", description = "another built checkout of Murmur to measure")
-    private @Nullable Path baseline;
+    @Mixin
+    private TurnOptions options = new TurnOptions(3, 6, 1);
 
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
@@ -105,8 +79,7 @@ public final class CostCommand extends Subcommand {
                 out(),
                 "CPU time per command",
                 String.join(" ", arguments()),
-                RedisProcesses.output(List.of(program, "--version")).strip().replaceAll(" sha=.*", "") + "; "
-                        + cluster.description());
+                options.peerVersion() + "; " + cluster.description());
         CostReport report = new CostReport(page);
         report.startTable();
         if (rows.contains(Row.COLD)) {
@@ -120,32 +93,21 @@ public final class CostCommand extends Subcommand {
     }
 
     private void check() throws IOException {
-        if (turns < 1 || keys < 1 || valueBytes < 1 || clients < 1 || bulk < 1) {
-            throw new IOException("--turns, --keys, --value-bytes, --clients and --bulk must be at least 1");
+        if (keys < 1 || valueBytes < 1 || clients < 1 || bulk < 1) {
+            throw new IOException("--keys, --value-bytes, --clients and --bulk must be at least 1");
         }
-        if (!(seconds > 0) || warmupTurns < 0) {
-            throw new IOException("--seconds must be more than 0, and --warmup must not be negative");
-        }
-        ClusterOptions.checkBaseline(baseline);
-    }
-
-    private RedisProcesses peer(int port, Appending appending) throws IOException, InterruptedException {
-        return RedisProcesses.one(program, cluster.data().resolve("peer-" + port), port, appending);
-    }
-
-    private @Nullable LocalCluster startBaseline() throws IOException, InterruptedException {
-        return baseline == null ? null : cluster.startBuild(baseline, "baseline", BASELINE_OFFSET);
+        options.check();
     }
 
     private RedisLoads loads(Server server) {
-        Duration time = Duration.ofNanos((long) Math.ceil(seconds * 1e9));
-        return new RedisLoads(new LoadGenerator(server, clients, keys, time), keys, valueBytes, bulk);
+        return new RedisLoads(new LoadGenerator(server, clients, keys, options.time()), keys, valueBytes, bulk);
     }
 
     private void measureColdStarts(CostReport report) throws IOException, InterruptedException {
         Map<String, List<Sample>> samples = new LinkedHashMap<>();
         for (String build : alternate(List.of(CostReport.CURRENT, CostReport.BASELINE), longTurns())) {
-            try (LocalCluster nodes = build.equals(CostReport.CURRENT) ? cluster.start() : startBaseline()) {
+            try (LocalCluster nodes =
+                    build.equals(CostReport.CURRENT) ? cluster.start() : options.startBaseline(cluster)) {
                 if (nodes != null) {
                     samples.computeIfAbsent(build, ignored -> new ArrayList<>())
                             .add(loads(Server.of(build, nodes)).measure(Row.COLD));
@@ -157,16 +119,18 @@ public final class CostCommand extends Subcommand {
 
     private void measureWarmServers(CostReport report) throws IOException, InterruptedException {
         try (LocalCluster nodes = cluster.start();
-                LocalCluster before = startBaseline();
-                RedisProcesses synced = peer(nodes.port(0) + PEER_OFFSET, Appending.ALWAYS);
-                RedisProcesses memory = peer(nodes.port(0) + PEER_OFFSET + 1, Appending.NO)) {
+                LocalCluster before = options.startBaseline(cluster);
+                RedisProcesses synced = options.startPeer(cluster, Appending.ALWAYS);
+                RedisProcesses memory = options.startPeer(cluster, Appending.NO)) {
             List<RedisLoads> builds = new ArrayList<>(List.of(loads(Server.of(CostReport.CURRENT, nodes))));
             if (before != null) {
                 builds.add(loads(Server.of(CostReport.BASELINE, before)));
             }
             measureRows(
                     builds,
-                    List.of(loads(Server.of("peer, synced", synced)), loads(Server.of("peer, in memory", memory))),
+                    List.of(
+                            loads(Server.of(CostReport.SYNCED_PEER, synced)),
+                            loads(Server.of("peer, in memory", memory))),
                     report);
         }
     }
@@ -178,13 +142,13 @@ public final class CostCommand extends Subcommand {
         }
         List<Row> commands = selected(Row.SET, Row.CONTENDED_ONE);
         // Cycles through the loads, because each one deoptimizes code that was compiled for the others.
-        for (int turn = 0; turn < warmupTurns; turn++) {
+        for (int turn = 0; turn < options.warmupTurns(); turn++) {
             for (Row row : commands) {
                 warmUp(row, builds);
             }
         }
         for (Row row : commands) {
-            report.add(row, measure(row, turns, builds, peers));
+            report.add(row, measure(row, options.turns(), builds, peers));
         }
         Map<String, Long> peaks = new LinkedHashMap<>();
         for (RedisLoads loads : Iterables.concat(builds, peers)) {
@@ -224,15 +188,6 @@ public final class CostCommand extends Subcommand {
     }
 
     private int longTurns() {
-        return Math.min(turns, MAX_LONG_TURNS);
-    }
-
-    /** Lists the servers once per turn, reversing their order each time so that none benefits from its position. */
-    private static <T> List<T> alternate(List<T> servers, int turns) {
-        List<T> order = new ArrayList<>();
-        for (int turn = 0; turn < turns; turn++) {
-            order.addAll(turn % 2 == 0 ? servers : servers.reversed());
-        }
-        return order;
+        return Math.min(options.turns(), MAX_LONG_TURNS);
     }
 }

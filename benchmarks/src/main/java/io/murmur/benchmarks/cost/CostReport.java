@@ -2,6 +2,7 @@ package io.murmur.benchmarks.cost;
 
 import io.murmur.benchmarks.common.Results;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -11,6 +12,7 @@ import java.util.function.ToDoubleFunction;
 final class CostReport {
     static final String CURRENT = "Murmur";
     static final String BASELINE = "baseline";
+    static final String SYNCED_PEER = "peer, synced";
 
     private final Results page;
 
@@ -25,17 +27,8 @@ final class CostReport {
     /** Adds a line for each server. */
     void add(Row row, Map<String, Sample> servers) {
         servers.forEach((server, sample) -> {
-            page.row(
-                    row.title(),
-                    server,
-                    cell(sample.callsPerSecond() < 100 ? "%.2f" : "%,.0f", server, servers, Sample::callsPerSecond),
-                    sample.p99Millis() > 0 ? cell("%,.1f", server, servers, Sample::p99Millis) : "",
-                    cell("%,.1f", server, servers, Sample::cpuMicros));
-            Map<String, Object> fields = fields(row, server);
-            fields.put("callsPerSecond", sample.callsPerSecond());
-            fields.put("p99Millis", sample.p99Millis());
-            fields.put("cpuMicros", sample.cpuMicros());
-            page.fact(fields);
+            page.row(cells(row.title(), server, servers).toArray());
+            page.fact(fields("cost", row.title(), server, sample));
         });
     }
 
@@ -44,10 +37,21 @@ final class CostReport {
         page.header("server", "peak resident memory (VmHWM) of the largest process, MiB");
         servers.forEach((server, bytes) -> {
             page.row(server, cell("%,.0f", server, servers, peak -> peak / (double) (1 << 20)));
-            Map<String, Object> fields = fields(Row.MEMORY, server);
+            Map<String, Object> fields = fields("cost", Row.MEMORY.title(), server);
             fields.put("peakResidentBytes", bytes);
             page.fact(fields);
         });
+    }
+
+    /** Formats a server's line: the load, the server, and its throughput, p99 and CPU time. */
+    static List<String> cells(String load, String server, Map<String, Sample> servers) {
+        Sample sample = Objects.requireNonNull(servers.get(server));
+        return List.of(
+                load,
+                server,
+                cell(sample.callsPerSecond() < 100 ? "%.2f" : "%,.0f", server, servers, Sample::callsPerSecond),
+                sample.p99Millis() > 0 ? cell("%,.1f", server, servers, Sample::p99Millis) : "",
+                cell("%,.1f", server, servers, Sample::cpuMicros));
     }
 
     private static <T> String cell(String format, String server, Map<String, T> servers, ToDoubleFunction<T> metric) {
@@ -58,10 +62,19 @@ final class CostReport {
                 : String.format(Locale.ROOT, format, figure);
     }
 
-    private static Map<String, Object> fields(Row row, String server) {
+    /** Returns the fields of a server's JSON line, in a modifiable map. */
+    static Map<String, Object> fields(String benchmark, String load, String server, Sample sample) {
+        Map<String, Object> fields = fields(benchmark, load, server);
+        fields.put("callsPerSecond", sample.callsPerSecond());
+        fields.put("p99Millis", sample.p99Millis());
+        fields.put("cpuMicros", sample.cpuMicros());
+        return fields;
+    }
+
+    private static Map<String, Object> fields(String benchmark, String load, String server) {
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("benchmark", "cost");
-        fields.put("load", row.title());
+        fields.put("benchmark", benchmark);
+        fields.put("load", load);
         fields.put("server", server);
         return fields;
     }

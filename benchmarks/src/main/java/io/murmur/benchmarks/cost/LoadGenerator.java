@@ -1,6 +1,5 @@
 package io.murmur.benchmarks.cost;
 
-import com.google.common.math.Quantiles;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
@@ -11,26 +10,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
-import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.Jedis;
-import redis.clients.jedis.JedisClientConfig;
 
 /** Sends commands to a server and measures its CPU time. Every method throws after an error reply. */
 final class LoadGenerator {
     /** Minimum number of round trips per run. The first run uses it to estimate the throughput. */
     private static final long MIN_ROUND_TRIPS = 2_000;
-
-    private static final JedisClientConfig CLIENT = DefaultJedisClientConfig.builder()
-            .serverDefaultProtocol()
-            .timeoutMillis(60_000)
-            .build();
 
     private final Server server;
     private final int clients;
@@ -112,44 +99,13 @@ final class LoadGenerator {
         return new Sample(calls / seconds, p99Millis, micros / calls);
     }
 
-    /**
-     * Repeats an operation for the time of a measurement, on connections that are spread over the ports. All
-     * connections stop at the same time, so that they compete until the end.
-     */
+    /** Repeats an operation for the time of a measurement, on connections that are spread over the ports. */
     Sample repeat(int connections, List<Integer> ports, Consumer<Jedis> operation)
             throws IOException, InterruptedException {
-        double before = server.cpuMicros();
-        long start = System.nanoTime();
-        List<Callable<List<Long>>> workers = new ArrayList<>();
-        for (int connection = 0; connection < connections; connection++) {
-            int port = ports.get(connection % ports.size());
-            workers.add(() -> repeatUntil(start + time.toNanos(), port, operation));
-        }
-        List<Long> latencies = new ArrayList<>();
-        try (ExecutorService threads = Executors.newFixedThreadPool(connections)) {
-            for (Future<List<Long>> worker : threads.invokeAll(workers)) {
-                latencies.addAll(worker.get());
-            }
-        } catch (ExecutionException e) {
-            throw new IOException("a command failed on " + server.name() + ": " + e.getCause(), e);
-        }
-        return new Sample(
-                latencies.size() * 1e9 / (System.nanoTime() - start),
-                Quantiles.percentiles().index(99).compute(latencies) / 1e6,
-                (server.cpuMicros() - before) / latencies.size());
-    }
-
-    /** Runs an operation at least once, and returns its latencies in nanoseconds. */
-    private static List<Long> repeatUntil(long endNanos, int port, Consumer<Jedis> operation) {
-        List<Long> latencies = new ArrayList<>();
-        try (Jedis redis = new Jedis("127.0.0.1", port, CLIENT)) {
-            do {
-                long start = System.nanoTime();
-                operation.accept(redis);
-                latencies.add(System.nanoTime() - start);
-            } while (System.nanoTime() - endNanos < 0);
-        }
-        return latencies;
+        return new JedisClients(server, connections, ports).repeat(time, redis -> {
+            operation.accept(redis);
+            return 1;
+        });
     }
 
     /** Loads a script into the first node, and returns its SHA-1 digest. */

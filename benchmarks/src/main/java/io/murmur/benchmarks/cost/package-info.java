@@ -1,4 +1,7 @@
-/** {@code bench cost}: CPU time per Redis command, compared with Valkey and with another build of Murmur. */
+/**
+ * {@code bench cost} and {@code bench transactions}: the throughput and CPU time of Redis commands, compared with
+ * Valkey and with another build of Murmur.
+ */
 @NullMarked
 package io.murmur.benchmarks.cost;
 

@@ -27,6 +27,27 @@ class CostReportTest {
     }
 
     @Test
+    void showsErrorsOfAllTurnsAndRatioToPeer() {
+        StringWriter out = new StringWriter();
+        TransactionsReport report =
+                new TransactionsReport(new Results(new PrintWriter(out), "title", "transactions", "versions"));
+        Sample clean = new Sample(2000, 3, 90);
+        Sample failing = Sample.median(List.of(
+                new Sample(500, 4, 200, List.of("TIMEOUT of one", "TRYAGAIN later")),
+                new Sample(500, 4, 200, List.of("TIMEOUT of another"))));
+
+        report.add(TransactionRow.MSET, Map.of("baseline", failing, "peer, synced", clean));
+        assertThat(report.hasCurrentBuildFailed()).isFalse();
+        report.add(TransactionRow.MSET, Map.of("Murmur", failing));
+        assertThat(report.hasCurrentBuildFailed()).isTrue();
+
+        assertThat(out.toString().lines())
+                .contains(
+                        "| MSET of 20 random keys | baseline | 500 | 4.0 | 200.0 | 0.250 | 2 TIMEOUT, 1 TRYAGAIN |",
+                        "| MSET of 20 random keys | peer, synced | 2,000 | 3.0 | 90.0 | 1.000 | 0 |");
+    }
+
+    @Test
     void takesMedianOfEachMetricSeparately() {
         List<Sample> turns = List.of(new Sample(300, 4, 30), new Sample(100, 23, 35), new Sample(200, 5, 40));
 

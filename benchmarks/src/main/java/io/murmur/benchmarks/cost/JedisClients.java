@@ -1,0 +1,67 @@
+package io.murmur.benchmarks.cost;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.ToIntFunction;
+import redis.clients.jedis.DefaultJedisClientConfig;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.JedisClientConfig;
+
+/** A number of Jedis connections, each with its own thread, that are spread over some ports of a server. */
+record JedisClients(Server server, int connections, List<Integer> ports) {
+    private static final JedisClientConfig CLIENT = DefaultJedisClientConfig.builder()
+            .serverDefaultProtocol()
+            .timeoutMillis(60_000)
+            .build();
+
+    static Jedis connect(int port) {
+        return new Jedis("127.0.0.1", port, CLIENT);
+    }
+
+    /**
+     * Repeats an operation on each connection, at least once. All connections stop at the same time, so that they
+     * compete until the end.
+     *
+     * @param operation returns the number of calls that it completed
+     */
+    Sample repeat(Duration time, ToIntFunction<Jedis> operation) throws IOException, InterruptedException {
+        LongAdder calls = new LongAdder();
+        double before = server.cpuMicros();
+        long start = System.nanoTime();
+        List<Callable<List<Long>>> workers = new ArrayList<>();
+        for (int connection = 0; connection < connections; connection++) {
+            int port = ports.get(connection % ports.size());
+            workers.add(() -> repeatUntil(start + time.toNanos(), port, operation, calls));
+        }
+        List<Long> latencies = new ArrayList<>();
+        try (ExecutorService threads = Executors.newFixedThreadPool(connections)) {
+            for (Future<List<Long>> worker : threads.invokeAll(workers)) {
+                latencies.addAll(worker.get());
+            }
+        } catch (ExecutionException e) {
+            throw new IOException("a command failed on " + server.name() + ": " + e.getCause(), e);
+        }
+        return Sample.of(calls.sum(), System.nanoTime() - start, latencies, server.cpuMicros() - before);
+    }
+
+    /** Returns the operation's latencies in nanoseconds. */
+    private static List<Long> repeatUntil(long endNanos, int port, ToIntFunction<Jedis> operation, LongAdder calls) {
+        List<Long> latencies = new ArrayList<>();
+        try (Jedis redis = connect(port)) {
+            do {
+                long start = System.nanoTime();
+                calls.add(operation.applyAsInt(redis));
+                latencies.add(System.nanoTime() - start);
+            } while (System.nanoTime() - endNanos < 0);
+        }
+        return latencies;
+    }
+}
