@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cluster.Hints;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
+import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Timers;
 import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.PeerCalls;
@@ -16,6 +17,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.Message;
 import io.murmur.quorum.common.QuorumCounter;
@@ -156,9 +158,11 @@ public abstract class FaultyNodes {
                     new Random(random.nextLong()),
                     rings,
                     Hints.NONE);
+            Caches caches = Caches.of(Map.of("cache", CACHE));
+            caches.adoptInternalCaches(ring);
             shard = new QuorumShard(
                     environment,
-                    ShardTestBench.withBackgroundRepairShare(QuorumSettings.of(Map.of("cache", CACHE), 0), 0),
+                    ShardTestBench.withBackgroundRepairShare(QuorumSettings.of(caches, 0), 0),
                     disk.timestamp,
                     disk.promise);
         }
@@ -171,7 +175,8 @@ public abstract class FaultyNodes {
                 case PeerRequest request -> shard.receive(from, request);
                 case StoreWrites request -> shard.receive(from, request);
                 case CompareDigests request -> shard.receive(from, request);
-                case TransactionMessage.Join join -> shard.receive(from, join);
+                case TransactionMessage.Requests requests -> shard.receive(from, requests);
+                case TransactionMessage.ChangeLocks change -> shard.receive(from, change);
                 case Message.Reply reply -> calls.receive(from, reply);
                 default -> throw new AssertionError("unexpected message: " + message);
             }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cluster.Hints;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.cluster.atomic.TransactionView;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.PeerRequest;
@@ -20,6 +20,7 @@ import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
@@ -44,6 +45,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,7 +90,9 @@ final class RingChangeSimulation {
                     new Random(random.nextLong()),
                     this,
                     Hints.NONE);
-            shard = new QuorumShard(environment, QuorumSettings.of(Map.of("cache", cache), 0), 0, 0);
+            Caches caches = Caches.of(Map.of("cache", cache));
+            caches.adoptInternalCaches(ring);
+            shard = new QuorumShard(environment, QuorumSettings.of(caches, 0), 0, 0);
             shard.ringChanged();
         }
 
@@ -118,7 +122,8 @@ final class RingChangeSimulation {
             switch (message) {
                 case PeerRequest request -> shard.receive(from, request);
                 case StoreWrites request -> shard.receive(from, request);
-                case TransactionMessage.Join join -> shard.receive(from, join);
+                case TransactionMessage.Requests requests -> shard.receive(from, requests);
+                case TransactionMessage.ChangeLocks change -> shard.receive(from, change);
                 case Message.Reply reply -> calls.receive(from, reply);
                 default -> throw new AssertionError("unexpected message: " + message);
             }
@@ -358,16 +363,9 @@ final class RingChangeSimulation {
      * once. Plain writes to the first key can delay the transaction.
      */
     private void runTransaction(Node node, byte[] value, @Nullable Version before, long deadline) {
-        TransactionFunction<List<Optional<Cell.Live>>> change = (current, now) -> {
-            Cell.Live next = new Cell.Live(new Version(1, node.id), Cell.NEVER, TypedValue.string(value));
-            return new TransactionFunction.Changed<>(
-                    List.of(next, next),
-                    current.stream()
-                            .map(cell -> Optional.ofNullable(Cell.visible(cell, now)))
-                            .toList());
-        };
         List<Key> keys = isPlanned || random.nextInt(3) > 0 ? OTHERS : List.of(ShardTestBench.KEY, OTHERS.get(1));
-        node.shard.transact(keys, deadline, change, outcome -> {
+        Function<TransactionView, List<Optional<Cell.Live>>> change = view -> keys.stream().map(key -> Optional.ofNullable(Transactions.put(view, key, value))).toList();
+        node.shard.submit(Transactions.of(keys, time.nanos(), deadline, change), outcome -> {
             pending--;
             switch (outcome) {
                 case CasOutcome.Done<List<Optional<Cell.Live>>> done -> {

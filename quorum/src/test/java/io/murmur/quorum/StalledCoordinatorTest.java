@@ -2,8 +2,8 @@ package io.murmur.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
@@ -72,20 +72,9 @@ class StalledCoordinatorTest {
                 List.of(Key.of(ShardTestBench.KEY.cache(), "{t}a"), Key.of(ShardTestBench.KEY.cache(), "{t}b"));
         bench.freeze(Duration.ofSeconds(15));
 
-        bench.shard.update(
-                ShardTestBench.KEY,
-                Consistency.SERIAL,
-                arrivedNanos,
-                deadlineNanos,
-                (current, now) -> new UpdateFunction.Update.Put<>(TypedValue.string(new byte[1]), Cell.NEVER, true),
-                outcomes::add);
-        bench.shard.transact(
-                keys,
-                Consistency.SERIAL,
-                arrivedNanos,
-                deadlineNanos,
-                (current, now) -> new TransactionFunction.Changed<>(current, true),
-                outcomes::add);
+        UpdateFunction<Boolean> put = (current, now) -> new UpdateFunction.Update.Put<>(TypedValue.string(new byte[1]), Cell.NEVER, true);
+        bench.shard.submit(new AtomicRequest.OneKey<>(ShardTestBench.KEY, Consistency.SERIAL, arrivedNanos, deadlineNanos, null, put), outcomes::add);
+        bench.shard.submit(Transactions.of(keys, arrivedNanos, deadlineNanos, view -> true), outcomes::add);
         bench.advance(Duration.ofMillis(1));
 
         assertThat(outcomes)

@@ -3,13 +3,11 @@ package io.murmur.quorum.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.cluster.atomic.TransactionView;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
-import io.murmur.model.TypedValue;
-import io.murmur.model.Version;
 import io.murmur.quorum.FaultyNodes;
-import io.murmur.quorum.ShardTestBench;
+import io.murmur.quorum.Transactions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -21,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -67,14 +66,12 @@ class DecisionPauseTest {
 
         private void change() {
             changing++;
-            TransactionFunction<Boolean> grow = (current, now) -> {
-                Cell.Live next = new Cell.Live(
-                        new Version(1, ShardTestBench.SELF),
-                        Cell.NEVER,
-                        TypedValue.string(new byte[length(Cell.visible(current.get(0), now)) + 1]));
-                return new TransactionFunction.Changed<>(List.of(next, next), true);
+            Function<TransactionView, Boolean> grow = view -> {
+                byte[] next = new byte[length(Transactions.get(view, KEYS.getFirst())) + 1];
+                KEYS.forEach(key -> Transactions.put(view, key, next));
+                return true;
             };
-            randomNode().shard.transact(KEYS, time.nanos() + 1_000_000_000L, grow, outcome -> changing--);
+            randomNode().shard.submit(Transactions.of(KEYS, time.nanos(), time.nanos() + 1_000_000_000L, grow), outcome -> changing--);
         }
 
         private void planBackup() {
@@ -159,16 +156,14 @@ class DecisionPauseTest {
         Paused(Duration timeout) {
             super(1, 0);
             nodes.values().forEach(node -> node.shard.decisionPause().start(timeout, () -> {}));
-            Cell.Live next =
-                    new Cell.Live(new Version(1, ShardTestBench.SELF), Cell.NEVER, TypedValue.string(new byte[1]));
+            Function<TransactionView, Boolean> change = view -> {
+                KEYS.forEach(key -> Transactions.put(view, key, new byte[1]));
+                return true;
+            };
             long started = time.nanos();
             randomNode()
                     .shard
-                    .<Boolean>transact(
-                            KEYS,
-                            started + 1_000_000_000L,
-                            (current, now) -> new TransactionFunction.Changed<>(List.of(next, next), true),
-                            result -> {
+                    .submit(Transactions.of(KEYS, started, started + 1_000_000_000L, change), result -> {
                                 outcome = result;
                                 elapsedNanos = time.nanos() - started;
                             });

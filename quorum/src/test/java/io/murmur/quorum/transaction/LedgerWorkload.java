@@ -2,8 +2,8 @@ package io.murmur.quorum.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
@@ -14,6 +14,7 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.FaultyNodes;
 import io.murmur.quorum.ShardTestBench;
+import io.murmur.quorum.Transactions;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -107,7 +108,7 @@ final class LedgerWorkload extends FaultyNodes {
         calls.add(call);
         waiting.put(call, node);
         if (keys.size() > 1) {
-            node.shard.transact(keys, deadline, addingTo(call), outcome -> end(call, outcome));
+            node.shard.submit(transaction(call, deadline), outcome -> end(call, outcome));
         } else if (isRead) {
             read(node, call, deadline);
         } else {
@@ -121,23 +122,19 @@ final class LedgerWorkload extends FaultyNodes {
         }
     }
 
-    private static TransactionFunction<List<List<String>>> addingTo(Call call) {
-        return (current, now) -> {
+    /** Returns the transaction of an operation. It may declare only some keys, and then discovers the others. */
+    private AtomicRequest<List<List<String>>> transaction(Call call, long deadline) {
+        List<Key> declared = call.keys.subList(0, random.nextInt(call.keys.size() + 1));
+        return Transactions.of(declared, time.nanos(), deadline, view -> {
             List<List<String>> before = new ArrayList<>();
-            List<Cell> next = new ArrayList<>();
-            for (Cell held : current) {
-                Cell.Live cell = Cell.visible(held, now);
-                before.add(words(cell));
-                next.add(
-                        call.isRead()
-                                ? held
-                                : new Cell.Live(
-                                        new io.murmur.model.Version(1, ShardTestBench.SELF),
-                                        Cell.NEVER,
-                                        TypedValue.string(with(words(cell), call.word))));
+            for (Key key : call.keys) {
+                before.add(words(Transactions.get(view, key)));
+                if (!call.isRead()) {
+                    Transactions.put(view, key, with(before.getLast(), call.word));
+                }
             }
-            return new TransactionFunction.Changed<>(next, before);
-        };
+            return before;
+        });
     }
 
     private void read(Node node, Call call, long deadline) {
@@ -187,8 +184,7 @@ final class LedgerWorkload extends FaultyNodes {
         Call last = new Call("read" + calls.size(), KEYS, logicalTime++);
         calls.add(last);
         waiting.put(last, node);
-        node.shard.transact(
-                KEYS, time.nanos() + OPERATION_TIMEOUT.toNanos(), addingTo(last), outcome -> end(last, outcome));
+        node.shard.submit(transaction(last, time.nanos() + OPERATION_TIMEOUT.toNanos()), outcome -> end(last, outcome));
         quiesce();
         assertThat(waiting).isEmpty();
         assertThat(last.isDone()).as("%s", last).isTrue();

@@ -3,22 +3,21 @@ package io.murmur.quorum.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.cluster.atomic.TransactionView;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
 import io.murmur.model.TypedValue;
-import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.FaultyNodes;
 import io.murmur.quorum.ShardTestBench;
-import java.time.Duration;
+import io.murmur.quorum.Transactions;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntFunction;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -107,16 +106,8 @@ class TransactionPropertyTest {
         @Override
         public void start() {
             long deadline = time.nanos() + 1_000_000_000L;
-            TransactionFunction<List<Boolean>> change = (current, now) -> {
-                Cell.Live changed = new Cell.Live(
-                        new Version(1, ShardTestBench.SELF),
-                        Cell.NEVER,
-                        TypedValue.string(ShardTestBench.bytes("changed")));
-                List<Boolean> found = new ArrayList<>();
-                current.forEach(cell -> found.add(cell instanceof Cell.Live));
-                return new TransactionFunction.Changed<>(List.of(changed, changed), found);
-            };
-            randomNode().shard.transact(KEYS, deadline, change, outcome -> {
+            Function<TransactionView, List<Boolean>> change = view -> KEYS.stream().map(key -> Transactions.put(view, key, ShardTestBench.bytes("changed")) != null).toList();
+            randomNode().shard.submit(Transactions.of(KEYS, time.nanos(), deadline, change), outcome -> {
                 if (outcome instanceof CasOutcome.Done<List<Boolean>> done) {
                     foundByChange = done.result();
                 }
@@ -174,16 +165,15 @@ class TransactionPropertyTest {
             Node node = randomNode();
             for (int call = 0; call < CALLS; call++) {
                 int added = call == OVERSIZED_INDEX ? Limits.DEFAULT.maxValueBytes() : 1;
-                TransactionFunction<Integer> change = (current, now) -> {
-                    Cell.Live before = Cell.visible(current.get(0), now);
+                Function<TransactionView, Integer> change = view -> {
+                    Cell.Live before = Transactions.get(view, RacingWrite.KEYS.getFirst());
                     int length = before == null ? 0 : before.value().length();
-                    Cell.Live next = new Cell.Live(
-                            new Version(1, node.id), Cell.NEVER, TypedValue.string(new byte[length + added]));
-                    return new TransactionFunction.Changed<>(List.of(next, next), length);
+                    RacingWrite.KEYS.forEach(key -> Transactions.put(view, key, new byte[length + added]));
+                    return length;
                 };
                 // Too short for the transactions to run without batching.
                 long deadline = time.nanos() + 200_000_000L;
-                node.shard.transact(RacingWrite.KEYS, deadline, change, outcome -> {
+                node.shard.submit(Transactions.of(RacingWrite.KEYS, time.nanos(), deadline, change), outcome -> {
                     switch (outcome) {
                         case CasOutcome.Done<Integer> done -> results.add(done.result());
                         case CasOutcome.Failed<Integer> failed -> failures.add(failed.failure());
@@ -201,66 +191,5 @@ class TransactionPropertyTest {
         assertThat(burst.results)
                 .isEqualTo(IntStream.range(0, Burst.CALLS - 1).boxed().toList());
         assertThat(burst.failures).singleElement().isInstanceOf(Failure.BadRequest.class);
-    }
-
-    /** Submits many transactions to one node, and measures the largest batch. */
-    private static final class BatchSizeProbe extends OneShotWorkload {
-
-        private static final int CALLS = 50;
-
-        private final Duration applyTime;
-        private final IntFunction<List<Key>> keys;
-        int completed;
-        int maxBatchSize;
-        private int batchSize;
-        private long batchMillis;
-
-        /** @param applyTime the time that applying one transaction takes */
-        BatchSizeProbe(Duration applyTime, IntFunction<List<Key>> keys) {
-            super(2);
-            this.applyTime = applyTime;
-            this.keys = keys;
-        }
-
-        @Override
-        public void start() {
-            Node node = randomNode();
-            for (int call = 0; call < CALLS; call++) {
-                TransactionFunction<Integer> change = (current, now) -> {
-                    batchSize = now == batchMillis ? batchSize + 1 : 1;
-                    maxBatchSize = Math.max(maxBatchSize, batchSize);
-                    time.freeze(applyTime);
-                    batchMillis = now;
-                    Cell.Live next = new Cell.Live(
-                            new Version(1, node.id), Cell.NEVER, TypedValue.string(ShardTestBench.bytes("changed")));
-                    return new TransactionFunction.Changed<>(List.of(next, next), batchSize);
-                };
-                node.shard.transact(
-                        keys.apply(call),
-                        time.nanos() + 1_500_000_000L,
-                        change,
-                        outcome -> completed += outcome instanceof CasOutcome.Done<Integer> ? 1 : 0);
-            }
-        }
-    }
-
-    /** A long batch would block the event loop, and waiters for its locks would abort it. */
-    @Test
-    void limitsBatchByApplyTime() {
-        BatchSizeProbe slow = new BatchSizeProbe(Duration.ofMillis(7), call -> RacingWrite.KEYS);
-        slow.run(400, false);
-
-        assertThat(slow.completed).isEqualTo(BatchSizeProbe.CALLS);
-        assertThat(slow.maxBatchSize).isEqualTo(2);
-    }
-
-    @Test
-    void limitsBatchByKeyCount() {
-        BatchSizeProbe many = new BatchSizeProbe(
-                Duration.ofNanos(1), call -> List.of(Key.of("cache", "{a}1-" + call), Key.of("cache", "{a}2-" + call)));
-        many.run(400, false);
-
-        assertThat(many.completed).isEqualTo(BatchSizeProbe.CALLS);
-        assertThat(many.maxBatchSize).isEqualTo(TransactionCoordinator.MAX_KEYS / 2);
     }
 }

@@ -61,6 +61,7 @@ import io.murmur.protocol.ViewOperation;
 import io.murmur.protocol.WireCredentials;
 import io.murmur.protocol.wire.MessageCodec;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
@@ -446,7 +447,7 @@ final class Messages {
                 PeerReply.Accepted.class, Combinators.combine(longs(), longs()).as(PeerReply.Accepted::new));
         kinds.put(
                 PeerReply.BallotRejected.class,
-                Combinators.combine(longs(), longs(), versions()).as(PeerReply.BallotRejected::new));
+                Combinators.combine(longs(), longs(), versions(), booleans()).as(PeerReply.BallotRejected::new));
         kinds.put(
                 PeerReply.DuplicateWrite.class,
                 Combinators.combine(longs(), longs(), versions().injectNull(0.5))
@@ -554,34 +555,29 @@ final class Messages {
     }
 
     private static void transactionMessages(Map<Class<? extends Message>, Arbitrary<? extends Message>> kinds) {
-        Arbitrary<Map<Key, Cell>> cells = Arbitraries.maps(keys(), cells()).ofMaxSize(3);
         kinds.put(
-                TransactionMessage.Join.class,
-                Combinators.combine(
-                                longs(),
-                                longs(),
-                                deadlines(),
-                                keys().list().ofMinSize(1).ofMaxSize(3),
-                                booleans(),
-                                booleans())
-                        .as(TransactionMessage.Join::new));
+                TransactionMessage.Requests.class,
+                Combinators.combine(longs(), longs(), deadlines(), versions(), versions(), listsOf(PeerRequest.class, kinds))
+                        .as(TransactionMessage.Requests::new));
         kinds.put(
-                TransactionMessage.Offer.class,
-                Combinators.combine(longs(), longs(), longs(), versions(), keys(), cells)
-                        .as(TransactionMessage.Offer::new));
+                TransactionMessage.ChangeLocks.class,
+                Combinators.combine(longs(), longs(), deadlines(), versions(), Arbitraries.of(TransactionMessage.LockAction.class), Arbitraries.integers().between(0, Slots.COUNT - 1).list().ofMaxSize(3))
+                        .as(TransactionMessage.ChangeLocks::new));
         kinds.put(
-                TransactionMessage.Changes.class,
-                Combinators.combine(longs(), longs(), cells, keys().list().ofMaxSize(3))
-                        .as(TransactionMessage.Changes::new));
-        kinds.put(
-                TransactionMessage.Outcome.class,
-                Combinators.combine(
-                                longs(),
-                                longs(),
-                                versions().injectNull(0.3),
-                                Arbitraries.of(TransactionMessage.Verdict.class),
-                                Arbitraries.integers().between(0, Ring.MAX_OWNERS))
-                        .as(TransactionMessage.Outcome::new));
+                TransactionMessage.Replies.class,
+                Combinators.combine(longs(), longs(), listsOf(PeerReply.class, kinds), Arbitraries.of(TransactionMessage.Contention.class))
+                        .as(TransactionMessage.Replies::new));
+    }
+
+    /** Returns short lists of the messages of a type that have been added so far. */
+    private static <T> Arbitrary<List<T>> listsOf(Class<T> type, Map<Class<? extends Message>, Arbitrary<? extends Message>> kinds) {
+        List<Arbitrary<? extends T>> matching = new ArrayList<>();
+        kinds.forEach((kind, messages) -> {
+            if (type.isAssignableFrom(kind)) {
+                matching.add(messages.map(type::cast));
+            }
+        });
+        return Arbitraries.<T>oneOf(matching).list().ofMaxSize(3);
     }
 
     private static void ringMessages(Map<Class<? extends Message>, Arbitrary<? extends Message>> kinds) {
