@@ -34,7 +34,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.zip.CRC32C;
 
@@ -155,11 +154,12 @@ final class FrameFuzzer {
                 new DigestsCompared(28, 1, 1, 2),
                 new StoreWrites(30, 1, deadline, List.of(new PeerRequest.Write(31, 1, deadline, key, live))),
                 new WritesStored(30, 1, 1),
-                new TransactionMessage.Join(32, 1, deadline, List.of(key), false, false),
-                new TransactionMessage.Join(32, 1, deadline, List.of(key), false, true),
-                new TransactionMessage.Offer(32, 1, 33, version, key, Map.of(key, live)),
-                new TransactionMessage.Changes(33, 1, Map.of(key, live), List.of(key)),
-                new TransactionMessage.Outcome(32, 1, version, TransactionMessage.Verdict.COMMITTED, 2),
+                new TransactionMessage.Requests(
+                        32, 1, deadline, version, version, List.of(new PeerRequest.Prepare(33, 1, deadline, key, version, version))),
+                new TransactionMessage.ChangeLocks(
+                        34, 1, deadline, version, TransactionMessage.LockAction.RENEW, List.of(key.slot())),
+                new TransactionMessage.Replies(
+                        32, 1, List.of(new PeerReply.Accepted(33, 1)), TransactionMessage.Contention.WAITED),
                 new PeerReply.Refused(18, 1, new Failure.BadRequest("no")));
     }
 
