@@ -137,6 +137,8 @@ final class RingChangeSimulation {
     int changed;
     int transactions;
 
+    private final Set<Cell> basesOfSecondKey = new HashSet<>();
+
     private final boolean isPlanned;
     private final double faultRate;
     private final CacheSettings cache;
@@ -380,7 +382,7 @@ final class RingChangeSimulation {
                     });
                     done.result()
                             .get(1)
-                            .ifPresent(basis -> assertThat(bases.add(basis))
+                            .ifPresent(basis -> assertThat(basesOfSecondKey.add(basis))
                                     .as("changed once: %s", basis)
                                     .isTrue());
                 }

@@ -2,6 +2,7 @@ package io.murmur.quorum.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionView;
 import io.murmur.model.Cell;
@@ -84,8 +85,11 @@ class DecisionPauseTest {
             if (pauses) {
                 steps.add(() -> participants.forEach(this::pause));
             }
-            for (Node node : participants) {
-                steps.add(() -> node.storage.held().forEach((key, cell) -> saved.merge(key, cell, Cell::mergePresent)));
+            // The first key is saved earlier, as if it belonged to other nodes or shards.
+            for (boolean isFirst : List.of(true, false)) {
+                for (Node node : participants) {
+                    steps.add(() -> Maps.filterKeys(node.storage.held(), key -> key.equals(KEYS.getFirst()) == isFirst).forEach((key, cell) -> saved.merge(key, cell, Cell::mergePresent)));
+                }
             }
             steps.add(() -> {
                 participants.forEach(node -> node.shard.decisionPause().end());
