@@ -294,11 +294,6 @@ final class ExecutionPhase {
         }
 
         @Override
-        public void discardWrites() {
-            writes.clear();
-        }
-
-        @Override
         public boolean isLocked(Key key) {
             return transaction.keys().containsKey(key);
         }

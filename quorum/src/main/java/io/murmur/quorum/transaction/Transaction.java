@@ -229,10 +229,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
             List<TransactionCall<?>> users = calls.stream().filter(call -> call.keys().contains(key)).toList();
             calls.removeAll(users);
             abort(Duration.ZERO);
-            for (TransactionCall<?> call : users) {
-                call.setTransaction(null);
-                call.whenIdle(() -> action.accept(call));
-            }
+            users.forEach(call -> call.whenIdle(() -> action.accept(call)));
         }
     }
 

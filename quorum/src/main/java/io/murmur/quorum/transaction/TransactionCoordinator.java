@@ -158,6 +158,7 @@ public final class TransactionCoordinator {
         int partition = context.environment().ring().current().partitionOf(key.slot());
         List<TransactionCall<?>> waiting = awaitingPartition.computeIfAbsent(partition, ignored -> new ArrayList<>());
         waiting.add(call);
+        call.setTransaction(null);
         if (waiting.size() > 1) {
             return;
         }
@@ -165,7 +166,7 @@ public final class TransactionCoordinator {
         update(key, call.level(), probe, outcome -> {
             awaitingPartition.remove(partition);
             for (TransactionCall<?> each : waiting) {
-                if (outcome instanceof CasOutcome.Failed<Boolean> failed && each.equals(call)) {
+                if (outcome instanceof CasOutcome.Failed<Boolean> failed && each.level().equals(call.level())) {
                     each.fail(failed.failure());
                 } else {
                     // Deferred, because the probe can complete at once.

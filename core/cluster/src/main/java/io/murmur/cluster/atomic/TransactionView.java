@@ -32,9 +32,6 @@ public interface TransactionView {
      */
     void put(Key key, Cell cell);
 
-    /** Undoes all calls of {@link #put} in this run. */
-    void discardWrites();
-
     /** Returns whether the key is locked, so that {@link #get} does not guess its value. */
     boolean isLocked(Key key);
 
