@@ -9,9 +9,9 @@ import io.murmur.cluster.Loop;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Timers;
+import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
-import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.ClockMessage;
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointLoad;
@@ -62,7 +62,6 @@ import io.murmur.quorum.read.CountOutcome;
 import io.murmur.quorum.read.KeysCall;
 import io.murmur.quorum.read.KeysOutcome;
 import io.murmur.quorum.replica.Replica;
-import io.murmur.quorum.transaction.TransactionRouter;
 import io.murmur.simulation.ChangeScenario;
 import io.murmur.simulation.InstalledBuilds;
 import io.murmur.simulation.NodeEnvironment;
@@ -350,37 +349,6 @@ final class MurmurProcess implements SimulatedProcess {
         @Override
         public RequestRouter tagRouter(RequestRouter router) {
             return mutant.mutateTagRouter(router);
-        }
-
-        @Override
-        public TransactionRouter transactionRouter(TransactionRouter router) {
-            return new TransactionRouter() {
-                @Override
-                @SuppressWarnings("unchecked") // A mutant replaces a step with one of the same result type.
-                public <R> void update(
-                        Key key,
-                        Consistency level,
-                        long deadlineNanos,
-                        UpdateFunction<R> step,
-                        Consumer<CasOutcome<R>> callback) {
-                    router.update(
-                            mutant.mutateStepKey(key),
-                            level,
-                            deadlineNanos,
-                            (UpdateFunction<R>) mutant.mutateStep(step),
-                            callback);
-                }
-
-                @Override
-                public <R> void transactAcrossSlots(
-                        List<Key> keys,
-                        Consistency level,
-                        long deadlineNanos,
-                        TransactionFunction<R> change,
-                        Consumer<CasOutcome<R>> callback) {
-                    router.transactAcrossSlots(keys, level, deadlineNanos, change, callback);
-                }
-            };
         }
 
         @Override
@@ -679,13 +647,8 @@ final class MurmurProcess implements SimulatedProcess {
             callback.accept(new CasOutcome.Failed<>(new Failure.Unavailable(0, 1)));
         } else {
             long now = monotonicNanos();
-            engine.shardOf(keys.getFirst())
-                    .transact(
-                            keys,
-                            Consistency.SERIAL,
-                            now,
-                            now + timeout.toNanos(),
-                            function,
+            EngineShard shard = keys.isEmpty() ? engine.shards().getFirst() : engine.shardOf(keys.getFirst());
+            shard.submit(new AtomicRequest.Transaction<>(keys, Consistency.SERIAL, now, now + timeout.toNanos(), function),
                             environment.shard(),
                             callback);
         }

@@ -22,7 +22,6 @@ import io.murmur.cluster.message.SyncReply.KeySetDigest;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TrackingMessage.AsOf;
-import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.cluster.message.VersionMessage;
 import io.murmur.cluster.message.WritesStored;
 import io.murmur.datatypes.page.OwnerRecord;
@@ -41,7 +40,6 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Durability;
 import io.murmur.model.ExpiredStub;
 import io.murmur.model.Key;
-import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
@@ -69,13 +67,9 @@ import io.murmur.protocol.Message;
 import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation;
 import io.murmur.protocol.lock.Permits;
-import io.murmur.protocol.wire.CellCodec;
 import io.murmur.protocol.wire.ViewCodec;
-import io.murmur.protocol.wire.WireReader;
-import io.murmur.protocol.wire.WireWriter;
 import io.murmur.quorum.call.RequestRouter;
 import io.murmur.quorum.paxos.TransactionLock;
-import io.murmur.quorum.transaction.CrossSlotSteps;
 import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.ForwardingDisk;
 import io.murmur.simulation.NodeEnvironment;
@@ -88,7 +82,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
@@ -988,72 +981,6 @@ enum Mutant {
         }
     },
 
-    /** A cross-slot transaction does not validate the keys that it has only read. */
-    SKIP_READ_VALIDATION("CrossSlotTransactionTest#restartsAfterPlainWrite") {
-        @Override
-        UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
-            return step instanceof CrossSlotSteps.Read it ? new CrossSlotSteps.Read(it.priority(), null) : step;
-        }
-    },
-
-    /** A cross-slot transaction locks a key that has changed since it was read. */
-    LOCK_CHANGED_KEY("CrossSlotTransactionTest#wideTransactionProgressesAndLosesNoSingleKeyUpdate") {
-        @Override
-        UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
-            return step instanceof CrossSlotSteps.Lock it
-                    ? new CrossSlotSteps.Lock(it.transactionId(), it.region(), it.crossSlot(), null)
-                    : step;
-        }
-    },
-
-    /** A cross-slot transaction does not check that it still holds its locks. */
-    SKIP_LOCK_VALIDATION("CrossSlotTransactionTest#restartsAfterPlainWrite") {
-        @Override
-        UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
-            return step instanceof CrossSlotSteps.CheckLock ? CrossSlotSteps.Await.MAJORITY : step;
-        }
-    },
-
-    /** A lock names another key than that of its decision. */
-    LOCK_NAMES_WRONG_DECISION("CrossSlotTransactionTest#commitSurvivesCrashAndClearOfAnotherCache") {
-        @Override
-        UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
-            return step instanceof CrossSlotSteps.Lock lock
-                    ? withFields(
-                            lock,
-                            it -> new TransactionLock.CrossSlot(
-                                    Key.inSlot(it.decisionKey().cache(), KeyKind.DECISION, 0, "other"),
-                                    it.finished(),
-                                    it.priority(),
-                                    it.keyCount()))
-                    : step;
-        }
-    },
-
-    /** Cross-slot transactions wait for each other regardless of their age, and deadlock. */
-    WAIT_FOR_OLDER_TRANSACTION("CrossSlotTransactionTest#competingTransactionsDoNotDeadlock") {
-        @Override
-        UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
-            return step instanceof CrossSlotSteps.Lock lock
-                    ? withFields(
-                            lock,
-                            it -> new TransactionLock.CrossSlot(
-                                    it.decisionKey(),
-                                    it.finished(),
-                                    new Version(Long.MAX_VALUE, new NodeId(1, 1)),
-                                    it.keyCount()))
-                    : step;
-        }
-    },
-
-    /** Cross-slot decisions are stored in a cache that clients can clear. */
-    DECIDE_IN_CLEARED_CACHE("CrossSlotTransactionTest#commitSurvivesCrashAndClearOfAnotherCache") {
-        @Override
-        Key mutateStepKey(Key key) {
-            return SystemCache.is(key.cache()) ? new Key(ClusterScenario.SMALL.name(), key.kind(), key.bytes()) : key;
-        }
-    },
-
     /** A page counts as durable once one replica has it. */
     WRITE_PAGES_AT_ONE("PageRulesTest#pagesStayInlineUntilAMajorityHasThem") {
         @Override
@@ -1214,120 +1141,6 @@ enum Mutant {
         }
     },
 
-    /** A guest does not report the keys that it has assumed to be absent, unless it has changed them. */
-    HIDE_GUESSED_KEYS("CrossSlotTransactionTest#jobsWithUndeclaredKeysShareTransactions") {
-        @Override
-        Message mutateSentMessage(Message message) {
-            return message instanceof TransactionMessage.Changes it
-                    ? new TransactionMessage.Changes(
-                            it.id(),
-                            it.epoch(),
-                            it.cells(),
-                            it.guessed().stream()
-                                    .filter(it.cells()::containsKey)
-                                    .toList())
-                    : message;
-        }
-    },
-
-    /** A guest that gets no outcome runs its requests again, without reading its receipt. */
-    GUEST_ASSUMES_ABORT("SharedTransactionTest#mutantMiscounts") {
-        @Override
-        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
-            return withDefaultVerdict(environment, TransactionMessage.Verdict.ABORTED);
-        }
-    },
-
-    /** A guest that gets no outcome acknowledges its requests, without reading its receipt. */
-    GUEST_ASSUMES_COMMIT("SharedTransactionTest#mutantMiscounts") {
-        @Override
-        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
-            return withDefaultVerdict(environment, TransactionMessage.Verdict.COMMITTED);
-        }
-    },
-
-    /** A guest accepts the outcome of a later transaction, which a duplicate of its join request has caused. */
-    GUEST_ACCEPTS_ANY_OUTCOME("SharedTransactionTest#mutantMiscounts") {
-        @Override
-        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
-            Map<Long, Version> firstOffers = new HashMap<>();
-            return environment.withNetwork((to, message) -> {
-                if (message instanceof TransactionMessage.Offer offer) {
-                    firstOffers.putIfAbsent(offer.id(), offer.transactionId());
-                }
-                Message sent = message instanceof TransactionMessage.Outcome it
-                        ? new TransactionMessage.Outcome(
-                                it.id(), it.epoch(), firstOffers.get(it.id()), it.verdict(), it.holders())
-                        : message;
-                environment.network().send(to, sent);
-            });
-        }
-    },
-
-    /** A host confirms its guests' requests although a plain write has replaced a lock since the keys were read. */
-    HOST_IGNORES_LOST_LOCK("SharedTransactionTest#requestSeesPlainWriteThatReplacedTheLock") {
-        @Override
-        Message mutateSentMessage(Message message) {
-            return message instanceof TransactionMessage.Outcome it
-                            && it.verdict() == TransactionMessage.Verdict.ABORTED
-                    ? new TransactionMessage.Outcome(
-                            it.id(), it.epoch(), it.transactionId(), TransactionMessage.Verdict.COMMITTED, 0)
-                    : message;
-        }
-    },
-
-    /** An offer names a transaction that has already included the guest, so one receipt covers two offers. */
-    HOST_OFFERS_TRANSACTION_TWICE("SharedTransactionTest#mutantMiscounts") {
-        @Override
-        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
-            Map<NodeId, Version> latest = new HashMap<>();
-            Map<NodeId, Version> named = new HashMap<>();
-            return environment.withNetwork((to, message) -> {
-                Message sent = message;
-                if (message instanceof TransactionMessage.Offer it) {
-                    Version previous = latest.getOrDefault(to, it.transactionId());
-                    latest.put(to, it.transactionId());
-                    named.put(to, previous);
-                    sent = new TransactionMessage.Offer(
-                            it.id(), it.epoch(), it.changesId(), previous, it.decisionKey(), it.cells());
-                } else if (message instanceof TransactionMessage.Outcome it) {
-                    sent = new TransactionMessage.Outcome(
-                            it.id(), it.epoch(), named.get(to), it.verdict(), it.holders());
-                }
-                environment.network().send(to, sent);
-            });
-        }
-    },
-
-    /** The receipts of a removed decision record appear old instead of missing, which a guest takes for an abort. */
-    TREAT_MISSING_RECEIPT_AS_OLD("SharedTransactionTest#outcomeIsUnknownWithoutReceipt") {
-        @Override
-        Storage mutateStorage(Storage storage, IntToLongFunction purgeBoundary) {
-            return withReplacedDecisions(storage, (stored, next) -> {
-                if (decidedTransaction(next) != null) {
-                    return next.value();
-                }
-                WireWriter out = new WireWriter();
-                CellCodec.writeVersion(out, Version.ZERO);
-                out.writeByte(0); // A receipt for the node that removes the record.
-                CellCodec.writeNode(out, next.version().node());
-                CellCodec.writeVersion(out, Version.ZERO);
-                return new TypedValue(TypedValue.Kind.DECISION, out.toByteArray());
-            });
-        }
-    },
-
-    /** A node that gives up on another node's transaction leaves the decision unchanged, so it can still commit. */
-    SKIP_TRANSACTION_FENCE("SharedTransactionTest#fencedHostCannotCommit") {
-        @Override
-        Storage mutateStorage(Storage storage, IntToLongFunction purgeBoundary) {
-            return withReplacedDecisions(storage, (stored, next) -> {
-                Version id = decidedTransaction(next);
-                return id == null || id.node().equals(next.version().node()) ? next.value() : stored.value();
-            });
-        }
-    },
-
     /** The lock of a LOCAL_SERIAL transaction does not record its region. */
     OMIT_REGION_FROM_LOCKS("RegionRulesTest#otherRegionFinishesACommittedTransactionWhoseLockItFinds") {
         @Override
@@ -1337,7 +1150,7 @@ enum Mutant {
             }
             TransactionLock lock = TransactionLock.of(it.cell());
             if (lock != null) {
-                TypedValue value = new TransactionLock(lock.transactionId(), lock.previous(), null).value();
+                TypedValue value = new TransactionLock(lock.transactionId(), lock.decisionKey(), lock.previous(), lock.next(), null).value();
                 Cell cell = new Cell.Live(it.cell().version(), Cell.NEVER, value);
                 return new PeerRequest.Accept(
                         it.id(), it.epoch(), it.deadlineNanos(), it.key(), cell, it.links(), it.next(), it.basis());
@@ -2233,17 +2046,6 @@ enum Mutant {
         return (current, wallMillis) -> new UpdateFunction.Update.Keep<>(true);
     }
 
-    /** Returns the key on which a transaction runs a step. */
-    Key mutateStepKey(Key key) {
-        return key;
-    }
-
-    private static CrossSlotSteps.Lock withFields(
-            CrossSlotSteps.Lock lock, UnaryOperator<TransactionLock.CrossSlot> change) {
-        return new CrossSlotSteps.Lock(
-                lock.transactionId(), lock.region(), change.apply(lock.crossSlot()), lock.expected());
-    }
-
     /** Returns the router through which coordinators read and extend tag records. */
     RequestRouter mutateTagRouter(RequestRouter router) {
         return router;
@@ -2617,48 +2419,6 @@ enum Mutant {
     /** Intercepts a replica's reply to a coordinator, and passes the reply to send to {@code callback}. */
     void mutatePeerReply(PeerRequest request, PeerReply reply, Storage storage, Consumer<PeerReply> callback) {
         callback.accept(reply);
-    }
-
-    /** Follows each offer with an outcome, which arrives just before the guest would fence the transaction. */
-    private static NodeEnvironment withDefaultVerdict(NodeEnvironment environment, TransactionMessage.Verdict verdict) {
-        return environment.withNetwork((to, message) -> {
-            environment.network().send(to, message);
-            if (message instanceof TransactionMessage.Offer it) {
-                Message outcome = new TransactionMessage.Outcome(it.id(), it.epoch(), it.transactionId(), verdict, 0);
-                environment
-                        .shard()
-                        .timers()
-                        .after(
-                                Duration.ofMillis(200),
-                                () -> environment.network().send(to, outcome));
-            }
-        });
-    }
-
-    /** Returns the transaction of a decision record, or null for any other cell. */
-    static @Nullable Version decidedTransaction(Cell cell) {
-        return cell instanceof Cell.Live live && live.kind() == TypedValue.Kind.DECISION
-                ? CellCodec.readVersion(new WireReader(live.bytes()))
-                : null;
-    }
-
-    /** Returns a storage that overwrites a decision record with a value computed from the stored and the new cell. */
-    private static Storage withReplacedDecisions(Storage storage, BiFunction<Cell.Live, Cell.Live, TypedValue> value) {
-        Map<Key, Cell.Live> decisions = new HashMap<>();
-        return new AlteredStorage(storage) {
-            @Override
-            public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
-                Cell.Live stored = decisions.get(key);
-                Cell altered = stored != null && cell instanceof Cell.Live next
-                        ? new Cell.Live(
-                                next.version(), next.expiresAtMillis(), value.apply(stored, next), next.lastChange())
-                        : cell;
-                if (decidedTransaction(altered) != null) {
-                    decisions.put(key, (Cell.Live) altered);
-                }
-                storage.write(key, altered, durability, callback);
-            }
-        };
     }
 
     private static PeerReply withEvidence(PeerReply.Promised promised, List<PeerReply.NotApplied> evidence) {

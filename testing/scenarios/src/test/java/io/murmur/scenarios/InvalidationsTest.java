@@ -13,6 +13,7 @@ import io.murmur.engine.EngineShard;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
@@ -31,6 +32,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -92,7 +94,9 @@ class InvalidationsTest {
     void abandonedLockIsInvalidated(Mutant mutant) {
         Cluster cluster = new Cluster(mutant).track();
         Version id = cluster.version.later(1);
-        TransactionLock lock = new TransactionLock(id, new Cell.Live(cluster.version, Cell.NEVER, value("old")), null);
+        Key decisionKey = Key.inSlot(CACHE, KeyKind.DECISION, KEY.slot(), "decision");
+        Cell.Live previous = new Cell.Live(cluster.version, Cell.NEVER, value("old"));
+        TransactionLock lock = new TransactionLock(id, decisionKey, previous, null, null);
 
         cluster.store(new Cell.Live(id, Cell.NEVER, lock.value(), cluster.version));
 
@@ -204,15 +208,12 @@ class InvalidationsTest {
         }
 
         void transact(List<Key> keys, Key written) {
-            TransactionFunction<Boolean> function = (cells, now) -> {
-                List<Cell> next = new ArrayList<>(cells);
-                next.set(keys.indexOf(written), new Cell.Live(Version.ZERO, Cell.NEVER, value("new")));
-                return new TransactionFunction.Changed<>(next, true);
+            TransactionFunction<Boolean> function = view -> {
+                keys.forEach(view::get);
+                view.put(written, new Cell.Live(Version.ZERO, Cell.NEVER, value("new")));
+                return CompletableFuture.completedFuture(true);
             };
-            await(A, (process, done) -> {
-                EngineShard shard = process.engine().shardOf(KEY);
-                shard.loop().run(() -> shard.quorum().transact(keys, deadline(process), function, succeeded(done)));
-            });
+            await(A, (process, done) -> process.transact(keys, SETTLE, function, succeeded(done)));
         }
 
         /** Rewrites {@link #KEY} as the page sweeper does. */

@@ -6,6 +6,7 @@ import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
@@ -73,10 +74,11 @@ class LockedKeyListingTest {
 
         Version ballot = Version.before(coordinator.clock().wallMillis());
         long deadline = coordinator.clock().monotonicNanos() + TIMEOUT.toNanos();
+        Key decisionKey = Key.inSlot(ABSENT.cache(), KeyKind.DECISION, ABSENT.slot(), "decision");
         for (Key key : List.of(ABSENT, PRESENT)) {
             Cell.Live previous =
                     key.equals(ABSENT) ? null : new Cell.Live(ballot, Cell.NEVER, TypedValue.string(new byte[] {1}));
-            Cell lock = new Cell.Live(ballot, Cell.NEVER, new TransactionLock(ballot, previous, null).value());
+            Cell lock = new Cell.Live(ballot, Cell.NEVER, new TransactionLock(ballot, decisionKey, previous, null, null).value());
             List<PeerReply.ProposalRecord> ancestry = List.of(new PeerReply.ProposalRecord(ballot, null, List.of()));
             coordinator
                     .network()

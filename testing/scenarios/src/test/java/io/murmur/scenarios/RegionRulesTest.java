@@ -3,6 +3,7 @@ package io.murmur.scenarios;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.message.PeerRequest;
@@ -32,6 +33,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
@@ -425,14 +427,16 @@ class RegionRulesTest {
 
         List<CasOutcome<Boolean>> startIncrement(List<Key> keys, Consistency level, Runnable onCommit) {
             List<CasOutcome<Boolean>> outcomes = new ArrayList<>();
-            TransactionFunction<Boolean> function = (cells, wallMillis) -> new TransactionFunction.Changed<>(
-                    cells.stream().map(RegionRulesTest::incremented).toList(), true);
+            TransactionFunction<Boolean> function = view -> {
+                keys.forEach(key -> view.put(key, incremented(view.get(key))));
+                return CompletableFuture.completedFuture(true);
+            };
             world.runInProcess(EAST, process -> {
                 MurmurProcess node = (MurmurProcess) process;
                 long now = node.monotonicNanos();
                 node.engine()
                         .shardOf(keys.getFirst())
-                        .transact(keys, level, now, now + TIMEOUT.toNanos(), function, Runnable::run, outcome -> {
+                        .submit(new AtomicRequest.Transaction<>(keys, level, now, now + TIMEOUT.toNanos(), function), Runnable::run, outcome -> {
                             outcomes.add(outcome);
                             onCommit.run();
                         });

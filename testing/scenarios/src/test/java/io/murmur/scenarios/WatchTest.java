@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -137,10 +138,14 @@ class WatchTest {
                 found.add(cell);
                 return alone;
             };
-            TransactionFunction<Boolean> transaction = (cells, now) -> {
-                found.add(cells.get(0));
-                return new TransactionFunction.Changed<>(
-                        List.of(inTransaction.apply(cells.get(0)), cells.get(1)), true);
+            TransactionFunction<Boolean> transaction = view -> {
+                Cell cell = view.get(KEY);
+                found.add(cell);
+                view.get(NEIGHBOUR);
+                if (!(alone instanceof Update.Keep)) {
+                    view.put(KEY, inTransaction.apply(cell));
+                }
+                return CompletableFuture.completedFuture(true);
             };
             List<CasOutcome<Boolean>> outcomes = new ArrayList<>();
             world.runInProcess(liveNode(), process -> {
@@ -150,16 +155,7 @@ class WatchTest {
                 if (random.nextBoolean()) {
                     node.engine().update(KEY, Consistency.SERIAL, now, deadline, single, Runnable::run, outcomes::add);
                 } else {
-                    node.engine()
-                            .shardOf(KEY)
-                            .transact(
-                                    List.of(KEY, NEIGHBOUR),
-                                    Consistency.SERIAL,
-                                    now,
-                                    deadline,
-                                    transaction,
-                                    Runnable::run,
-                                    outcomes::add);
+                    node.transact(List.of(KEY, NEIGHBOUR), TIMEOUT, transaction, outcomes::add);
                 }
             });
             world.runUntil(() -> !outcomes.isEmpty(), TIMEOUT);

@@ -2,6 +2,7 @@ package io.murmur.simulation;
 
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.cluster.atomic.TransactionView;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -142,9 +144,7 @@ public final class TransactionWorkload extends AbstractWorkload {
         void transact(NodeId node, List<Key> unsorted) {
             List<Key> keys = unsorted.stream().sorted().toList();
             List<Key> declared = random.nextInt(3) == 0 ? keys.subList(1, keys.size()) : keys;
-            TransactionFunction<Map<Key, String>> whole = (cells, now) -> apply(keys, cells);
-            TransactionFunction<Map<Key, String>> function =
-                    declared.equals(keys) ? whole : (cells, now) -> TransactionFunction.Changed.needing(keys, whole);
+            TransactionFunction<Map<Key, String>> function = view -> CompletableFuture.completedFuture(apply(keys, view));
             world.log("bank", id + " on " + keys + " by " + world.formatter().of(node));
             world.runInProcess(
                     node,
@@ -167,21 +167,21 @@ public final class TransactionWorkload extends AbstractWorkload {
                     }));
         }
 
-        private TransactionFunction.Changed<Map<Key, String>> apply(List<Key> keys, List<Cell> cells) {
+        private Map<Key, String> apply(List<Key> keys, TransactionView view) {
             Map<Key, String> seen = new TreeMap<>();
-            List<Cell> next = new ArrayList<>(cells);
+            
             for (int index = 0; index < keys.size(); index++) {
-                String account = cells.get(index) instanceof Cell.Live live
+                String account = view.get(keys.get(index)) instanceof Cell.Live live
                         ? new String(live.bytes(), StandardCharsets.UTF_8)
                         : "";
                 seen.put(keys.get(index), account);
                 Integer amount = amounts.get(keys.get(index));
                 if (amount != null) {
                     byte[] value = (account + TransactionHistory.entry(id, amount)).getBytes(StandardCharsets.UTF_8);
-                    next.set(index, new Cell.Live(Version.ZERO, Cell.NEVER, TypedValue.string(value)));
+                    view.put(keys.get(index), new Cell.Live(Version.ZERO, Cell.NEVER, TypedValue.string(value)));
                 }
             }
-            return new TransactionFunction.Changed<>(next, seen);
+            return seen;
         }
 
         private void end(@Nullable Map<Key, String> seen, boolean isRejected) {
