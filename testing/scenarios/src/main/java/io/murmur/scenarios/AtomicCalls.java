@@ -1,9 +1,9 @@
 package io.murmur.scenarios;
 
+import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.engine.Engine;
-import io.murmur.engine.EngineShard;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -97,28 +97,9 @@ final class AtomicCalls {
             case Clear ignored ->
                 request(new ClientRequest.Clear(0, 0, deadlineNanos, key.cache(), origin, plainLevel), callback);
             default -> {
-                Consumer<CasOutcome<Optional<String>>> onOutcome = outcome -> callback.accept(result(outcome));
-                if (origin == null) {
-                    engine.update(
-                            key,
-                            serialLevel,
-                            environment.clock().monotonicNanos(),
-                            deadlineNanos,
-                            new ActionFunction(action),
-                            environment.shard(),
-                            onOutcome);
-                } else {
-                    EngineShard shard = engine.shardOf(key);
-                    shard.loop()
-                            .run(() -> shard.quorum()
-                                    .updateOnce(
-                                            key,
-                                            serialLevel,
-                                            deadlineNanos,
-                                            new ActionFunction(action),
-                                            origin,
-                                            onOutcome));
-                }
+                long now = environment.clock().monotonicNanos();
+                AtomicRequest<Optional<String>> request = new AtomicRequest.OneKey<>(key, serialLevel, now, deadlineNanos, origin, new ActionFunction(action));
+                engine.shardOf(key).submit(request, environment.shard(), outcome -> callback.accept(result(outcome)));
             }
         }
     }

@@ -16,6 +16,7 @@ import io.murmur.cluster.message.TrackingMessage.StoredCell;
 import io.murmur.cluster.message.TrackingMessage.Track;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
+import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.TypedValue;
@@ -93,7 +94,7 @@ class ChangeReporterTest {
     @Test
     void omitsLargeValuesAndLocks() {
         for (TypedValue value :
-                List.of(TypedValue.string(new byte[5_000]), new TransactionLock(CELL.version(), null, null).value())) {
+                List.of(TypedValue.string(new byte[5_000]), new TransactionLock(CELL.version(), Key.of("default", "decision"), null, null, null).value())) {
             Cell cell = new Cell.Live(CELL.version(), Cell.NEVER, value);
             assertThat(reportOf(() -> reporter.changed(KEY, null, cell)).changes())
                     .containsExactly(VERSION_ONLY);
