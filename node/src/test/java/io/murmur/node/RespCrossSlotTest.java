@@ -118,9 +118,9 @@ class RespCrossSlotTest {
 
     @Test
     void pipelinedScriptsRunInOrderAndFailSeparately() throws Exception {
-        String script = "for i = 1, ARGV[1] do redis.call('EXISTS', i) end return redis.call('INCR', 'b')";
-        // The first error comes from Lua. The second aborts the transaction, which has too many keys.
-        Map<Integer, String> invalid = Map.of(20, "text", 60, "140000");
+        String script = "for i = 2, ARGV[1] do redis.call('SETRANGE', i, 4000000, 'x') end return redis.call('INCR', 'b')";
+        // The first error comes from Lua. The second aborts the transaction, which writes too much.
+        Map<Integer, String> invalid = Map.of(20, "text", 60, "30");
         RespClient client = clients.getFirst();
         for (int index = 0; index < 150; index++) {
             client.send("EVAL", script, "1", "a", invalid.getOrDefault(index, "1"));

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import com.google.common.hash.Hashing;
+import com.google.common.reflect.Reflection;
 import io.murmur.cluster.Loop;
 import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.TransactionView;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.datatypes.tree.CollectionId;
@@ -226,8 +228,18 @@ class PageLimitsTest {
 
         @Override
         public <R> void submit(AtomicRequest<R> request, Executor callerLoop, Consumer<CasOutcome<R>> callback) {
-            UpdateFunction<R> function = ((AtomicRequest.OneKey<R>) request).function();
-            Update<R> step = function.applyToCell(new Cell.Tombstone(Version.ZERO), 0);
+            Cell absent = new Cell.Tombstone(Version.ZERO);
+            if (request instanceof AtomicRequest.Transaction<R> transaction) {
+                TransactionView view = Reflection.newProxy(TransactionView.class, (proxy, method, arguments) -> switch (method.getName()) {
+                    case "get" -> absent;
+                    case "wallMillis" -> 0L;
+                    case "wrongRuns" -> 0;
+                    default -> writes.add(method);
+                });
+                var unused = transaction.function().run(view).thenAccept(result -> callback.accept(new CasOutcome.Done<>(result, null, 0)));
+                return;
+            }
+            Update<R> step = ((AtomicRequest.OneKey<R>) request).function().applyToCell(absent, 0);
             if (!(step instanceof Update.Keep<R>)) {
                 writes.add(step);
             }
