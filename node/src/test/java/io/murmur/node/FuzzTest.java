@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.fixtures.Await;
 import io.murmur.model.Consistency;
-import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufAllocatorMetricProvider;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -53,6 +54,7 @@ class FuzzTest {
             assertThat(node.awaitReady(20, TimeUnit.SECONDS)).isTrue();
             member.awaitReachedBy(node);
             long heapBefore = usedHeap();
+            long directBefore = usedDirectMemory();
             long connections = fuzz(cluster, frames);
 
             try (RawConnection client = RawConnection.connectAsClient(cluster.port("a"))) {
@@ -64,12 +66,18 @@ class FuzzTest {
             assertThat(node.server().malformed())
                     .as("malformed frames detected on %d connections", connections)
                     .isGreaterThan(connections / 2);
-            assertThat(PooledByteBufAllocator.DEFAULT.metric().usedDirectMemory())
+            assertThat(usedDirectMemory() - directBefore)
                     .as("bytes of buffers, pooled and shared by all connections")
                     .isLessThan(64L << 20);
             assertThat(usedHeap() - heapBefore).as("retained heap").isLessThan(64L << 20);
             assertThat(node.readiness().isReady()).isTrue();
         }
+    }
+
+    private static long usedDirectMemory() {
+        return ((ByteBufAllocatorMetricProvider) ByteBufAllocator.DEFAULT)
+                .metric()
+                .usedDirectMemory();
     }
 
     private static long usedHeap() {

@@ -10,7 +10,8 @@ import io.murmur.handoff.HintShard;
 import io.murmur.model.Consistency;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.Handshake;
-import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufAllocatorMetricProvider;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -32,8 +33,9 @@ class StalledConnectionsTest {
     @TempDir
     private Path folder = Path.of(".");
 
-    private static long directBytes() {
-        return PooledByteBufAllocator.DEFAULT.metric().usedDirectMemory();
+    private static long directBytes(Node node) {
+        ByteBufAllocatorMetricProvider allocator = (ByteBufAllocatorMetricProvider) ByteBufAllocator.DEFAULT;
+        return allocator.metric().usedDirectMemory() + node.server().buffers().usedBytes();
     }
 
     @Test
@@ -51,7 +53,7 @@ class StalledConnectionsTest {
             while (gets.hasRemaining()) {
                 gets.put(get);
             }
-            long before = directBytes();
+            long before = directBytes(cluster.node("a"));
 
             long peakBytes = 0;
             long lastProgress = System.nanoTime();
@@ -63,7 +65,7 @@ class StalledConnectionsTest {
                 } catch (IOException e) {
                     closed = true;
                 }
-                peakBytes = Math.max(peakBytes, directBytes() - before);
+                peakBytes = Math.max(peakBytes, directBytes(cluster.node("a")) - before);
             }
 
             assertThat(peakBytes).as("bytes of buffers for one connection").isLessThan(96L << 20);

@@ -2,6 +2,8 @@ package io.murmur.transport;
 
 import io.murmur.model.Invariants;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
@@ -37,6 +39,12 @@ public final class ClientBuffers {
 
     /** Between flushes, a connection reports only changes of at least this size. */
     private static final int REPORT_STEP_BYTES = 256 << 10;
+
+    /**
+     * Holds the writes that wait for a full socket, in one arena of 1 MiB chunks without thread caches. Netty's default
+     * allocator reuses few of the gaps that disconnected clients leave, and would take four times the limit.
+     */
+    private static final ByteBufAllocator BACKLOG_POOL = new PooledByteBufAllocator(true, 0, 1, 8192, 7, 0, 0, false);
 
     private final long maxBytes;
     private final LongSupplier nanoClock;
@@ -166,16 +174,18 @@ public final class ClientBuffers {
                 // The close that another thread has requested may be queued behind many more writes.
                 context.close();
             }
-            Object retained = isSocketFull && message instanceof ByteBuf buffer ? trim(buffer) : message;
-            long bytes = WRITE_OVERHEAD_BYTES
-                    + (retained instanceof FileRegion region ? region.count() : ((ByteBuf) retained).capacity());
+            long bytes = WRITE_OVERHEAD_BYTES + sizeOf(message);
             pendingBytes += bytes;
-            byte[] array = retained instanceof LargeArrayWrite value ? value.wholeArray() : null;
+            byte[] array = message instanceof LargeArrayWrite value ? value.wholeArray() : null;
             if (array != null) {
                 retain(this, array);
             }
-            context.write(retained, promise.unvoid()).addListener(done -> {
+            ChannelPromise written = promise.unvoid().addListener(done -> {
                 pendingBytes -= bytes;
+                if (!done.isSuccess() && channel.isActive()) {
+                    // Netty only drops the write, for example without memory. Later replies must not take its place.
+                    disconnect("a client", "a reply could not be sent: " + done.cause());
+                }
                 if (reportedBytes > 0) {
                     report(true);
                 }
@@ -183,16 +193,21 @@ public final class ClientBuffers {
                     release(this, array);
                 }
             });
+            context.write(isSocketFull && message instanceof ByteBuf buffer ? moveToBacklog(buffer) : message, written);
             update();
         }
 
-        /** Replaces a mostly empty buffer, so that a small message does not hold kilobytes while it waits. */
-        private ByteBuf trim(ByteBuf buffer) {
-            if (buffer.readableBytes() >= buffer.capacity() * 3L / 4) {
-                return buffer;
+        private long sizeOf(Object message) {
+            if (message instanceof ByteBuf buffer) {
+                return isSocketFull ? buffer.readableBytes() : buffer.capacity();
             }
+            return ((FileRegion) message).count();
+        }
+
+        /** Replaces a buffer with a copy that has no spare capacity. */
+        private static ByteBuf moveToBacklog(ByteBuf buffer) {
             try {
-                return channel.alloc().ioBuffer(buffer.readableBytes()).writeBytes(buffer);
+                return BACKLOG_POOL.directBuffer(buffer.readableBytes()).writeBytes(buffer);
             } finally {
                 buffer.release();
             }
@@ -220,11 +235,14 @@ public final class ClientBuffers {
             }
         }
 
-        /** Closes the socket without waiting for TLS to flush. Thread-safe. */
         private void evict() {
-            log.accept(
-                    "disconnected a slow client at " + Addresses.host(channel) + ": the buffers of all clients exceed "
-                            + maxBytes + " bytes; make the client read faster, or raise -Xmx");
+            String advice = "make the client read faster, or raise -Xmx";
+            disconnect("a slow client", "the buffers of all clients exceed " + maxBytes + " bytes; " + advice);
+        }
+
+        /** Closes the socket without waiting for TLS to flush. Thread-safe. */
+        private void disconnect(String client, String reason) {
+            log.accept("disconnected " + client + " at " + Addresses.host(channel) + ": " + reason);
             ChannelHandlerContext context = channel.pipeline().context(this);
             if (context != null) {
                 context.close();

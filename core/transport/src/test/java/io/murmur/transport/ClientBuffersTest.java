@@ -2,12 +2,19 @@ package io.murmur.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.AdaptiveByteBufAllocator;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufAllocatorMetricProvider;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ClientBuffersTest {
@@ -16,13 +23,15 @@ class ClientBuffersTest {
     private final List<String> log = new ArrayList<>();
     private final ClientBuffers buffers = new ClientBuffers(1_000_000, () -> nowNanos, log::add);
 
+    private static class StalledSocket extends ChannelOutboundHandlerAdapter {
+        @Override
+        public void flush(ChannelHandlerContext context) {}
+    }
+
     private EmbeddedChannel stalledWith(int bytes) {
         EmbeddedChannel channel = new EmbeddedChannel();
         buffers.register(channel, () -> 0);
-        channel.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
-            @Override
-            public void flush(ChannelHandlerContext context) {}
-        });
+        channel.pipeline().addFirst(new StalledSocket());
         channel.writeAndFlush(Unpooled.wrappedBuffer(new byte[bytes]));
         return channel;
     }
@@ -78,6 +87,60 @@ class ClientBuffersTest {
 
         assertThat(channel.isOpen()).isFalse();
         assertThat(buffers.usedBytes()).isZero();
+    }
+
+    /** Each disconnected subscriber leaves gaps between the buffers of the others, which later messages must fill. */
+    @Test
+    void allocatedMemoryStaysNearTheLimitWhileSubscribersAreDisconnected() {
+        ClientBuffers limit = new ClientBuffers(32 << 20, () -> nowNanos++, log::add);
+        Set<ByteBufAllocatorMetricProvider> pools = new HashSet<>();
+        ByteBufAllocator allocator = new AdaptiveByteBufAllocator();
+        List<EmbeddedChannel> subscribers = new ArrayList<>();
+        for (int i = 0; i < 50; i++) {
+            EmbeddedChannel channel = new EmbeddedChannel();
+            channel.config().setAllocator(allocator);
+            limit.register(channel, () -> 0);
+            channel.pipeline().addFirst(new StalledSocket() {
+                @Override
+                public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+                    pools.add((ByteBufAllocatorMetricProvider) ((ByteBuf) message).alloc());
+                    context.write(message, promise);
+                }
+            });
+            subscribers.add(channel);
+        }
+
+        for (int message = 0; message < 500; message++) {
+            subscribers.stream()
+                    .filter(EmbeddedChannel::isOpen)
+                    .forEach(channel ->
+                            channel.writeAndFlush(allocator.directBuffer(10_000).writeZero(10_000)));
+        }
+        long allocatedBytes = pools.stream()
+                .mapToLong(pool -> pool.metric().usedDirectMemory())
+                .sum();
+        subscribers.forEach(EmbeddedChannel::close);
+
+        assertThat(limit.evictions()).isGreaterThan(40);
+        assertThat(allocatedBytes).isLessThan(limit.maxBytes() * 3 / 2);
+    }
+
+    /** Otherwise the client would take the next reply for the one that is missing. */
+    @Test
+    void disconnectsAClientWhoseReplyCannotBeBuffered() {
+        EmbeddedChannel channel = stalledWith(1);
+        channel.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+                ((ByteBuf) message).release();
+                throw new OutOfMemoryError("no direct memory");
+            }
+        });
+
+        channel.write(Unpooled.wrappedBuffer(new byte[1]));
+
+        assertThat(channel.isOpen()).isFalse();
+        assertThat(log).singleElement().asString().contains("no direct memory");
     }
 
     @Test
