@@ -87,6 +87,12 @@ public final class FrameDecoder extends ByteToMessageDecoder {
         }
     }
 
+    /** Returns whether a large frame is incomplete. A message that is read meanwhile is from a small frame. */
+    public static boolean isReceivingLargeFrame(Channel channel) {
+        FrameDecoder decoder = channel.pipeline().get(FrameDecoder.class);
+        return decoder != null && decoder.body != null;
+    }
+
     /**
      * Suppresses reads while waiting for memory. Netty's decoder would keep reading until it has a message, even with
      * auto-read disabled.

@@ -109,14 +109,21 @@ final class ClientCalls {
      * @param user the authenticated user, or null if security is off
      */
     void submit(ClientRequest request, @Nullable User user) {
-        if (request instanceof ClientRequest.Get get) {
+        // Small requests may arrive between the chunks of the large one, and must leave its memory reserved.
+        if (reservedBytes > 0 && !FrameDecoder.isReceivingLargeFrame(channel)) {
+            long bytes = reservedBytes;
+            reservedBytes = 0;
+            memory.markReceived();
+            flushReads(user);
+            submit(request, user, System.nanoTime(), bytes);
+        } else if (request instanceof ClientRequest.Get get) {
             readBatch.add(get);
             if (readBatch.size() == MAX_READ_BATCH) {
                 flushReads(user);
             }
         } else {
             flushReads(user);
-            submit(request, user, System.nanoTime());
+            submit(request, user, System.nanoTime(), 0);
         }
     }
 
@@ -130,17 +137,12 @@ final class ClientCalls {
         }
         long now = System.nanoTime();
         for (ClientRequest.Get get : readBatch) {
-            submit(get, user, now);
+            submit(get, user, now, 0);
         }
         readBatch.clear();
     }
 
-    private void submit(ClientRequest request, @Nullable User user, long arrivalNanos) {
-        long bytes = reservedBytes;
-        reservedBytes = 0;
-        if (bytes > 0) {
-            memory.markReceived();
-        }
+    private void submit(ClientRequest request, @Nullable User user, long arrivalNanos, long bytes) {
         if (inFlight >= MAX_IN_FLIGHT) {
             memory.release(bytes);
             Failure overloaded = new Failure.Overloaded(inFlight + " requests are in flight on this connection");
