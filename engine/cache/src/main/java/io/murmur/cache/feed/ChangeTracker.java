@@ -426,6 +426,10 @@ public final class ChangeTracker {
     /** Records that a clear through this node has succeeded or failed, and notifies the listener of its effect. */
     public void clearEnded(String cache) {
         ownClears.remove(cache);
+        // Forget the caches that have been dropped.
+        ownRangeTombstones
+                .keySet()
+                .removeIf(key -> environment.caches().get(RangeTombstone.cacheOf(key.cache())) == null);
         notifyClear(cache);
     }
 

@@ -41,6 +41,7 @@ class ChangeTrackerTest {
     private final Map<NodeId, Long> reports = new HashMap<>();
     private final Set<NodeId> downNodes = new HashSet<>();
     private final Map<NodeId, TrackingMessage.Track> polls = new HashMap<>();
+    private final Caches caches = Caches.of(Map.of("cache", ShardTestBench.CACHE));
     private final ChangeTracker tracker = new ChangeTracker(
             new FeedEnvironment(
                     SELF,
@@ -50,7 +51,7 @@ class ChangeTrackerTest {
                     new Random(1),
                     () -> Layouts.ring(3),
                     downNodes::contains,
-                    Caches.of(Map.of("cache", ShardTestBench.CACHE))),
+                    caches),
             false);
 
     @BeforeEach
@@ -256,6 +257,21 @@ class ChangeTrackerTest {
         rangeTombstones().forEach(key -> report(THIRD, key, FIRST));
         pass(Duration.ofSeconds(3), SELF, SECOND, THIRD);
         assertThat(events).hasSize(1);
+    }
+
+    @Test
+    void forgetsLocalClearOfDroppedCache() {
+        tracker.clearStarted("cache");
+        rangeTombstones().forEach(key -> tracker.partitionCleared(new ChangeTracker.Written(key, FIRST, 2)));
+        caches.adopt(Layouts.ring(3).withCaches(List.of(ShardTestBench.CACHE), List.of("cache")));
+        tracker.clearEnded("cache");
+        caches.adopt(Layouts.ring(3).withCaches(List.of(ShardTestBench.CACHE), List.of()));
+        pass(Duration.ofSeconds(2), SELF, SECOND, THIRD);
+        events.clear();
+
+        rangeTombstones().forEach(key -> List.of(SECOND, THIRD).forEach(replica -> report(replica, key, FIRST)));
+
+        assertThat(events).containsExactly("cleared cache");
     }
 
     /** Until the clear ends, a client may cache a value between the two versions. */
