@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -151,7 +152,8 @@ class ReadmeTest {
                 Map<String, String> row = rows.get(i);
                 if (contender.equals(row.get(contenderColumn))
                         && cells.get(i).subList(0, load.size()).equals(load)) {
-                    return Double.parseDouble(row.get(column).split(" ")[0].replace(",", ""));
+                    String cell = Objects.requireNonNull(row.get(column), column);
+                    return Double.parseDouble(cell.split(" ")[0].replace(",", ""));
                 }
             }
             return Double.NaN;

@@ -181,6 +181,7 @@ class KeyWatcherTest {
         private final Clock clock;
         private int wakeUps;
         private int messages;
+
         @SuppressWarnings("UnnecessaryLambda") // The waiters identify this waiter by the instance.
         private final Runnable waiter = () -> wakeUps++;
 

@@ -63,7 +63,7 @@ class MutantsTest {
         Long stored = SEEDS.get(mutant.name());
         boolean isKilled = stored != null && fails(mutant, stored);
         if (Boolean.getBoolean("seeds.update")) {
-            store(mutant, isKilled ? stored : findSeed(mutant, stored == null ? 1 : stored));
+            store(mutant, isKilled ? Objects.requireNonNull(stored) : findSeed(mutant, stored == null ? 1 : stored));
         } else {
             assertThat(isKilled)
                     .withFailMessage("%s survives seed %s; %s", mutant, stored, HOW_TO_UPDATE)
@@ -76,8 +76,8 @@ class MutantsTest {
     @MethodSource("killedBySeed")
     @Tag("soak")
     void storedSeedPassesWithoutTheMutant(Mutant mutant) {
-        assertThat(mutant.whileDisabled(
-                                () -> mutant.scenario().with(mutant).run(SEEDS.get(mutant.name()), Transcript.NONE))
+        long seed = Objects.requireNonNull(SEEDS.get(mutant.name()), HOW_TO_UPDATE);
+        assertThat(mutant.whileDisabled(() -> mutant.scenario().with(mutant).run(seed, Transcript.NONE))
                         .violations())
                 .isEmpty();
     }
@@ -130,7 +130,7 @@ class MutantsTest {
     private static long findSeed(Mutant mutant, long stale) {
         List<Long> candidates = LongStream.rangeClosed(1, MAX_SEED)
                 .boxed()
-                .sorted(Comparator.comparing(seed -> (seed - stale) % 4 == 0 ? seed / 4 : seed))
+                .sorted(Comparator.comparingLong(seed -> (seed - stale) % 4 == 0 ? seed / 4 : seed))
                 .toList();
         return candidates.stream()
                 .filter(seed -> fails(mutant, seed) && !mutant.whileDisabled(() -> fails(mutant, seed)))

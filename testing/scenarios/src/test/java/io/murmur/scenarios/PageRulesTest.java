@@ -37,12 +37,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies the rules by which pages are written, read and deleted. Each mutant must break its rule. */
+@SuppressWarnings("NullAway.Init") // Each test calls start() first.
 class PageRulesTest {
     private static final Key A = key("a");
     private static final Key B = key("b");
@@ -293,7 +295,7 @@ class PageRulesTest {
     void readerOfAnOldRootNeedsALeaseOrGetsTheCurrentValue() {
         startWithList(Mutant.NONE);
         Cell.Live root = cluster.root(reader, A);
-        cluster.<Failure>await(
+        cluster.<@Nullable Failure>await(
                 reader,
                 (operation, deadline, callback) -> operation.retain(
                         A,
@@ -373,7 +375,7 @@ class PageRulesTest {
                 (operation, deadline, callback) -> operation.beginUpload(A, Consistency.SERIAL, deadline, callback));
         StoredRoot root = StoredRoot.of(cluster.encode(
                 null, new MemoryPages(TreeShape.TINY, () -> resultOf(id)), list -> list.insert(0, elements(30))));
-        Failure failure = cluster.await(
+        Failure failure = cluster.<@Nullable Failure>await(
                 reader,
                 (operation, deadline, callback) ->
                         operation.writePages(A, Consistency.SERIAL, root.inlinePages(), deadline, callback));

@@ -131,18 +131,18 @@ final class PagedCluster {
     }
 
     /** An asynchronous request to a page store. */
-    interface Request<T> {
+    interface Request<T extends @Nullable Object> {
         void start(AtomicExecutor operation, long deadlineNanos, Consumer<T> callback);
     }
 
-    <T> T await(NodeId node, Request<T> request) {
+    <T extends @Nullable Object> T await(NodeId node, Request<T> request) {
         return inProcess(
                 node,
                 (process, callback) -> request.start(
                         process.newPageOperation(), process.monotonicNanos() + TIMEOUT.toNanos(), callback));
     }
 
-    <T> T inProcess(NodeId node, BiConsumer<MurmurProcess, Consumer<T>> task) {
+    <T extends @Nullable Object> T inProcess(NodeId node, BiConsumer<MurmurProcess, Consumer<T>> task) {
         List<T> results = new ArrayList<>();
         world.runInProcess(node, process -> task.accept((MurmurProcess) process, results::add));
         assertThat(world.runUntil(() -> !results.isEmpty(), TIMEOUT.multipliedBy(3)))

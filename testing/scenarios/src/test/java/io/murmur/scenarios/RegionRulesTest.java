@@ -142,7 +142,7 @@ class RegionRulesTest {
     @Test
     void resultIsHintedIfItsMessagesAreLost() {
         Cluster cluster = new Cluster(Mutant.NONE);
-        cluster.isLost = (from, to) -> !RING.regionOf(from).equals(RING.regionOf(to));
+        cluster.isLost = (from, to) -> !Objects.equals(RING.regionOf(from), RING.regionOf(to));
         cluster.increment(EAST, KEY);
         cluster.heal();
 
@@ -334,7 +334,7 @@ class RegionRulesTest {
             if (isLost.test(node.id(), to)) {
                 return;
             }
-            if (RING.regionOf(node.id()).equals(RING.regionOf(to))) {
+            if (Objects.equals(RING.regionOf(node.id()), RING.regionOf(to))) {
                 node.network().send(to, message);
             } else {
                 betweenRegions.add(message);

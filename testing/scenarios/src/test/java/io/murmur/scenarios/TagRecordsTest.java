@@ -140,7 +140,8 @@ class TagRecordsTest {
                 0, 0, deadline, KEY, new AtomicOperation.Increment(10, 0), false, null, tags, Consistency.SERIAL));
         ClientReply.Result sum = cluster.call(
                 deadline -> new ClientRequest.AtomicUpdate(0, 0, deadline, KEY, new AtomicOperation.Increment(1, 0)));
-        assertThat(((ClientReply.Changed) sum).value().bytes()).containsExactly('1');
+        assertThat(Objects.requireNonNull(((ClientReply.Changed) sum).value()).bytes())
+                .containsExactly('1');
     }
 
     private static final class Cluster {

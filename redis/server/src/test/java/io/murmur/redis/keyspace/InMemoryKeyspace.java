@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -135,7 +136,8 @@ public final class InMemoryKeyspace implements Keyspace {
     @Override
     public <R> void readAll(
             CommandCall call, List<byte[]> keys, Function<List<Cell.@Nullable Live>, R> reader, Consumer<R> callback) {
-        getAll(call, keys, cells -> callback.accept(pageStore.run(() -> reader.apply(cells))));
+        Consumer<List<Cell.@Nullable Live>> onRead = found -> callback.accept(pageStore.run(() -> reader.apply(found)));
+        getAll(call, keys, onRead);
     }
 
     @Override
@@ -259,7 +261,7 @@ public final class InMemoryKeyspace implements Keyspace {
                 }
             }
         }
-        return result;
+        return Objects.requireNonNull(result);
     }
 
     @Override

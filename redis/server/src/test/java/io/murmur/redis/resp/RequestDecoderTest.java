@@ -52,9 +52,9 @@ class RequestDecoderTest {
 
     @Test
     void decodesPipelineInOrder() throws Exception {
-        assertThat(decode("*2\r\n$3\r\nGET\r\n$1\r\na\r\n*1\r\n$4\r\nPING\r\n"
-                        + "*3\r\n$3\r\nset\r\n$0\r\n\r\n$2\r\n\r\n\r\n"))
-                .containsExactly("GET|a", "PING", "set||\r\n");
+        String getAndPing = "*2\r\n$3\r\nGET\r\n$1\r\na\r\n*1\r\n$4\r\nPING\r\n";
+        String set = "*3\r\n$3\r\nset\r\n$0\r\n\r\n$2\r\n\r\n\r\n";
+        assertThat(decode(getAndPing + set)).containsExactly("GET|a", "PING", "set||\r\n");
     }
 
     @Test

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -96,7 +97,7 @@ final class JobDriver implements AutoCloseable {
                 if (next == '\n') {
                     String[] fields =
                             partialLine.toString(StandardCharsets.UTF_8).split(" ", 2);
-                    countsByEvent.get(fields[0]).merge(fields[1], 1, Integer::sum);
+                    Objects.requireNonNull(countsByEvent.get(fields[0])).merge(fields[1], 1, Integer::sum);
                     partialLine.reset();
                 } else {
                     partialLine.write(next);
@@ -105,7 +106,7 @@ final class JobDriver implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return countsByEvent.get(event);
+        return Objects.requireNonNull(countsByEvent.get(event));
     }
 
     void await(String event, List<String> ids) throws IOException {

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 
 /** Takes one library through enqueueing, a retry, delays, and workers that are stopped by SIGTERM and SIGKILL. */
@@ -78,7 +79,8 @@ final class JobScenario {
         driver.release("killed");
         startWorker();
         driver.await(DONE, library.reservesJobs() ? List.of("killed", "last") : List.of("last"));
-        assertThat(driver.counts(STARTED).get("killed") > 1).isEqualTo(library.reservesJobs());
+        int starts = Objects.requireNonNull(driver.counts(STARTED).get("killed"));
+        assertThat(starts > 1).isEqualTo(library.reservesJobs());
     }
 
     private void startAndHold(String id) throws IOException {
