@@ -136,8 +136,9 @@ public final class InMemoryKeyspace implements Keyspace {
     @Override
     public <R> void readAll(
             CommandCall call, List<byte[]> keys, Function<List<Cell.@Nullable Live>, R> reader, Consumer<R> callback) {
-        Consumer<List<Cell.@Nullable Live>> onRead = found -> callback.accept(pageStore.run(() -> reader.apply(found)));
-        getAll(call, keys, onRead);
+        List<Cell.@Nullable Live> found = new ArrayList<>();
+        keys.forEach(key -> found.add(liveCell(key)));
+        callback.accept(pageStore.run(() -> reader.apply(found)));
     }
 
     @Override
