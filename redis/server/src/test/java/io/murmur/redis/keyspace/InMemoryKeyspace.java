@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -140,7 +141,9 @@ public final class InMemoryKeyspace implements Keyspace {
     @Override
     public <R> void readAll(
             CommandCall call, List<byte[]> keys, Function<List<Cell.@Nullable Live>, R> reader, Consumer<R> callback) {
-        getAll(call, keys, cells -> callback.accept(pageStore.run(() -> reader.apply(cells))));
+        List<Cell.@Nullable Live> found = new ArrayList<>();
+        keys.forEach(key -> found.add(liveCell(key)));
+        callback.accept(pageStore.run(() -> reader.apply(found)));
     }
 
     @Override
@@ -241,7 +244,7 @@ public final class InMemoryKeyspace implements Keyspace {
                 cells.remove(name(key.bytes()));
             }
         }
-        return result;
+        return Objects.requireNonNull(result);
     }
 
     private final class Environment implements StagedKeyspace.Environment {
