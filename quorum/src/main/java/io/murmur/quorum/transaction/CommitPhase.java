@@ -156,17 +156,30 @@ final class CommitPhase {
         }
         coordinator.decisions().commit(lease, outcome -> {
             switch (outcome) {
-                case CasOutcome.Done<Boolean> done when done.result() -> {
-                    context.counters().increment(QuorumCounter.TRANSACTION_COMMITS);
-                    transaction.end();
-                    transaction.release(new ReleasePhase(transaction, intents, Set.of(), lease, true));
-                    // All ballots are higher than the priority, so WAIT finds this version in each key.
-                    complete(transaction.calls().getFirst().priority(), done.holders());
-                }
+                case CasOutcome.Done<Boolean> done when done.result() -> onCommitted(lease, done.holders());
                 case CasOutcome.Done<Boolean> ignored -> transaction.retry();
                 case CasOutcome.Failed<Boolean> failed -> onDecisionFailed(failed.failure());
             }
         });
+    }
+
+    /**
+     * Replies at once, unless the release takes several round trips. The client's next command would then use up its
+     * own deadline while it waits for these keys.
+     */
+    private void onCommitted(DecisionRecords.Lease lease, int holders) {
+        context.counters().increment(QuorumCounter.TRANSACTION_COMMITS);
+        transaction.end();
+        transaction.calls().forEach(TransactionCall::cancelDeadline);
+        // All ballots are higher than this version, so WAIT finds it in each key.
+        Runnable reply = () -> complete(transaction.priority(), holders);
+        ReleasePhase release = new ReleasePhase(transaction, intents, Set.of(), lease, true);
+        transaction.release(release);
+        if (release.hasSentAll()) {
+            reply.run();
+        } else {
+            release.whenReleased(reply);
+        }
     }
 
     private void onDecisionFailed(Failure failure) {

@@ -35,6 +35,7 @@ final class ReleasePhase implements Round.Exchange {
     private final List<KeyState> keys = new ArrayList<>();
     private final Set<KeyState> unconfirmed;
     private final Round round;
+    private Runnable onReleased = () -> {};
     private boolean hasMajorities;
     private int lateTicks;
 
@@ -68,6 +69,15 @@ final class ReleasePhase implements Round.Exchange {
         coordinator.releases().add(this);
         round.advance();
         endIfConfirmed();
+    }
+
+    boolean hasSentAll() {
+        return hasMajorities || round.hasSentAll();
+    }
+
+    /** Sets the task that runs when the round has ended. Call it only before {@link #hasSentAll}. */
+    void whenReleased(Runnable task) {
+        onReleased = task;
     }
 
     private Cell finalCell(KeyState key) {
@@ -123,6 +133,7 @@ final class ReleasePhase implements Round.Exchange {
                 }
             });
         }
+        onReleased.run();
     }
 
     void tick() {

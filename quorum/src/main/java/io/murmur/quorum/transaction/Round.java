@@ -211,6 +211,10 @@ final class Round {
         isOver = true;
     }
 
+    boolean hasSentAll() {
+        return sent.size() == keys.size();
+    }
+
     boolean isOver() {
         return isOver;
     }

@@ -57,6 +57,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
     private final Map<Key, KeyState> keys = new LinkedHashMap<>();
     private final Set<Key> declaredKeys = new LinkedHashSet<>();
     private final long callId;
+    private final Version priority;
     private final Participants participants;
     private final LockPhase locks;
     private final ExecutionPhase execution;
@@ -74,7 +75,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
         this.level = calls.getFirst().level();
         this.calls = calls;
         this.callId = context.calls().open(this);
-        Version priority = calls.stream().map(TransactionCall::priority).min(Version::compareTo).orElseThrow();
+        this.priority = calls.stream().map(TransactionCall::priority).min(Version::compareTo).orElseThrow();
         this.participants = new Participants(context, callId, coordinator.stamp(), priority);
         this.locks = new LockPhase(this);
         this.execution = new ExecutionPhase(this, locks);
@@ -316,6 +317,11 @@ final class Transaction implements PeerCalls.ReplyHandler {
 
     Participants participants() {
         return participants;
+    }
+
+    /** Returns the arrival time of the oldest request, on the hybrid clock. */
+    Version priority() {
+        return priority;
     }
 
     Consistency level() {

@@ -209,6 +209,11 @@ final class TransactionCall<R> {
         return !isCompleted;
     }
 
+    /** Lets a committed request wait for its reply. */
+    void cancelDeadline() {
+        deadline.cancel();
+    }
+
     boolean isCompleted() {
         return isCompleted;
     }
