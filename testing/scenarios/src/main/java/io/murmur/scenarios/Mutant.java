@@ -82,6 +82,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
@@ -1044,6 +1045,24 @@ enum Mutant {
                 boolean isOwner = method.getName().equals("put") && SystemCache.is(((Key) arguments[0]).cache());
                 return isOwner ? null : method.invoke(view, arguments);
             }));
+        }
+    },
+
+    /** A transaction keeps waiting for its locks after the lease of its new pages has ended. */
+    OUTLIVE_PAGE_LEASE("RerunTest#transactionDoesNotOutliveTheLeaseOfItsPages") {
+        @Override
+        <R> TransactionFunction<R> mutatePagedTransaction(TransactionFunction<R> function) {
+            return new TransactionFunction<>() {
+                @Override
+                public CompletableFuture<R> run(TransactionView view) {
+                    return function.run(view);
+                }
+
+                @Override
+                public boolean isClientWaiting() {
+                    return true;
+                }
+            };
         }
     },
 

@@ -21,11 +21,14 @@ import io.murmur.model.Version;
 import io.murmur.simulation.ClusterScenario;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies that the loop that reruns functions completes slow, large and contended requests. */
@@ -34,7 +37,7 @@ class RerunTest {
     private static final Key B = key("b");
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-    private final PagedCluster cluster = new PagedCluster(Mutant.NONE, 1, ClusterScenario.CACHE);
+    private PagedCluster cluster = new PagedCluster(Mutant.NONE, 1, ClusterScenario.CACHE);
     private final NodeId node = cluster.replicasOf(A).get(1);
     private final NodeId other = cluster.replicasOf(A).getLast();
     private boolean isProducing = true;
@@ -50,7 +53,17 @@ class RerunTest {
 
     private <R> CasOutcome<R> transact(
             List<Key> keys, Duration workerDelay, Function<AtomicExecutor, TransactionRun.Task<R>> task) {
-        return cluster.inProcess(node, (process, callback) -> {
+        return cluster.inProcess(node, (process, callback) -> start(node, keys, workerDelay, task, callback));
+    }
+
+    private <R> void start(
+            NodeId coordinator,
+            List<Key> keys,
+            Duration workerDelay,
+            Function<AtomicExecutor, TransactionRun.Task<R>> task,
+            Consumer<CasOutcome<R>> callback) {
+        cluster.world().runInProcess(coordinator, simulated -> {
+            MurmurProcess process = (MurmurProcess) simulated;
             AtomicExecutor operation = process.newPageOperation(workerDelay, () -> true);
             long now = process.monotonicNanos();
             operation.transact(keys, Consistency.SERIAL, now, now + TIMEOUT.toNanos(), task.apply(operation), callback);
@@ -108,6 +121,22 @@ class RerunTest {
 
         assertThat(resultOf(cluster.read(other, A))).isEqualTo(1000);
         assertThat(cluster.audit()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "OUTLIVE_PAGE_LEASE"})
+    void transactionDoesNotOutliveTheLeaseOfItsPages(Mutant given) {
+        cluster = new PagedCluster(given, 1, ClusterScenario.CACHE);
+        List<CasOutcome<Boolean>> outcomes = new ArrayList<>();
+        TransactionRun.Task<Boolean> holder =
+                run -> run.isOnWorker() ? new RunResult.Commit<>(true) : new RunResult.NeedWorker<>();
+        start(other, List.of(A, B), Duration.ofSeconds(20), operation -> holder, outcome -> {});
+        cluster.run(1);
+
+        start(node, List.of(), Duration.ZERO, operation -> largeInsertion(operation, false), outcomes::add);
+        cluster.run(25);
+
+        assertThat(outcomes).singleElement().isInstanceOf(given == Mutant.NONE ? CasOutcome.Failed.class : CasOutcome.Done.class);
     }
 
     @Test
