@@ -2,6 +2,7 @@ package io.murmur.cli.backup;
 
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
 import io.murmur.quorum.transaction.BackupValueResolver;
 import io.murmur.storage.BackupSsTables;
 import java.io.IOException;
@@ -32,7 +33,10 @@ public final class BackupCells implements BackupValueResolver.Cells {
     /** Visits each key that has a value, even an expired one. A locked key has the value that its transaction left. */
     public void forEach(Visitor visitor) throws IOException, InterruptedException {
         tables.forEach(entry -> {
-            Cell.Live value = BackupValueResolver.of(entry.key(), translate(entry.cell()), this);
+            Cell cell = translate(entry.cell());
+            Cell.Live value = isLegacy && cell instanceof Cell.Live live && live.kind() == TypedValue.Kind.LOCK
+                    ? LegacyFormat.resolveLock(entry.key(), live, this)
+                    : BackupValueResolver.of(cell, this);
             if (value != null) {
                 visitor.visit(isLegacy ? LegacyFormat.key(entry.key()) : entry.key(), (Cell.Live) translate(value));
             }

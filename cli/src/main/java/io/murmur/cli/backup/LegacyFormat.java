@@ -8,12 +8,17 @@ import io.murmur.model.KeyKind;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TypedValue;
 import io.murmur.model.TypedValue.Kind;
+import io.murmur.model.Version;
 import io.murmur.model.ring.Caches;
+import io.murmur.protocol.wire.CellCodec;
 import io.murmur.protocol.wire.TagCodec;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.quorum.call.TagEnvelope;
+import io.murmur.quorum.transaction.BackupValueResolver;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Translates the backups and change archives of cluster versions 1 to 3. Their files can be read as they are, but all
@@ -101,6 +106,36 @@ final class LegacyFormat {
         WireReader in = new WireReader(value.bytes());
         List<TagGeneration> tags = TagCodec.read(in);
         return TagEnvelope.wrap(value(Arrays.copyOfRange(value.bytes(), in.position(), value.length())), tags);
+    }
+
+    /**
+     * Returns the value that a transaction left in a locked key, or null if the key is absent. A lock held only the
+     * previous value, and a commit decision the new values of all keys.
+     */
+    static Cell.@Nullable Live resolveLock(Key key, Cell.Live lock, BackupValueResolver.Cells others)
+            throws IOException {
+        WireReader in = new WireReader(lock.bytes());
+        Version transactionId = CellCodec.readVersion(in);
+        Cell.Live previous = (Cell.Live) CellCodec.readOptionalCell(in);
+        // A zero byte precedes the decision key of a lock across slots. Any other rest is the name of a region.
+        String name = (in.remaining() > 0 ? "local group of " : "group of ") + transactionId.node();
+        Key decisionKey = in.remaining() > 1 && in.readByte() == 0
+                ? CellCodec.readKey(in)
+                : Key.inSlot(key.cache(), KeyKind.DECISION, key.slot(), name);
+        if (!(others.get(decisionKey) instanceof Cell.Live decision) || decision.kind() != Kind.DECISION) {
+            return previous;
+        }
+        WireReader values = new WireReader(decision.bytes());
+        boolean isOwnDecision = CellCodec.readVersion(values).equals(transactionId);
+        // A zero byte ends the values.
+        while (isOwnDecision && values.remaining() > 0 && decision.bytes()[values.position()] != 0) {
+            Key changed = CellCodec.readKey(values);
+            Cell.Live next = (Cell.Live) CellCodec.readOptionalCell(values);
+            if (changed.equals(key)) {
+                return next;
+            }
+        }
+        return previous;
     }
 
     private static TypedValue withoutPrefix(byte[] stored, byte[] prefix, List<Kind> kinds, int firstCode) {

@@ -14,6 +14,9 @@ public record Limits(int maxKeyBytes, int maxValueBytes) {
     /** The highest configurable value size limit. */
     public static final int VALUE_CEILING_BYTES = 8 << 20;
 
+    /** The size of the largest value in a cell: a transaction's intent, which holds two values and a short header. */
+    public static final int CELL_CEILING_BYTES = 2 * VALUE_CEILING_BYTES + (4 << 10);
+
     public static final Limits DEFAULT = new Limits(KEY_CEILING_BYTES, VALUE_CEILING_BYTES);
 
     public Limits {

@@ -131,7 +131,7 @@ public final class Connection {
                     fresh.pipeline().addLast(tls.handler(fresh, bareHost(), port));
                 }
                 fresh.pipeline()
-                        .addLast(new FrameDecoder(codec, MessageCodec.MAX_BODY_BYTES))
+                        .addLast(new FrameDecoder(codec, codec.maxBodyBytes()))
                         .addLast(new Inbound());
             }
         });

@@ -12,7 +12,6 @@ import io.murmur.node.config.NodeConfiguration;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.IdentityClaim;
 import io.murmur.protocol.Message;
-import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.protocol.wire.WireWriter;
 import io.murmur.security.RejectionLog;
 import io.murmur.security.Security;
@@ -177,12 +176,9 @@ public final class Server implements PeerLinks.InboundConnections {
     }
 
     /** Raises the frame size limit of a channel after a successful handshake. */
-    void allowLargeFrames(Channel channel, FrameDecoder.MemoryLimiter memoryShare) {
+    void allowLargeFrames(Channel channel, int maxBodyBytes, FrameDecoder.MemoryLimiter memoryShare) {
         channel.pipeline()
-                .replace(
-                        FRAMES,
-                        FRAMES,
-                        new FrameDecoder(new PeerMessageCodec(clock), MessageCodec.MAX_BODY_BYTES, memoryShare));
+                .replace(FRAMES, FRAMES, new FrameDecoder(new PeerMessageCodec(clock), maxBodyBytes, memoryShare));
     }
 
     /** Creates a client's share of the memory limit for large requests. */

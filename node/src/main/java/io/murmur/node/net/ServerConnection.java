@@ -1,5 +1,6 @@
 package io.murmur.node.net;
 
+import io.murmur.cluster.message.PeerMessage;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.engine.Receiver;
@@ -11,6 +12,7 @@ import io.murmur.protocol.IdentityClaim;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.WireCredentials;
 import io.murmur.protocol.wire.MalformedException;
+import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.security.Authenticator;
 import io.murmur.security.Security;
 import io.murmur.security.TlsDetector;
@@ -310,10 +312,10 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
             ClientCalls clientCalls = new ClientCalls(
                     server, receiver, ctx.channel(), Objects.requireNonNull(outbox), welcome.protocol());
             calls = clientCalls;
-            server.allowLargeFrames(ctx.channel(), clientCalls::tryReserve);
+            server.allowLargeFrames(ctx.channel(), MessageCodec.MAX_BODY_BYTES, clientCalls::tryReserve);
         } else {
             reads = new PeerReads(receiver, peer);
-            server.allowLargeFrames(ctx.channel(), bytes -> true);
+            server.allowLargeFrames(ctx.channel(), PeerMessage.MAX_BODY_BYTES, bytes -> true);
             server.opened(peer, this);
         }
         if (server.isDraining()) {

@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All nodes of a backup pause from before the first snapshot until after the last, and every majority of replicas
  * includes one of them. A transaction that takes effect before the last snapshot was therefore decided before the
- * first, and the backup has its locks and decision, or its final values. Any other transaction leaves at most locks,
- * from which {@code BackupValueResolver} recovers the previous values.
+ * first, and the backup has its intents and decision, or its final values: a decision record is reused only after a
+ * majority has stored those. Any other transaction leaves at most intents, from which {@code BackupValueResolver}
+ * recovers the previous values.
  *
  * <p>Writes of collection pages are delayed too. A root keeps its new pages inline until a majority has stored them, so
  * each page of a root in the backup is inline, or was stored before the pause. Pages are deleted only when they have

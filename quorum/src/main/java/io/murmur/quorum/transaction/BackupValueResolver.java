@@ -7,7 +7,7 @@ import io.murmur.quorum.paxos.TransactionLock;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Resolves the client-visible value of a key in a backup, which may contain the locks of unfinished transactions. */
+/** Resolves the client-visible value of a key in a backup, which may contain the intents of unfinished transactions. */
 public final class BackupValueResolver {
 
     private BackupValueResolver() {}
@@ -19,7 +19,7 @@ public final class BackupValueResolver {
     }
 
     /** Returns the client-visible value, or null if the key was absent or holds a transaction decision. */
-    public static Cell.@Nullable Live of(Key key, Cell cell, Cells others) throws IOException {
+    public static Cell.@Nullable Live of(Cell cell, Cells others) throws IOException {
         TransactionLock lock = TransactionLock.of(cell);
         if (lock == null) {
             return cell instanceof Cell.Live live && live.kind() != TypedValue.Kind.DECISION ? live : null;

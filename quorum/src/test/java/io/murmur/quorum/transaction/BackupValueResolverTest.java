@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
 final class BackupValueResolverTest {
 
     private static final NodeId COORDINATOR = new NodeId(1, 7);
-    private static final Key KEY = Key.of("default", "{a}1");
     private static final Key RECORD = Key.of("other", "decision");
 
     private static Cell.Live cell(long timestamp, byte... value) {
@@ -36,7 +35,7 @@ final class BackupValueResolverTest {
     /** Resolves an intent of transaction 5. */
     private static Cell.@Nullable Live saved(Cell.@Nullable Live previous, Cell.@Nullable Live next, @Nullable Cell decision) throws IOException {
         Cell intent = cell(5, new TransactionLock(new Version(5, COORDINATOR), RECORD, previous, next, "east").value());
-        return BackupValueResolver.of(KEY, intent, key -> key.equals(RECORD) ? decision : null);
+        return BackupValueResolver.of(intent, key -> key.equals(RECORD) ? decision : null);
     }
 
     @Test
@@ -57,9 +56,9 @@ final class BackupValueResolverTest {
 
     @Test
     void omitsTombstonesAndDecisions() throws Exception {
-        assertThat(BackupValueResolver.of(KEY, cell(1, (byte) 1), key -> null)).isEqualTo(cell(1, (byte) 1));
-        assertThat(BackupValueResolver.of(KEY, new Cell.Tombstone(new Version(1, COORDINATOR)), key -> null))
+        assertThat(BackupValueResolver.of(cell(1, (byte) 1), key -> null)).isEqualTo(cell(1, (byte) 1));
+        assertThat(BackupValueResolver.of(new Cell.Tombstone(new Version(1, COORDINATOR)), key -> null))
                 .isNull();
-        assertThat(BackupValueResolver.of(RECORD, decision(1, true), key -> null)).isNull();
+        assertThat(BackupValueResolver.of(decision(1, true), key -> null)).isNull();
     }
 }

@@ -1,5 +1,6 @@
 package io.murmur.cluster.message;
 
+import io.murmur.model.Limits;
 import io.murmur.protocol.Message;
 
 /** A message that only nodes send to each other. */
@@ -18,4 +19,8 @@ public sealed interface PeerMessage extends Message
                 GossipMessage,
                 ClockMessage,
                 TrackingMessage,
-                PubSubMessage {}
+                PubSubMessage {
+
+    /** Maximum size of a frame body between nodes: the largest cell, and the rest of its batch, page or promise. */
+    int MAX_BODY_BYTES = Limits.CELL_CEILING_BYTES + (8 << 20);
+}

@@ -6,7 +6,6 @@ import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
-import io.murmur.protocol.wire.MessageCodec;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -192,7 +191,7 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
         /** Returns the operations without the large results that do not fit in one message with {@code cell}. */
         public static List<AppliedOperation> fitInMessage(Iterator<AppliedOperation> operations, @Nullable Cell cell) {
             // The last quarter of the message is reserved for the ancestry and the small results.
-            long freeBytes = MessageCodec.MAX_BODY_BYTES / 4 * 3L - (cell == null ? 0 : cell.weightBytes());
+            long freeBytes = MAX_BODY_BYTES / 4 * 3L - (cell == null ? 0 : cell.weightBytes());
             long remainingBytes = Math.clamp(freeBytes, 0, MAX_RESULT_BYTES);
             List<AppliedOperation> fitted = new ArrayList<>();
             while (operations.hasNext()) {

@@ -4,6 +4,7 @@ import io.murmur.cluster.message.ClockMessage;
 import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.DigestsCompared;
 import io.murmur.cluster.message.GossipMessage;
+import io.murmur.cluster.message.PeerMessage;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.PubSubMessage;
@@ -27,6 +28,11 @@ public final class PeerMessageCodec extends MessageCodec {
 
     public PeerMessageCodec(Clock clock) {
         super(clock);
+    }
+
+    @Override
+    public int maxBodyBytes() {
+        return PeerMessage.MAX_BODY_BYTES;
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.murmur.cluster.message.PeerMessage;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -33,6 +34,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Assume;
@@ -293,7 +295,25 @@ class MessageCodecTest {
         Cell.Live large = new Cell.Live(version, Cell.NEVER, TypedValue.string(new byte[Limits.VALUE_CEILING_BYTES]));
         ClientReply.Result value = new ClientReply.Value(large, version, 1);
 
-        assertEncodingFails(new ClientReply.Many(1, 1, List.of(value, value, value)));
+        assertEncodingFails(new ClientReply.Many(1, 1, List.of(value, value)));
+    }
+
+    @Test
+    void theLargestIntentFitsIntoAFullTransactionMessage() {
+        Version version = new Version(1, new NodeId(1, 1));
+        Key key = new Key("c".repeat(64), new byte[Limits.KEY_CEILING_BYTES]);
+        IntFunction<PeerRequest> write = bytes -> new PeerRequest.Write(
+                1,
+                1,
+                Messages.NOW_NANOS,
+                key,
+                new Cell.Live(version, Cell.NEVER, new TypedValue(TypedValue.Kind.LOCK, new byte[bytes])));
+        List<PeerRequest> requests =
+                List.of(write.apply(TransactionMessage.FULL_BYTES), write.apply(Limits.CELL_CEILING_BYTES));
+        Message message = new TransactionMessage.Requests(1, 1, Messages.NOW_NANOS, version, version, requests);
+
+        assertThat(frame(receiver.read(frame(message)))).hasSameSizeAs(frame(message));
+        assertEncodingFails(write.apply(Limits.CELL_CEILING_BYTES + 1));
     }
 
     @Test

@@ -149,7 +149,7 @@ public final class CellCodec {
             if (expires) {
                 out.writeLong(live.expiresAtMillis());
             }
-            out.writeBytes(live.bytes(), Limits.VALUE_CEILING_BYTES);
+            out.writeBytes(live.bytes(), maxBytes(live.kind()));
         } else {
             throw new IllegalStateException("unknown cell type: " + cell);
         }
@@ -191,8 +191,12 @@ public final class CellCodec {
             return new Cell.Tombstone(version, lastChange);
         }
         long expiresAtMillis = tag == LIVE ? Cell.NEVER : in.readLong();
-        TypedValue value = new TypedValue(kind, in.readBytes(Limits.VALUE_CEILING_BYTES));
+        TypedValue value = new TypedValue(kind, in.readBytes(maxBytes(kind)));
         return new Cell.Live(version, expiresAtMillis, value, lastChange);
+    }
+
+    private static int maxBytes(TypedValue.Kind kind) {
+        return kind == TypedValue.Kind.LOCK ? Limits.CELL_CEILING_BYTES : Limits.VALUE_CEILING_BYTES;
     }
 
     /** Writes a value that is not part of a cell. */

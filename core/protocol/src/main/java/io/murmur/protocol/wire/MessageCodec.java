@@ -26,7 +26,7 @@ public class MessageCodec {
      */
     public static final int MAX_UNCHUNKED_BYTES = 64 << 10;
 
-    /** Maximum size of a frame body. */
+    /** Maximum size of a frame body in the client protocol. */
     public static final int MAX_BODY_BYTES = 16 << 20;
 
     private final HeaderCodec header;
@@ -42,11 +42,15 @@ public class MessageCodec {
         return new MessageCodec(clock);
     }
 
+    /** Returns the maximum size of a frame body among the messages that this codec knows. */
+    public int maxBodyBytes() {
+        return MAX_BODY_BYTES;
+    }
+
     /**
      * Appends a message as one frame, including the header.
      *
-     * @throws IllegalArgumentException if a field exceeds its limit or the body exceeds {@link #MAX_BODY_BYTES}; the
-     *     writer is left unchanged
+     * @throws IllegalArgumentException if a field or the body exceeds its limit; the writer is left unchanged
      */
     public void write(Message message, WireWriter out) {
         int start = out.size();
@@ -64,7 +68,8 @@ public class MessageCodec {
         writeBody(message, out);
         int bodyStart = start + HEADER_BYTES;
         int length = out.length() - lengthBefore;
-        if (length > MAX_BODY_BYTES) {
+        if (length > MAX_BODY_BYTES
+                && (length > maxBodyBytes() || message instanceof ClientRequest || message instanceof ClientReply)) {
             throw new IllegalArgumentException("message of " + length + " bytes exceeds the frame size limit: "
                     + message.getClass().getSimpleName());
         }

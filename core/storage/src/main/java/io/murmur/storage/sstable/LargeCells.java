@@ -44,7 +44,7 @@ final class LargeCells {
         byte[] value = live.bytes();
         row.writeByte(SPLIT_MARKER);
         CellCodec.writeCell(row, live.withValue(live.value().withBytes(EMPTY_VALUE)));
-        row.writeCount(value.length, Limits.VALUE_CEILING_BYTES);
+        row.writeCount(value.length, Limits.CELL_CEILING_BYTES);
         for (int from = 0; from < value.length; from += PART_BYTES) {
             Part part = new Part(value, from);
             row.writeVarint(store.put(part, part));
@@ -59,7 +59,7 @@ final class LargeCells {
         }
         in.readByte();
         Cell.Live cell = (Cell.Live) CellCodec.readCell(in);
-        byte[] value = new byte[in.readCount(Limits.VALUE_CEILING_BYTES)];
+        byte[] value = new byte[in.readCount(Limits.CELL_CEILING_BYTES)];
         for (int from = 0; from < value.length; from += PART_BYTES) {
             store.get(in.readVarint(), new Part(value, from));
         }

@@ -284,8 +284,9 @@ final class Metrics implements HttpEndpointGroup {
     }
 
     private static void quorum(Scrape scrape, List<Sample> samples) {
-        Series<QuorumCounter> series =
-                new Series<>(scrape, Counters.sum(QuorumCounter.class, Lists.transform(samples, Sample::quorum)));
+        Counters<QuorumCounter> sums =
+                Counters.sum(QuorumCounter.class, Lists.transform(samples, Sample::quorum));
+        Series<QuorumCounter> series = new Series<>(scrape, sums);
         series.counter("murmur_reads_total", "Keys read.", QuorumCounter.READS);
         series.counter("murmur_writes_total", "Keys written.", QuorumCounter.WRITES);
         series.counter("murmur_reads_failed_total", "Keys whose read failed.", QuorumCounter.READS_FAILED);
@@ -342,6 +343,34 @@ final class Metrics implements HttpEndpointGroup {
                 "murmur_rejected_ballots_total",
                 "Paxos ballots and proposals rejected by the local replica.",
                 QuorumCounter.BALLOTS_REJECTED);
+        series.counter(
+                "murmur_transactions_total",
+                "Successful requests that ran as a transaction.",
+                QuorumCounter.TRANSACTIONS);
+        series.counter(
+                "murmur_transactions_failed_total",
+                "Failed requests that ran as a transaction.",
+                QuorumCounter.TRANSACTIONS_FAILED);
+        series.counter(
+                "murmur_transaction_commits_total",
+                "Committed batches of transactions that changed a key.",
+                QuorumCounter.TRANSACTION_COMMITS);
+        series.counter(
+                "murmur_transaction_conflicts_total",
+                "Batches of transactions restarted because of a competitor or a ring change.",
+                QuorumCounter.TRANSACTION_CONFLICTS);
+        series.counter(
+                "murmur_transaction_reruns_total",
+                "Transactions that ran again because an undeclared key did not have the guessed value.",
+                QuorumCounter.TRANSACTION_RERUNS);
+        scrape.counter(
+                "murmur_transaction_wait_seconds_total",
+                "Time that batches of transactions waited for their locks, including the round trips.",
+                sums.get(QuorumCounter.TRANSACTION_WAIT_MICROS) / 1e6);
+        series.counter(
+                "murmur_transaction_recoveries_total",
+                "Lookups of the outcome of a transaction that its coordinator had abandoned.",
+                QuorumCounter.TRANSACTION_RECOVERIES);
         series.counter("murmur_rerouted_calls_total", "Requests rerouted after a ring change.", QuorumCounter.REROUTES);
         series.counter(
                 "murmur_parked_requests_total",
