@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that transactions complete although they are large or slow, and although their keys are busy. */
 @Tag("slow")
@@ -100,6 +102,27 @@ class RespLargeTransactionsTest {
         String script = "for i = 1, 1024 do redis.call('RPUSH', KEYS[1], ARGV[1]) end return redis.call('LLEN', KEYS[1])";
         assertThat(client.execute("EVAL", script, "1", "list", "x".repeat(64 << 10))).isEqualTo("1024");
         assertThat(client.run("LINDEX list 500")).hasSize((64 << 10) + 2);
+    }
+
+    /** Each intent holds the previous and the next value, so the second transaction stores 128 MiB. */
+    @ParameterizedTest
+    @CsvSource({"64, 1", "8, 8"})
+    void replacesLargeValues(int keys, int mebibytes) throws Exception {
+        for (String letter : List.of("a", "b")) {
+            String value = letter.repeat(mebibytes << 20);
+            client.run("MULTI");
+            for (int key = 0; key < keys; key++) {
+                client.execute("SET", "key" + key, value);
+            }
+            assertThat(client.run("EXEC"))
+                    .isEqualTo(Collections.nCopies(keys, "OK").toString());
+        }
+        try (RespClient other = connect("b")) {
+            for (int key = 0; key < keys; key++) {
+                assertThat(other.run("GETRANGE key" + key + " " + ((mebibytes << 20) - 1) + " -1"))
+                        .isEqualTo("\"b\"");
+            }
+        }
     }
 
     /** Follows BullMQ's {@code removeOnComplete}, which deletes six keys for each old job. */

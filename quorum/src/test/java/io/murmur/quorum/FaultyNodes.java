@@ -58,6 +58,9 @@ public abstract class FaultyNodes {
         private final Deque<Runnable> log = new ArrayDeque<>();
         private final List<Key> pendingKeys = new ArrayList<>();
 
+        /** The number of further writes to reject because of an overload. */
+        public int overloadedWrites;
+
         public LoggedStorage(Disk disk) {
             this.disk = disk;
         }
@@ -79,6 +82,11 @@ public abstract class FaultyNodes {
 
         @Override
         public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
+            if (overloadedWrites > 0) {
+                overloadedWrites--;
+                callback.accept(new WriteOutcome.Refused(StorageFault.OVERLOADED, "simulated"));
+                return;
+            }
             pendingKeys.add(key);
             log.add(() -> {
                 pendingKeys.remove(key);
@@ -162,7 +170,7 @@ public abstract class FaultyNodes {
             caches.adoptInternalCaches(ring);
             shard = new QuorumShard(
                     environment,
-                    ShardTestBench.withBackgroundRepairShare(QuorumSettings.of(caches, 0), 0),
+                    ShardTestBench.withBackgroundRepairShare(QuorumSettings.of(caches, 0, 1, minPurgeAge()), 0),
                     disk.timestamp,
                     disk.promise);
         }
@@ -209,6 +217,11 @@ public abstract class FaultyNodes {
 
     /** Called when a node crashes. Its pending requests never complete. */
     public abstract void onCrash(Node node);
+
+    /** Returns the nodes' minimum purge age. Called during construction. */
+    public Duration minPurgeAge() {
+        return Duration.ofHours(3);
+    }
 
     public Node randomNode() {
         return new ArrayList<>(nodes.values()).get(random.nextInt(nodes.size()));

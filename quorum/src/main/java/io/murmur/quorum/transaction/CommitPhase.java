@@ -135,6 +135,8 @@ final class CommitPhase {
                 transaction.end();
                 transaction.unlock(LockAction.UNLOCK_UNCHANGED);
                 complete(coordinator.stamp(), 0);
+            } else if (hasOldBallot()) {
+                transaction.retry();
             } else if (transaction.calls().stream().allMatch(TransactionCall::isPending)) {
                 decide(record);
             } else {
@@ -142,6 +144,12 @@ final class CommitPhase {
                 transaction.abort(Duration.ZERO);
             }
         }
+    }
+
+    /** Returns whether a final tombstone would be so old that it could be purged before all replicas have it. */
+    private boolean hasOldBallot() {
+        long oldMillis = context.wallMillis() - context.settings().minPurgeAge().toMillis() / 2;
+        return intents.keySet().stream().anyMatch(key -> key.ballot().wallMillis() < oldMillis);
     }
 
     boolean isDeciding() {

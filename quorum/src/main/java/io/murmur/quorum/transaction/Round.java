@@ -29,6 +29,12 @@ final class Round {
     /** Resending backs off until it happens once in this many ticks. */
     private static final int MAX_RESEND_TICKS = 8;
 
+    /** An idle tick lasts one tick longer for each such amount in flight, because large cells take time to store. */
+    private static final long BYTES_PER_TICK = 2 << 20;
+
+    /** Number of times that overloaded replicas may reject a key of a large round before it fails. */
+    private static final int MAX_OVERLOADS = 32;
+
     /** The content of a round. */
     interface Exchange {
 
@@ -57,6 +63,7 @@ final class Round {
         private int bytes;
         private int succeeded;
         private int failed;
+        private int overloads;
         private @Nullable Failure failure;
 
         Votes(KeyState key, long id) {
@@ -73,6 +80,8 @@ final class Round {
     private final List<Votes> sent = new ArrayList<>();
     private final Set<Votes> inFlight = new LinkedHashSet<>();
     private long bytesInFlight;
+    private long bytesSent;
+    private long ticks;
     private int idleTicks;
     private boolean isOver;
 
@@ -101,6 +110,7 @@ final class Round {
             if (votes.key.isMajority(alive)) {
                 votes.bytes = send(votes, alive, deadlineNanos);
                 bytesInFlight += votes.bytes;
+                bytesSent += votes.bytes;
             } else {
                 giveUp(votes, unavailable());
             }
@@ -144,6 +154,9 @@ final class Round {
                 finish(votes);
                 exchange.onMajority(votes.key);
             }
+        } else if (isBackpressure(reply) && ++votes.overloads <= MAX_OVERLOADS) {
+            // The next idle tick resends the request.
+            idleTicks = Math.min(idleTicks, 1);
         } else {
             votes.failed |= 1 << replica;
             recordFailure(votes, reply);
@@ -151,6 +164,13 @@ final class Round {
                 giveUp(votes, votes.failure);
             }
         }
+    }
+
+    /** Returns whether a reply reports an overload that this round may have caused, and can therefore wait out. */
+    private boolean isBackpressure(PeerReply reply) {
+        return reply instanceof PeerReply.Refused refused
+                && refused.failure() instanceof Failure.Overloaded
+                && (bytesSent >= TransactionMessage.FULL_BYTES || keys.size() > MAX_KEYS_IN_FLIGHT);
     }
 
     private static boolean isStored(PeerReply reply) {
@@ -168,8 +188,10 @@ final class Round {
 
     /** Resends requests, and gives up the keys whose replicas are down. Call it at regular intervals. */
     void tick() {
-        idleTicks++;
-        boolean isResendDue = idleTicks > 1 && (Integer.bitCount(idleTicks) == 1 || idleTicks % MAX_RESEND_TICKS == 0);
+        boolean isIdleTick = ++ticks % (1 + bytesInFlight / BYTES_PER_TICK) == 0;
+        idleTicks += isIdleTick ? 1 : 0;
+        boolean isResendDue =
+                isIdleTick && idleTicks > 1 && (Integer.bitCount(idleTicks) == 1 || idleTicks % MAX_RESEND_TICKS == 0);
         long deadlineNanos = participants.nextDeadline();
         for (Votes votes : List.copyOf(inFlight)) {
             int alive = context.plans().alive(votes.key.plan());
@@ -219,7 +241,7 @@ final class Round {
         return isOver;
     }
 
-    /** Returns the number of ticks since a key last had an outcome. */
+    /** Returns the number of ticks since a key last had an outcome, less the time allowed for large cells. */
     int idleTicks() {
         return idleTicks;
     }

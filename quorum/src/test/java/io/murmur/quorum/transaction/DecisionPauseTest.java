@@ -114,7 +114,7 @@ class DecisionPauseTest {
     private static int restoredLength(Key key, Map<Key, Cell> saved) {
         try {
             Cell cell = saved.get(key);
-            return cell == null ? 0 : length(BackupValueResolver.of(key, cell, saved::get));
+            return cell == null ? 0 : length(BackupValueResolver.of(cell, saved::get));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,0 +1,107 @@
+package io.murmur.quorum.transaction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.cluster.atomic.AtomicRequest;
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.cluster.atomic.TransactionView;
+import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
+import io.murmur.model.Key;
+import io.murmur.protocol.Failure;
+import io.murmur.quorum.FaultyNodes;
+import io.murmur.quorum.Transactions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Tests transactions that overloaded replicas or a slow function delay. */
+class SlowTransactionTest {
+
+    private static final Key KEY = Key.of("cache", "key");
+
+    private final Cluster cluster = new Cluster();
+    private final List<CasOutcome<Boolean>> outcomes = new ArrayList<>();
+    private int runs;
+
+    private static final class Cluster extends FaultyNodes {
+
+        Cluster() {
+            super(1, 0);
+        }
+
+        @Override
+        public Duration minPurgeAge() {
+            return Duration.ofSeconds(4);
+        }
+
+        @Override
+        public void submitRequests() {}
+
+        @Override
+        public void onCrash(Node node) {}
+    }
+
+    @Test
+    void largeTransactionWaitsForOverloadedReplicas() {
+        cluster.nodes.values().forEach(node -> node.storage.overloadedWrites = 3);
+
+        write(1 << 20, Duration.ZERO);
+
+        assertThat(outcomes).singleElement().isInstanceOf(CasOutcome.Done.class);
+        assertThat(runs).isOne();
+    }
+
+    @Test
+    void smallTransactionFailsWhenReplicasAreOverloaded() {
+        cluster.nodes.values().forEach(node -> node.storage.overloadedWrites = 1);
+
+        write(1, Duration.ZERO);
+
+        assertThat(((CasOutcome.Failed<Boolean>) outcomes.getFirst()).failure()).isInstanceOf(Failure.Overloaded.class);
+    }
+
+    @Test
+    void restartsWhenItsVersionsApproachThePurgeAge() {
+        long startMillis = cluster.time.clock(0).wallMillis();
+
+        write(1, Duration.ofMillis(2500));
+
+        assertThat(outcomes).singleElement().isInstanceOf(CasOutcome.Done.class);
+        Cell stored = cluster.nodes.values().stream()
+                .map(node -> node.storage.held().get(KEY))
+                .filter(Cell.Live.class::isInstance)
+                .findFirst()
+                .orElseThrow();
+        assertThat(stored.version().wallMillis()).isGreaterThan(startMillis + 2000);
+    }
+
+    /** Writes a value for a client that keeps waiting. Only the first run of the function takes time. */
+    private void write(int bytes, Duration firstRun) {
+        TransactionFunction<Boolean> function = new TransactionFunction<>() {
+            @Override
+            public CompletableFuture<Boolean> run(TransactionView view) {
+                Transactions.put(view, KEY, new byte[bytes]);
+                CompletableFuture<Boolean> result = new CompletableFuture<>();
+                cluster.time.after(runs++ == 0 ? firstRun : Duration.ZERO, () -> result.complete(true));
+                return result;
+            }
+
+            @Override
+            public boolean isClientWaiting() {
+                return true;
+            }
+        };
+        long now = cluster.time.nanos();
+        cluster.randomNode()
+                .shard
+                .submit(
+                        new AtomicRequest.Transaction<>(
+                                List.of(KEY), Consistency.SERIAL, now, now + 1_000_000_000L, function),
+                        outcomes::add);
+        cluster.quiesce();
+    }
+}
