@@ -62,6 +62,11 @@ final class AtomicCalls {
                 reply -> callback.accept(result(reply)));
     }
 
+    /** Runs a plain read. */
+    void get(Key key, long deadlineNanos, Consumer<Result> callback) {
+        request(new ClientRequest.Get(0, 0, deadlineNanos, key, plainLevel), callback);
+    }
+
     /**
      * Runs an atomic operation on a key.
      *

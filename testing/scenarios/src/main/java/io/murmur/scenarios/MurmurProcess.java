@@ -641,6 +641,15 @@ final class MurmurProcess implements SimulatedProcess {
     }
 
     @Override
+    public void get(Key key, Duration timeout, Consumer<RegisterOperation.Result> callback) {
+        if (engine.ring() == null || isStopping) {
+            callback.accept(new RegisterOperation.NotDone("not served"));
+        } else {
+            calls.get(key, monotonicNanos() + timeout.toNanos(), callback);
+        }
+    }
+
+    @Override
     public <R> void transact(
             List<Key> keys, Duration timeout, TransactionFunction<R> function, Consumer<CasOutcome<R>> callback) {
         if (engine.ring() == null || isStopping) {

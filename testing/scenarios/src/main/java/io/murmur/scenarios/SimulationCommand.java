@@ -42,7 +42,7 @@ final class SimulationCommand implements Callable<Integer> {
             option("--cuts", "Isolate one node repeatedly. All nodes must serve one second after each cut ends."),
             option("--replicas", "Raise and lower replication factors. Each seed selects a workload."),
             option("--tags", "Invalidate entries by tag. No read may find an invalidated entry."),
-            option("--transactions", "Transfer amounts across slots. Transfers must be strictly serializable."),
+            option("--transactions", "Run transactions on lists. They must be strictly serializable."),
             option("--collections", "Use lists with tiny pages. No page may be missing or orphaned."),
             option("--regions", "Run atomic operations at LOCAL_SERIAL in one of two regions, which are cut apart."),
             option("--healing", "Repair a node by HINTS_ALONE (hinted handoff) or ROUNDS_ALONE (anti-entropy).")

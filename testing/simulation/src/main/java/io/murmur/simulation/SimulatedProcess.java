@@ -45,6 +45,15 @@ public interface SimulatedProcess {
     }
 
     /**
+     * Reads a key at QUORUM for a client connected to this node.
+     *
+     * @param callback called once on the event loop, unless the process exits first
+     */
+    default void get(Key key, Duration timeout, Consumer<RegisterOperation.Result> callback) {
+        throw new UnsupportedOperationException("direct reads");
+    }
+
+    /**
      * Runs a transaction on sorted, distinct keys for a client connected to this node.
      *
      * @param callback called once on the event loop, unless the process exits first

@@ -9,45 +9,53 @@ import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
+import io.murmur.simulation.listappend.ListAppendCheck;
+import io.murmur.simulation.listappend.ListOperation;
+import io.murmur.simulation.listappend.ListTransaction;
+import io.murmur.simulation.listappend.ListTransaction.Outcome;
+import io.murmur.simulation.listappend.TransactionGenerator;
+import io.murmur.simulation.listappend.TransactionGenerator.Request;
+import io.murmur.simulation.listappend.TransactionGenerator.Shape;
 import io.murmur.simulation.register.RegisterAction;
 import io.murmur.simulation.register.RegisterOperation;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A workload of bank transfers and reads across slots and caches, mixed with single-slot transactions and single-key
- * operations. Some transactions do not declare all their keys. In odd seeds, they also write a key that is overwritten
- * and cleared meanwhile. {@link TransactionHistory} checks the results.
+ * A workload of transactions, single-key atomic operations, and plain reads and writes on lists, which are stored as
+ * strings. Some transactions find their keys while they run. One hot key is in a second cache, which odd seeds clear,
+ * and one seed in three has large transactions. {@link ListAppendCheck} checks the results.
  */
 public final class TransactionWorkload extends AbstractWorkload {
 
-    private static final Key SCRATCH = Key.of(ClusterScenario.SMALL.name(), "scratch");
     private static final int OPERATIONS = 240;
+    private static final int KEYS_PER_FINAL_READ = 50;
 
-    private final TransactionHistory history = new TransactionHistory();
-    private final List<Key> accounts = new ArrayList<>();
+    private final List<ListTransaction> history = new ArrayList<>();
     private final Bursts clients;
+    private final int hotKeys;
+    private final TransactionGenerator generator;
 
-    private @Nullable Map<Key, String> audited;
+    /** The only key of the second cache. */
+    private final String clearedKey;
+
     private int lastId;
+    private int unreadKeys;
 
     public TransactionWorkload(Context context) {
         super(context);
         this.clients = new Bursts(random.nextInt(3, 9), random.nextLong(200, 1_200), 8, OPERATIONS);
-        int count = random.nextInt(4, 10);
-        for (int index = 0; index < count; index++) {
-            String cache = index == 2 ? ClusterScenario.coldCache(context.seed()) : ClusterScenario.CACHE.name();
-            accounts.add(Key.of(cache, (index < 2 ? "{bank}" : "account-") + index));
-        }
+        this.hotKeys = random.nextInt(5, 16);
+        this.generator = new TransactionGenerator(
+                world.newRandom(), hotKeys, Integer.MAX_VALUE, context.seed() % 3 == 2 ? 0.02 : 0);
+        this.clearedKey = generator.key(3);
     }
 
     @Override
@@ -56,145 +64,199 @@ public final class TransactionWorkload extends AbstractWorkload {
     }
 
     private void run(NodeId node, Runnable onDone) {
-        List<Key> shuffled = new ArrayList<>(accounts);
-        Collections.shuffle(shuffled, random);
-        List<Key> keys = new ArrayList<>(shuffled.subList(0, random.nextInt(2, 5)));
-        Map<Key, Integer> amounts = new TreeMap<>();
-        int kind = random.nextInt(10);
-        switch (kind) {
-            case 0 -> keys = shuffled;
-            case 1, 2, 3, 4 -> amounts.put(keys.getFirst(), 0);
-            default -> {
-                keys = kind == 5 ? new ArrayList<>(accounts.subList(0, 2)) : keys;
-                int amount = random.nextInt(1, 100);
-                amounts.put(keys.get(0), amount);
-                amounts.put(keys.get(1), -amount);
-            }
+        int choice = random.nextInt(32);
+        if (choice == 0 && context.seed() % 2 == 1) {
+            Request delete = new Request(Shape.PLAIN_WRITE, List.of(new ListOperation.Delete(clearedKey)));
+            new Call(node, delete, isCommitted -> onDone.run()).change(new RegisterAction.Clear());
+            return;
         }
-        if (kind == 6 && context.seed() % 2 == 1) {
-            keys.add(SCRATCH);
-            amounts.put(SCRATCH, 0);
-            disturbScratch();
+        List<Request> requests = switch (choice) {
+            case 1 -> generator.nextOnOneKey(random.nextInt(2, 8));
+            case 2, 3 ->
+                Stream.generate(generator::next).limit(random.nextInt(2, 6)).toList();
+            default -> List.of(generator.next());
+        };
+        int[] inFlight = {requests.size()};
+        for (Request request : requests) {
+            new Call(node, request, isCommitted -> {
+                        if (--inFlight[0] == 0) {
+                            onDone.run();
+                        }
+                    })
+                    .start();
         }
-        Call call = new Call(amounts, seen -> onDone.run());
-        if (kind == 1) {
-            call.append(node, keys.getFirst());
-        } else {
-            call.transact(node, keys);
-        }
-    }
-
-    private void disturbScratch() {
-        RegisterAction action = random.nextBoolean() ? new RegisterAction.Clear() : new RegisterAction.Delete(false);
-        world.after(
-                Duration.ofMillis(random.nextInt(20)),
-                () -> world.runInProcess(
-                        pickCoordinator(), process -> process.change(SCRATCH, action, TIMEOUT, null, result -> {})));
     }
 
     @Override
     public void startFinalReads(List<NodeId> coordinators) {
-        readFinally(Duration.ofMillis(100), onDone -> {
-            Call call = new Call(Map.of(), seen -> {
-                audited = seen;
-                onDone.accept(seen != null);
-            });
-            call.transact(pick(coordinators), accounts);
-        });
+        List<String> keys = generator.usedKeys();
+        unreadKeys = keys.size();
+        for (int from = 0; from < keys.size(); from += KEYS_PER_FINAL_READ) {
+            List<String> some = keys.subList(from, Math.min(keys.size(), from + KEYS_PER_FINAL_READ));
+            readFinally(
+                    Duration.ofMillis(100),
+                    onDone -> new Call(pick(coordinators), Request.reading(some), isCommitted -> {
+                                unreadKeys -= isCommitted ? some.size() : 0;
+                                onDone.accept(isCommitted);
+                            })
+                            .start());
+        }
     }
 
     @Override
     public List<Violation> check(long healedNanos) {
-        return audited == null
-                ? List.of(new Violation("after faults end, transactions succeed", "the accounts could not be read"))
-                : history.check(audited);
+        List<Violation> violations = new ArrayList<>();
+        if (unreadKeys > 0) {
+            violations.add(
+                    new Violation("after faults end, transactions succeed", unreadKeys + " keys could not be read"));
+        }
+        ListAppendCheck.check(history)
+                .forEach(anomaly ->
+                        violations.add(new Violation("transactions are strictly serializable", anomaly.toString())));
+        return violations;
     }
 
     @Override
     public String toString() {
-        return clients + ", " + OPERATIONS + " transactions on " + accounts.size() + " accounts";
+        return clients + ", " + OPERATIONS + " operations on " + hotKeys + " hot keys";
     }
 
-    /** One operation of a client. */
+    private Key keyOf(String name) {
+        return Key.of((name.equals(clearedKey) ? ClusterScenario.SMALL : ClusterScenario.CACHE).name(), name);
+    }
+
+    /**
+     * Runs operations, and returns them with their results.
+     *
+     * @param candidates the keys of which one more is read at the end, depending on the results
+     */
+    private List<ListOperation> apply(TransactionView view, List<ListOperation> operations, List<String> candidates) {
+        List<ListOperation> results = new ArrayList<>();
+        operations.forEach(operation -> results.add(apply(view, operation)));
+        if (!candidates.isEmpty()) {
+            String chosen = candidates.get(Math.floorMod(results.hashCode(), candidates.size()));
+            results.add(apply(view, new ListOperation.Read(chosen, null)));
+        }
+        return results;
+    }
+
+    private ListOperation apply(TransactionView view, ListOperation operation) {
+        Key key = keyOf(operation.key());
+        switch (operation) {
+            case ListOperation.Read read -> {
+                return ListOperation.Read.of(read.key(), text(view.get(key)));
+            }
+            case ListOperation.Append append ->
+                view.put(key, live(text(view.get(key)) + ListOperation.encode(append.element())));
+            case ListOperation.Replace replace -> view.put(key, live(ListOperation.encode(replace.element())));
+            case ListOperation.Delete ignored -> view.put(key, new Cell.Tombstone(Version.ZERO));
+        }
+        return operation;
+    }
+
+    private static String text(Cell cell) {
+        return cell instanceof Cell.Live live ? new String(live.bytes(), StandardCharsets.UTF_8) : "";
+    }
+
+    private static Cell live(String text) {
+        return new Cell.Live(Version.ZERO, Cell.NEVER, TypedValue.string(text.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** One request of a client. */
     private final class Call {
-        private final int id = ++lastId;
+        private final String name;
+        private final NodeId node;
+        private final Request request;
+        private final Consumer<Boolean> callback;
         private final long startNanos = world.nowNanos();
-        private final Map<Key, Integer> amounts;
-        private final Consumer<@Nullable Map<Key, String>> callback;
         private boolean isEnded;
 
-        Call(Map<Key, Integer> amounts, Consumer<@Nullable Map<Key, String>> callback) {
-            this.amounts = amounts;
+        /** Starts the client's timeout. The callback receives whether the request has committed. */
+        Call(NodeId node, Request request, Consumer<Boolean> callback) {
+            this.name = "T" + ++lastId + " at " + world.formatter().of(node);
+            this.node = node;
+            this.request = request;
             this.callback = callback;
-            world.after(ClusterScenario.CLIENT_TIMEOUT, () -> end(null, false));
+            world.log("lists", name + ": " + request.shape() + " " + request.operations());
+            world.after(ClusterScenario.CLIENT_TIMEOUT, () -> end(Outcome.UNKNOWN, request.operations()));
         }
 
-        void append(NodeId node, Key key) {
-            String entry = TransactionHistory.entry(id, 0);
-            world.runInProcess(
-                    node,
-                    process -> process.change(key, new RegisterAction.Append(entry), TIMEOUT, null, result -> {
-                        String after = result instanceof RegisterOperation.Done done ? done.returnValue() : null;
-                        end(
-                                after == null ? null : Map.of(key, after.substring(0, after.length() - entry.length())),
-                                result instanceof RegisterOperation.NotDone);
-                    }));
+        void start() {
+            ListOperation first = request.operations().getFirst();
+            switch (request.shape()) {
+                case PLAIN_READ ->
+                    world.runInProcess(node, process -> process.get(keyOf(first.key()), TIMEOUT, this::end));
+                case SINGLE, PLAIN_WRITE -> change(actionOf(first, request.shape() == Shape.SINGLE));
+                default -> transact();
+            }
         }
 
-        void transact(NodeId node, List<Key> unsorted) {
-            List<Key> keys = unsorted.stream().sorted().toList();
-            List<Key> declared = random.nextInt(3) == 0 ? keys.subList(1, keys.size()) : keys;
-            TransactionFunction<Map<Key, String>> function = view -> CompletableFuture.completedFuture(apply(keys, view));
-            world.log("bank", id + " on " + keys + " by " + world.formatter().of(node));
-            world.runInProcess(
-                    node,
-                    process -> process.transact(declared, TIMEOUT, function, outcome -> {
-                        switch (outcome) {
-                            case CasOutcome.Done<Map<Key, String>> done -> {
-                                if (!Objects.requireNonNull(done.version())
-                                        .node()
-                                        .equals(node)) {
-                                    world.count("transactions done as a guest");
-                                }
-                                end(done.result(), false);
-                            }
-                            case CasOutcome.Failed<Map<Key, String>> failed -> {
-                                world.count("transactions failed: "
-                                        + failed.failure().name());
-                                end(null, failed.failure().effect() == Failure.Effect.NONE);
-                            }
-                        }
-                    }));
+        private static RegisterAction actionOf(ListOperation operation, boolean isAtomic) {
+            return switch (operation) {
+                case ListOperation.Read ignored -> new RegisterAction.Read();
+                case ListOperation.Append append -> new RegisterAction.Append(ListOperation.encode(append.element()));
+                case ListOperation.Replace replace ->
+                    new RegisterAction.Write(ListOperation.encode(replace.element()), RegisterAction.FOREVER, isAtomic);
+                case ListOperation.Delete ignored -> new RegisterAction.Delete(isAtomic);
+            };
         }
 
-        private Map<Key, String> apply(List<Key> keys, TransactionView view) {
-            Map<Key, String> seen = new TreeMap<>();
-            
-            for (int index = 0; index < keys.size(); index++) {
-                String account = view.get(keys.get(index)) instanceof Cell.Live live
-                        ? new String(live.bytes(), StandardCharsets.UTF_8)
-                        : "";
-                seen.put(keys.get(index), account);
-                Integer amount = amounts.get(keys.get(index));
-                if (amount != null) {
-                    byte[] value = (account + TransactionHistory.entry(id, amount)).getBytes(StandardCharsets.UTF_8);
-                    view.put(keys.get(index), new Cell.Live(Version.ZERO, Cell.NEVER, TypedValue.string(value)));
+        void change(RegisterAction action) {
+            Key key = keyOf(request.operations().getFirst().key());
+            world.runInProcess(node, process -> process.change(key, action, TIMEOUT, null, this::end));
+        }
+
+        private void transact() {
+            List<String> names = request.keys();
+            boolean findsKeys = request.shape() != Shape.BLIND && random.nextInt(3) == 0;
+            int declared = findsKeys ? random.nextInt(names.size() + 1) : names.size();
+            List<String> candidates = findsKeys ? List.of(generator.key(0), generator.key(4)) : List.of();
+            List<Key> keys = names.stream().limit(declared).map(TransactionWorkload.this::keyOf).toList();
+            TransactionFunction<List<ListOperation>> function =
+                    view -> CompletableFuture.completedFuture(apply(view, request.operations(), candidates));
+            world.runInProcess(node, process -> process.transact(keys, TIMEOUT, function, this::end));
+        }
+
+        private void end(CasOutcome<List<ListOperation>> outcome) {
+            switch (outcome) {
+                case CasOutcome.Done<List<ListOperation>> done -> end(Outcome.COMMITTED, done.result());
+                case CasOutcome.Failed<List<ListOperation>> failed -> {
+                    world.count("transactions failed: " + failed.failure().name());
+                    boolean isAborted = failed.failure().effect() == Failure.Effect.NONE;
+                    end(isAborted ? Outcome.ABORTED : Outcome.UNKNOWN, request.operations());
                 }
             }
-            return seen;
         }
 
-        private void end(@Nullable Map<Key, String> seen, boolean isRejected) {
+        private void end(RegisterOperation.Result result) {
+            switch (result) {
+                case RegisterOperation.Done done -> end(Outcome.COMMITTED, resultsOf(done.returnValue()));
+                case RegisterOperation.NotDone ignored -> end(Outcome.ABORTED, request.operations());
+                case RegisterOperation.Unknown ignored -> end(Outcome.UNKNOWN, request.operations());
+            }
+        }
+
+        /** Returns the operations of a single-key request. An append also returns the new list. */
+        private List<ListOperation> resultsOf(@Nullable String text) {
+            ListOperation operation = request.operations().getFirst();
+            return switch (operation) {
+                case ListOperation.Read read -> List.of(ListOperation.Read.of(read.key(), text));
+                case ListOperation.Append append -> List.of(append, ListOperation.Read.of(append.key(), text));
+                default -> List.of(operation);
+            };
+        }
+
+        private void end(Outcome outcome, List<ListOperation> operations) {
             if (isEnded) {
                 return;
             }
             isEnded = true;
-            String outcome = seen != null ? "done" : isRejected ? "not done" : "unknown";
-            world.log("bank", id + " " + outcome);
-            world.count("transactions " + outcome);
+            world.log("lists", name + ": " + outcome + " " + operations);
+            world.count((request.shape() + " " + outcome).replace('_', ' ').toLowerCase(Locale.ROOT));
+            boolean isPlainWrite = request.shape() == Shape.PLAIN_WRITE;
             history.add(
-                    new TransactionHistory.Transaction(id, amounts, startNanos, world.nowNanos(), seen, isRejected));
-            callback.accept(seen);
+                    new ListTransaction(name, null, operations, isPlainWrite, startNanos, world.nowNanos(), outcome));
+            callback.accept(outcome == Outcome.COMMITTED);
         }
     }
 }

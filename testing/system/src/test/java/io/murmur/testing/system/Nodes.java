@@ -98,6 +98,10 @@ final class Nodes implements AutoCloseable {
                 .toList();
     }
 
+    int redisPort(int node) {
+        return cluster.respPort(node);
+    }
+
     /** Returns the node that Sentinel clients send their commands to. */
     int sentinelMaster() {
         try (RedisClient redis =

@@ -1,0 +1,4 @@
+@NullMarked
+package io.murmur.simulation.listappend;
+
+import org.jspecify.annotations.NullMarked;
