@@ -20,6 +20,7 @@ public abstract class ElementCollection implements StoredCollection {
     private @Nullable PageContext pages;
     private @Nullable Root root;
     private boolean isChanged;
+    private long changeCount;
 
     /** Creates a collection, which is flat if {@code root} is null. */
     ElementCollection(@Nullable Root root, PageContext pages) {
@@ -50,6 +51,12 @@ public abstract class ElementCollection implements StoredCollection {
 
     final void markChanged() {
         isChanged = true;
+        changeCount++;
+    }
+
+    @Override
+    public final long changeCount() {
+        return changeCount;
     }
 
     @Override

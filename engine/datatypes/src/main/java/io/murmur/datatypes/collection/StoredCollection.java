@@ -44,6 +44,9 @@ public interface StoredCollection {
     /** Returns whether the collection has changed since it was last decoded or encoded. */
     boolean isChanged();
 
+    /** Returns a number that grows with each change. */
+    long changeCount();
+
     /** Encodes the collection and clears the changed flag. Use {@link ExpiringValue#of} to add the key's expiry. */
     TypedValue encode();
 

@@ -41,6 +41,7 @@ public final class EntryStream implements StoredCollection {
     private final Set<StreamEvent> events = EnumSet.noneOf(StreamEvent.class);
     private StreamHistory history;
     private boolean isChanged;
+    private long changeCount;
 
     private EntryStream(Root root, boolean isStored) {
         this.root = root;
@@ -86,6 +87,11 @@ public final class EntryStream implements StoredCollection {
     @Override
     public boolean isChanged() {
         return isChanged;
+    }
+
+    @Override
+    public long changeCount() {
+        return changeCount;
     }
 
     @Override
@@ -248,11 +254,16 @@ public final class EntryStream implements StoredCollection {
     }
 
     Section section(int tree) {
-        return new Section(root.tree(tree), () -> isChanged = true);
+        return new Section(root.tree(tree), this::markChanged);
     }
 
     void record(StreamEvent event) {
         events.add(event);
+        markChanged();
+    }
+
+    private void markChanged() {
         isChanged = true;
+        changeCount++;
     }
 }

@@ -49,7 +49,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     /** More accesses to keys would stall the event loop. */
     private static final int MAX_ACCESSES_ON_LOOP = 10_000;
 
-    /** Each change of a paged collection decodes and encodes its root, so it counts as this many accesses. */
+    /** Each write of a paged collection encodes its root, so it counts as this many accesses. */
     private static final int PAGED_CHANGE_ACCESSES = 8;
 
     /** The services that all runs of a transaction share. The methods that block are called only on a worker thread. */
@@ -84,7 +84,9 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     private final RandomGenerator random;
     private @Nullable CommandRecorder commands;
     private @Nullable StagedListings listings;
+    private @Nullable OpenCollections collections;
     private int accesses;
+    private long writeCount;
 
     /**
      * Creates the keyspace of a run.
@@ -104,6 +106,9 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     /** Runs the body of the transaction, and completes the roots that it has written. */
     <R> R run(TransactionBody<R> work) {
         R result = work.run(this);
+        if (collections != null) {
+            collections.closeAll();
+        }
         for (Key key : detached.isEmpty() ? List.<Key>of() : run.writtenKeys()) {
             if (run.written(key) instanceof Cell.Live live && live.value().isPaged()) {
                 StoredRoot root = StoredRoot.of(live.value());
@@ -111,6 +116,29 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
             }
         }
         return result;
+    }
+
+    /**
+     * Returns the decoded collections that the commands share, or null if a command must decode its own copy. That is
+     * so on a worker thread, and for keyspace notifications, which describe the cell after each command.
+     */
+    public @Nullable OpenCollections collections(CommandCall call) {
+        if (run.isOnWorker() || !call.cache().events().isEmpty()) {
+            return null;
+        }
+        if (collections == null) {
+            collections = new OpenCollections(this);
+        }
+        return collections;
+    }
+
+    /** Returns a number that grows with each write. */
+    public long writeCount() {
+        return writeCount;
+    }
+
+    void onWrite() {
+        writeCount++;
     }
 
     /** Returns the time limit for a script, in nanoseconds. */
@@ -168,7 +196,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     /** Returns the current {@linkplain Cell#valueOrTombstone value or tombstone} of a key. */
     public Cell currentCell(Key key) {
         countAccesses(1);
-        return Placeholders.toTombstone(Cell.valueOrTombstone(run.get(key), wallMillis));
+        return Placeholders.toTombstone(Cell.valueOrTombstone(cell(key), wallMillis));
     }
 
     /** Returns the root of an independent copy of a paged collection. Call it within the target's change function. */
@@ -210,7 +238,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
         return run.keys().contains(key);
     }
 
-    private Key use(CommandCall call, byte[] bytes) {
+    Key use(CommandCall call, byte[] bytes) {
         countAccesses(1);
         return new Key(call.cache().name(), call.keyKind(), bytes);
     }
@@ -222,8 +250,15 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
         }
     }
 
+    private Cell cell(Key key) {
+        if (collections != null) {
+            collections.flush(key);
+        }
+        return run.get(key);
+    }
+
     Cell.@Nullable Live liveCell(Key key) {
-        return Placeholders.toNull(Cell.visible(run.get(key), wallMillis));
+        return Placeholders.toNull(Cell.visible(cell(key), wallMillis));
     }
 
     private void stageWrite(Key key, TypedValue value, long expiresAtMillis) {
@@ -231,13 +266,17 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     }
 
     private void remove(Key key) {
-        if (Cell.visible(run.get(key), wallMillis) != null) {
+        if (Cell.visible(cell(key), wallMillis) != null) {
             stage(key, new Cell.Tombstone(Version.ZERO));
         }
     }
 
     private void stage(Key key, Cell cell) {
         run.put(key, cell);
+        onWrite();
+        if (collections != null) {
+            collections.discard(key);
+        }
         if (listings != null) {
             listings.onWrite(key);
         }
@@ -265,7 +304,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
             when put.value().isPaged() -> {
                 countAccesses(PAGED_CHANGE_ACCESSES);
                 stageWrite(
-                        key, detached.detach(put.value(), pages(call, bytes).shape()), put.expiresAtMillis());
+                        key, detached.detach(put.value(), pages(key).shape()), put.expiresAtMillis());
             }
             case UpdateFunction.Update.Put<R> put -> stageWrite(key, put.value(), put.expiresAtMillis());
             case UpdateFunction.Update.Remove<R> ignored -> remove(key);
@@ -298,7 +337,11 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
 
     @Override
     public PageContext pages(CommandCall call, byte[] key) {
-        return detached.over(environment.pages(new Key(call.cache().name(), key)));
+        return pages(new Key(call.cache().name(), key));
+    }
+
+    PageContext pages(Key key) {
+        return detached.over(environment.pages(key));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.murmur.redis.keyspace;
 
 import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.datatypes.page.RunResult;
 import io.murmur.datatypes.page.TransactionRun;
 import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.datatypes.tree.PageContext;
@@ -40,6 +41,7 @@ public final class InMemoryKeyspace implements Keyspace {
     private final ColdPages pageStore = new ColdPages();
     private int initialKeyCount;
     private int dryRuns;
+    private int workerRuns;
     private final Map<String, Cell.Live> cells = new TreeMap<>();
     private long wallMillis = 1_700_000_000_000L;
     private final Map<List<String>, Key> listedKeys = new HashMap<>();
@@ -88,6 +90,11 @@ public final class InMemoryKeyspace implements Keyspace {
     /** Returns the number of runs that were discarded because they used keys that were not locked. */
     public int dryRuns() {
         return dryRuns;
+    }
+
+    /** Returns the number of runs that have asked for a worker thread. */
+    public int workerRuns() {
+        return workerRuns;
     }
 
     /** Advances the clock. */
@@ -225,16 +232,27 @@ public final class InMemoryKeyspace implements Keyspace {
         }
         initialKeyCount = all.size();
         long seed = ++versionCounter;
-        callback.accept(pageStore.run(() -> commit(all, work, seed)));
+        callback.accept(pageStore.run(() -> commit(all, work, seed, false)));
     }
 
-    private <R> R commit(Set<Key> locked, TransactionBody<R> work, long seed) {
-        TransactionRun run = new TransactionRun(key -> Cell.valueOrTombstone(liveCell(key.bytes()), wallMillis), wallMillis, true);
-        StagedKeyspace staged = new StagedKeyspace(run, new Environment(), wallMillis, seed, new KeyspaceNotifier(message -> {}));
-        R result = staged.run(work);
+    private <R> R commit(Set<Key> locked, TransactionBody<R> work, long seed, boolean isOnWorker) {
+        TransactionRun run = new TransactionRun(
+                key -> Cell.valueOrTombstone(liveCell(key.bytes()), wallMillis), wallMillis, isOnWorker);
+        StagedKeyspace staged =
+                new StagedKeyspace(run, new Environment(), wallMillis, seed, new KeyspaceNotifier(message -> {}));
+        R result;
+        try {
+            result = staged.run(work);
+        } catch (RuntimeException e) {
+            if (RunResult.of(e) instanceof RunResult.NeedWorker) {
+                workerRuns++;
+                return commit(locked, work, seed, true);
+            }
+            throw e;
+        }
         if (locked.addAll(run.keys())) {
             dryRuns++;
-            return commit(locked, work, seed);
+            return commit(locked, work, seed, isOnWorker);
         }
         staged.afterCommit().forEach(Runnable::run);
         for (Key key : run.writtenKeys()) {

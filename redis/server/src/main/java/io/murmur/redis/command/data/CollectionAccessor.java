@@ -9,6 +9,7 @@ import io.murmur.datatypes.collection.WrongTypeException;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
 import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.keyspace.OpenCollections;
 import io.murmur.redis.keyspace.StagedKeyspace;
 import io.murmur.redis.pubsub.ReplyWithFieldChanges;
 import io.murmur.redis.resp.CommandException;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * need a page that is not in memory.
  * @param <C> the collection type
  */
-public final class CollectionAccessor<C extends StoredCollection> {
+public final class CollectionAccessor<C extends StoredCollection> implements OpenCollections.Codec<C> {
 
     private static final DecodedCollections DECODED = new DecodedCollections();
 
@@ -43,14 +44,22 @@ public final class CollectionAccessor<C extends StoredCollection> {
 
     /** Reads the collection at the command's first key, and replies with the function's result. */
     public void read(CommandCall call, Function<C, Reply> toReply) {
-        byte[] key = call.request().argument(1);
+        read(call, call.request().argument(1), toReply);
+    }
+
+    /** Reads the collection at {@code key}, and replies with the function's result. */
+    public void read(CommandCall call, byte[] key, Function<C, Reply> toReply) {
+        if (sharesCollections(call)) {
+            keyspace.transact(call, List.of(), staged -> toReply.apply(readStaged(staged, call, key)), call::reply);
+            return;
+        }
         keyspace.read(
                 call,
                 key,
                 found -> {
                     C collection = decode(found, keyspace.wallMillis(), keyspace.pages(call, key));
                     Reply reply = toReply.apply(collection);
-                    DECODED.store(decoder, found, collection);
+                    release(found, collection);
                     return reply;
                 },
                 call::reply);
@@ -77,12 +86,22 @@ public final class CollectionAccessor<C extends StoredCollection> {
                 .toList();
     }
 
-    private C decode(Cell.@Nullable Live cell, long nowMillis, PageContext pages) {
+    @Override
+    public C decode(Cell.@Nullable Live cell, long nowMillis, PageContext pages) {
         try {
             return DECODED.take(decoder, cell, nowMillis, pages);
         } catch (WrongTypeException e) {
             throw CommandException.wrongType();
         }
+    }
+
+    @Override
+    public void release(Cell.@Nullable Live cell, C collection) {
+        DECODED.store(decoder, cell, collection);
+    }
+
+    private static boolean sharesCollections(CommandCall call) {
+        return call.stagingArea() instanceof StagedKeyspace staged && staged.collections(call) != null;
     }
 
     /** Atomically updates the collection at the command's first key, and replies with the function's result. */
@@ -93,7 +112,7 @@ public final class CollectionAccessor<C extends StoredCollection> {
     /** Atomically updates the collection at {@code key}, and replies with the function's result. */
     public void update(CommandCall call, byte[] key, Function<C, Reply> change) {
         if (call.cache().events().isEmpty()) {
-            keyspace.update(call, key, function(call, key, change), call::reply);
+            update(call, key, change, call::reply);
         } else {
             keyspace.update(call, key, function(call, key, recordingChanges(change)), done -> call.reply(done.reply()));
         }
@@ -101,7 +120,20 @@ public final class CollectionAccessor<C extends StoredCollection> {
 
     /** Atomically updates the collection at {@code key}, and passes the function's result to the callback. */
     public <R> void update(CommandCall call, byte[] key, Function<C, R> change, Consumer<R> callback) {
-        keyspace.update(call, key, function(call, key, change), callback);
+        if (!sharesCollections(call)) {
+            keyspace.update(call, key, function(call, key, change), callback);
+            return;
+        }
+        keyspace.transact(
+                call,
+                List.of(),
+                staged -> {
+                    C collection = readStaged(staged, call, key);
+                    R result = change.apply(collection);
+                    put(staged, call, key, collection);
+                    return result;
+                },
+                callback);
     }
 
     /** Wraps an update so that it also records the changed fields or members for keyspace notifications. */
@@ -119,7 +151,7 @@ public final class CollectionAccessor<C extends StoredCollection> {
             C collection = decode(current, now, keyspace.pages(call, key));
             R result = change.apply(collection);
             if (!collection.isChanged()) {
-                DECODED.store(decoder, current, collection);
+                release(current, collection);
                 return new Update.Keep<>(result);
             }
             Update<R> next = store(call, collection, current, now, result);
@@ -143,8 +175,12 @@ public final class CollectionAccessor<C extends StoredCollection> {
 
     // ---- keys in a transaction
 
-    /** Reads a key within a transaction, and returns a mutable copy of its collection. */
+    /** Reads a key within a transaction, and returns its collection. Call {@link #put} after changing it. */
     C readStaged(StagedKeyspace staged, CommandCall call, byte[] key) {
+        OpenCollections shared = staged.collections(call);
+        if (shared != null) {
+            return shared.get(call, key, this);
+        }
         Cell.@Nullable Live[] found = {null};
         staged.get(call, key, cell -> found[0] = cell);
         return decode(found[0], staged.wallMillis(), staged.pages(call, key));
@@ -157,14 +193,22 @@ public final class CollectionAccessor<C extends StoredCollection> {
 
     /** Writes a collection back to its key within a transaction, if it has changed. The key keeps its expiry. */
     void put(StagedKeyspace staged, CommandCall call, byte[] key, C collection) {
-        if (!collection.isChanged()) {
-            return;
+        OpenCollections shared = staged.collections(call);
+        if (shared != null) {
+            shared.onChanged(call, key, collection);
+        } else if (collection.isChanged()) {
+            write(staged, call, key, collection);
         }
+    }
+
+    @Override
+    public void write(StagedKeyspace staged, CommandCall call, byte[] key, C collection) {
         staged.get(call, key, found -> {
             // Encode outside the change function: missing pages invalidate the collection, so the whole body must
             // rerun.
             Update<Reply> step = store(call, collection, found, staged.wallMillis(), Reply.OK);
             staged.update(call, key, (current, now) -> step, done -> {});
+            DECODED.store(decoder, step, collection);
         });
     }
 

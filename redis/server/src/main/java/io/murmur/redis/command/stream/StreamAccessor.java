@@ -42,8 +42,7 @@ final class StreamAccessor {
 
     /** Reads the stream whose key is at an index of the request, and replies with the function's result. */
     void read(CommandCall call, int keyIndex, Function<EntryStream, Reply> toReply) {
-        byte[] key = call.request().argument(keyIndex);
-        keyspace.read(call, key, cell -> toReply.apply(decode(call, key, cell)), call::reply);
+        streams.read(call, call.request().argument(keyIndex), toReply);
     }
 
     /** Atomically updates the stream whose key is at an index of the request, and replies with the function's result. */
