@@ -11,6 +11,7 @@ import io.murmur.model.Database;
 import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
 import io.murmur.model.Version;
+import io.murmur.model.ring.Member;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.redis.backend.Backend;
@@ -379,6 +380,11 @@ public final class RespPort implements RespServer.Host {
     @Override
     public boolean isExternalClient(SocketAddress client) {
         return backend.cluster().isExternalClient(client);
+    }
+
+    @Override
+    public boolean hasOneRegion() {
+        return backend.data().ring().members().stream().map(Member::region).distinct().count() == 1;
     }
 
     @Override

@@ -136,7 +136,7 @@ public final class RequestStream {
 
     /** Returns whether there is unconsumed input, which may be an incomplete request. */
     public boolean hasMore() {
-        return unread != null || requests.hasQueued() || !backlog.isEmpty();
+        return (unread != null && unread.isReadable()) || requests.hasQueued() || !backlog.isEmpty();
     }
 
     public boolean isWaitingForMemory() {

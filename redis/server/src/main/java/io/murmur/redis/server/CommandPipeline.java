@@ -37,9 +37,14 @@ final class CommandPipeline {
     private final long maxExpectedReplyBytes;
     private int inFlight;
     private long commands;
-    private int writesInFlight;
+    private int running;
+    private int runningWrites;
+    private int runningExclusive;
     private long heldBytes;
+
+    /** Whether an exclusive command is running outside a batch. */
     private boolean isExclusive;
+
     private int replySizeEstimate;
 
     /**
@@ -74,31 +79,36 @@ final class CommandPipeline {
         return pending.isEmpty();
     }
 
-    /** Returns whether a command conflicts with a command in flight, or there are too many keys to check. */
-    boolean mustWait(ResolvedCommand next) {
-        if (inFlight == 0) {
+    /**
+     * Returns whether a command conflicts with a running command, or there are too many keys to check.
+     *
+     * @param isWrite whether the command also conflicts with reads of its keys
+     */
+    boolean mustWait(ResolvedCommand next, boolean isWrite) {
+        if (running == 0) {
             return false;
         }
-        if (next.isExclusive()) {
+        if (next.isExclusive() || runningExclusive > 0) {
             return true;
         }
-        boolean writes = !next.command().isReadOnly();
-        return (writes || writesInFlight > 0) && keys.conflictsWith(next.keyHashes(), writes);
+        return (isWrite || runningWrites > 0) && keys.conflictsWith(next.keyHashes(), isWrite);
     }
 
-    /**
-     * Adds a command that is starting.
-     *
-     * @param isQueued whether it runs in the {@link ScriptQueue}, where later scripts may join it
-     */
-    void start(PendingCommand command, ResolvedCommand resolved, boolean isQueued) {
+    /** Reserves the position of a command's reply. Call {@link #onStarted} before the command runs. */
+    void add(PendingCommand command, ResolvedCommand resolved) {
         pending.add(command);
         hold(command, resolved.request().bytes());
-        keys.onStarted(command);
         inFlight++;
         commands++;
-        isExclusive |= !isQueued && resolved.isExclusive();
-        writesInFlight += command.isWrite() ? 1 : 0;
+    }
+
+    /** Makes later commands that conflict with this one wait for its completion. */
+    void onStarted(PendingCommand command) {
+        keys.onStarted(command);
+        running++;
+        runningWrites += command.conflictsWithReads() ? 1 : 0;
+        runningExclusive += command.isExclusive() ? 1 : 0;
+        isExclusive |= command.isExclusive() && !command.isBatched();
     }
 
     /** Adds a rejected request, so that its error is sent in request order. */
@@ -136,7 +146,9 @@ final class CommandPipeline {
         keys.onCompleted(command);
         inFlight--;
         isExclusive = false;
-        writesInFlight -= command.isWrite() ? 1 : 0;
+        running--;
+        runningWrites -= command.conflictsWithReads() ? 1 : 0;
+        runningExclusive -= command.isExclusive() ? 1 : 0;
     }
 
     /** Accounts for memory that a command occupies until its reply is written. */

@@ -7,7 +7,7 @@ import java.util.Deque;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Detects key conflicts between a connection's in-flight commands, by key hash. Keys are indexed lazily, because most
+ * Detects key conflicts between a connection's running commands, by key hash. Keys are indexed lazily, because most
  * commands run alone or only alongside reads. Confined to the connection's event loop.
  */
 final class InFlightKeys {
@@ -72,7 +72,7 @@ final class InFlightKeys {
 
     /** Adds a command's keys if {@code delta} is 1, and removes them if it is -1. */
     private void count(PendingCommand command, int delta) {
-        int change = command.isWrite() ? -delta : delta;
+        int change = command.conflictsWithReads() ? -delta : delta;
         for (int key : command.keys()) {
             Integer previous = uses.remove(spread(key));
             Integer count = previous == null ? change : previous + change;

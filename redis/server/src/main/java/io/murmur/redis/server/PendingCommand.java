@@ -11,12 +11,13 @@ final class PendingCommand implements Consumer<Reply> {
 
     private final @Nullable ResolvedCommand resolved;
     private final boolean isReplyWanted;
-    private final long startNanos;
     private final long reservedBytes;
     private final Runnable task;
     private final BiConsumer<PendingCommand, Reply> onReply;
     private @Nullable Reply reply;
+    private long startNanos;
     private long heldBytes;
+    private boolean isBatched;
     private boolean isInHandler = true;
     private boolean areKeysIndexed;
 
@@ -63,6 +64,19 @@ final class PendingCommand implements Consumer<Reply> {
 
     long startNanos() {
         return startNanos;
+    }
+
+    /** Sets the start time of a command that has waited in a batch. */
+    void setStartNanos(long nanos) {
+        startNanos = nanos;
+    }
+
+    void markBatched() {
+        isBatched = true;
+    }
+
+    boolean isBatched() {
+        return isBatched;
     }
 
     /** Returns the bytes that a large request reserves from the memory budget until it completes. */
@@ -123,6 +137,15 @@ final class PendingCommand implements Consumer<Reply> {
 
     boolean isWrite() {
         return resolved != null && !resolved.command().isReadOnly();
+    }
+
+    /** Returns whether reads of the command's keys must wait. A read in a batch counts as one of the batch's writes. */
+    boolean conflictsWithReads() {
+        return isBatched || isWrite();
+    }
+
+    boolean isExclusive() {
+        return resolved != null && resolved.isExclusive();
     }
 
     /** Returns the hashes of the command's keys. */

@@ -36,7 +36,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Serves one Redis client. Replies are sent in request order, many per write. Pipelined commands run concurrently where
  * the client cannot observe the difference: a command waits for earlier commands on the same key unless both only read,
- * and a command without keys runs exclusively. Confined to the connection's event loop.
+ * and a command without keys runs exclusively. Commands that would wait for each other's commits share one
+ * ({@link CommandBatcher}). Confined to the connection's event loop.
  *
  * <p>Memory use is bounded (invariant 9). No command starts while the output buffer is full, the pipeline is at its
  * limit, or a conflicting command is in flight. The connection then stops reading, so TCP applies backpressure.
@@ -67,7 +68,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     private final ConnectionAuth auth;
     private final CommandResolver resolver;
     private final CommandPipeline pipeline;
-    private final ScriptQueue scripts;
+    private final CommandBatcher batcher;
     private final CommandTimer commandTimer;
     private @Nullable ResolvedCommand waiting;
     private @Nullable ScheduledFuture<?> deadline;
@@ -126,7 +127,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         this.pipeline = new CommandPipeline(server.maxUnreadReplyBytes());
         this.auth = new ConnectionAuth(server, session, channel);
         this.resolver = new CommandResolver(server, session, routing);
-        this.scripts = new ScriptQueue(server.host().keyspace(), session);
+        this.batcher = new CommandBatcher(server.host(), session, pipeline);
         this.commandTimer = new CommandTimer(server.statistics(), session);
         this.replies = new ReplyStream(server, channel);
         this.buffers = server.buffers().register(channel, requests::backlogBytes);
@@ -275,6 +276,8 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
+        // Commands must start before those that arrive later on other connections.
+        batcher.startBatches();
         replies.flush();
     }
 
@@ -310,12 +313,12 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
                     isClosing = true;
                     break;
                 }
-                boolean isQueued = scripts.accepts(next);
-                if (scripts.isEmpty() ? pipeline.mustWait(next) : (!isQueued || scripts.isFull())) {
+                CommandBatcher.Action action = batcher.actionFor(next, requests.hasMore());
+                if (action == CommandBatcher.Action.WAIT) {
                     waiting = next;
                     break;
                 }
-                run(next, isQueued);
+                run(next, action == CommandBatcher.Action.BATCH);
             }
         } catch (ProtocolException e) {
             server.statistics().malformed();
@@ -410,18 +413,19 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         return null;
     }
 
-    private void run(ResolvedCommand next, boolean isQueued) {
+    private void run(ResolvedCommand next, boolean isBatched) {
         long nowNanos = commandTimer.onStarted(next);
         boolean isReplyWanted = session.shouldReplyToNext() || next.enablesReplies();
         PendingCommand pending = new PendingCommand(next, isReplyWanted, nowNanos, this::onReply);
         lastCommand = next.command().name();
         auth.onCommand(lastCommand);
-        pipeline.start(pending, next, isQueued);
+        pipeline.add(pending, next);
         server.tracking().beforeCommand(session, next);
-        CommandCall call = new CommandCall(next, session, pending);
-        if (isQueued) {
-            scripts.add(next, call);
+        if (isBatched) {
+            batcher.add(next, pending);
         } else {
+            pipeline.onStarted(pending);
+            CommandCall call = new CommandCall(next, session, pending);
             call.beforeHandler(nowNanos);
             call.runStep(() -> session.transaction().run(next, call, server.transactionBudget()));
             call.afterHandler();
@@ -449,6 +453,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         Reply reply = resolver.finalReply(command, result);
         command.complete(reply);
         pipeline.onCompleted(command);
+        batcher.scheduleStart();
         if (command.reservedBytes() > 0) {
             requests.onCompleted(command.reservedBytes(), System.nanoTime() - command.startNanos());
         }

@@ -129,6 +129,9 @@ public final class RespServer implements Clients {
             return false;
         }
 
+        /** Returns whether all nodes of the cluster are in the same region. */
+        boolean hasOneRegion();
+
         /** Returns why the node cannot serve keys, or null if it is ready. */
         @Nullable
         String notReadyBecause();

@@ -1,5 +1,6 @@
 package io.murmur.redis.session;
 
+import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,18 @@ public record Levels(
         boolean needsEachRegion =
                 cacheWriteLevel.equals(Consistency.EACH_QUORUM) || cacheWriteLevel.equals(Consistency.ALL);
         return serial == null || needsEachRegion ? cacheWriteLevel : serial;
+    }
+
+    /** Returns whether reads and plain writes of a cache need the same majority as {@linkplain #atomic atomic} ones. */
+    public boolean matchAtomicLevel(CacheSettings cache, boolean hasOneRegion) {
+        return matchesAtomicLevel(read == null ? cache.readLevel() : read, hasOneRegion)
+                && matchesAtomicLevel(write == null ? cache.writeLevel() : write, hasOneRegion);
+    }
+
+    private boolean matchesAtomicLevel(Consistency level, boolean hasOneRegion) {
+        boolean isLocal = level.equals(Consistency.LOCAL_QUORUM) || level.equals(Consistency.LOCAL_SERIAL);
+        boolean isMajority = isLocal || level.equals(Consistency.QUORUM) || level.equals(Consistency.SERIAL);
+        return isMajority && (hasOneRegion || isLocal == isLocalSerial());
     }
 
     /** Returns whether the client has selected a write level that is a number of replicas rather than a majority. */

@@ -6,15 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.ImmutableListMultimap;
-import io.murmur.model.CacheSettings;
 import io.murmur.model.Slots;
-import io.murmur.redis.backend.ChangeBackend;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.Commands;
 import io.murmur.redis.keyspace.InMemoryKeyspace;
-import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.monitor.Statistics;
-import io.murmur.redis.pubsub.Channels;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
@@ -22,7 +18,6 @@ import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.KeyPositions;
-import io.murmur.redis.session.Levels;
 import io.murmur.security.SecretHash;
 import io.murmur.security.Security;
 import io.murmur.security.SecuritySettings;
@@ -51,7 +46,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -67,6 +61,9 @@ class RespConnectionTest {
     private static final byte[] LARGE_VALUE = new byte[100_000];
     private static final byte[] SMALL_VALUE = new byte[1000];
 
+    /** Stub writes complete later, so they cannot run in a transaction. {@link CommandBatcherTest} has real ones. */
+    private static final Command.Flag UNBATCHED = Command.Flag.NOSCRIPT;
+
     private final Map<String, CommandCall> started = new LinkedHashMap<>();
     private final List<Integer> prefetchSizes = new ArrayList<>();
     private @Nullable String notReady;
@@ -75,9 +72,9 @@ class RespConnectionTest {
             Command.keyless("hello", -1, "", "", call -> call.reply(Reply.OK)),
             Command.keyless("ping", 1, "", "", call -> call.reply(new Reply.Simple("PONG"))),
             Command.reading("get", 2, KeyPositions.ONE, "", "", this::start),
-            Command.writing("set", -2, KeyPositions.ONE, "", "", this::start),
+            Command.writing("set", -2, KeyPositions.ONE, "", "", this::start).with(UNBATCHED),
             Command.reading("mget", -2, KeyPositions.ALL, "", "", this::start),
-            Command.writing("del", -2, KeyPositions.ALL, "", "", this::start),
+            Command.writing("del", -2, KeyPositions.ALL, "", "", this::start).with(UNBATCHED),
             Command.keyless("all", 1, "", "", this::start),
             Command.reading("long", 2, KeyPositions.ONE, "", "", call -> call.reply(new Reply.Bulk(LARGE_VALUE))),
             Command.reading("short", 2, KeyPositions.ONE, "", "", call -> call.reply(new Reply.Bulk(SMALL_VALUE))),
@@ -118,55 +115,7 @@ class RespConnectionTest {
 
     private RespServer server(int maxConnections, @Nullable Security security, ProcessPauseDetector detector) {
         Commands commands = new Commands(ImmutableListMultimap.of(CommandFamily.STRING, () -> stubCommands));
-        RespServer.Host host = new RespServer.Host() {
-            @Override
-            public Keyspace keyspace() {
-                return new InMemoryKeyspace();
-            }
-
-            @Override
-            public Levels levels() {
-                return Levels.CACHE_DEFAULTS;
-            }
-
-            private final Channels channels = new Channels(message -> {});
-
-            @Override
-            public Channels channels() {
-                return channels;
-            }
-
-            @Override
-            public ChangeBackend tracker() {
-                return new ChangeBackend() {
-                    @Override
-                    public void listen(Listener listener) {}
-
-                    @Override
-                    public void track(String cache, Runnable callback) {
-                        callback.run();
-                    }
-
-                    @Override
-                    public void stopIf(BooleanSupplier isIdle) {}
-
-                    @Override
-                    public void written(List<Write> writes, Runnable callback) {
-                        callback.run();
-                    }
-                };
-            }
-
-            @Override
-            public CacheSettings cache() {
-                return CacheSettings.named("default");
-            }
-
-            @Override
-            public int maxValueBytes() {
-                return 1 << 20;
-            }
-
+        RespServer.Host host = new StubHost(new InMemoryKeyspace()) {
             @Override
             public @Nullable String notReadyBecause() {
                 return notReady;

@@ -7,6 +7,7 @@ import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
+import io.murmur.model.Version;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Databases;
 import io.murmur.redis.keyspace.Keyspace;
@@ -302,6 +303,10 @@ public final class KeyCommands implements CommandGroup {
     }
 
     private Reply idle(Cell.Live found) {
+        if (found.version().equals(Version.ZERO)) {
+            // The enclosing transaction has just written the key.
+            return Reply.ZERO;
+        }
         return Reply.number(
                 Math.max(0, keyspace.wallMillis() - found.lastChange().wallMillis()) / 1000);
     }

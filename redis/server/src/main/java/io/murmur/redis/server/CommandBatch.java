@@ -1,0 +1,225 @@
+package io.murmur.redis.server;
+
+import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.keyspace.StagedKeyspace;
+import io.murmur.redis.resp.ClusterErrors;
+import io.murmur.redis.resp.CommandException;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.Command;
+import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.ResolvedCommand;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.IntConsumer;
+
+/**
+ * Commands of one connection that run in order, and share a transaction as far as its time limit allows. Each gets its
+ * own reply. If the transaction fails without effect, its commands run again one by one, so that only the responsible
+ * command fails. Confined to the connection's event loop.
+ */
+final class CommandBatch {
+
+    static final int MAX_COMMANDS = 128;
+
+    /** Maximum total size of the requests. Larger ones gain little from a shared commit. */
+    private static final long MAX_BYTES = 512 << 10;
+
+    /** The number of reads and plain writes from which a transaction is cheaper than running them one by one. */
+    static final int MIN_PLAIN_COMMANDS = 8;
+
+    /** Time after which a transaction starts no further command, because it blocks a shard's event loop. */
+    private static final long MAX_RUN_NANOS = Duration.ofMillis(10).toNanos();
+
+    /** The limit for later runs. Dropping a command then wastes its earlier runs and the locks on its keys. */
+    private static final long MAX_RERUN_NANOS = Duration.ofMillis(20).toNanos();
+
+    /** The commands that write at the connection's write level, if they have no condition. */
+    private static final Set<String> PLAIN_WRITES = Set.of("set", "setex", "psetex", "mset", "del", "unlink");
+
+    private record Member(ResolvedCommand command, PendingCommand pending, CommandCall call) {}
+
+    private final Keyspace keyspace;
+    private final ClientSession session;
+    private final CommandPipeline pipeline;
+
+    /** The commands that have no reply yet. */
+    private final Deque<Member> members = new ArrayDeque<>(2);
+
+    private long bytes;
+    private boolean isExclusive;
+    private boolean hasAtomicCommand;
+
+    /** The number of commands at the front that were part of a failed transaction. */
+    private int unbatched;
+
+    CommandBatch(Keyspace keyspace, ClientSession session, CommandPipeline pipeline) {
+        this.keyspace = keyspace;
+        this.session = session;
+        this.pipeline = pipeline;
+    }
+
+    /** Returns whether a command uses the serial level even when it runs alone. */
+    static boolean isAtomic(Command command) {
+        return command.isScript() || (!command.isReadOnly() && !PLAIN_WRITES.contains(command.name()));
+    }
+
+    /** Returns whether the batch may access any key. */
+    boolean isExclusive() {
+        return isExclusive;
+    }
+
+    /** Returns whether a command fits into the batch, and has the same cache and consistency levels. */
+    boolean accepts(ResolvedCommand next) {
+        ResolvedCommand first = members.getFirst().command();
+        return members.size() < MAX_COMMANDS
+                && bytes + next.request().bytes() <= MAX_BYTES
+                && next.cache().name().equals(first.cache().name())
+                && next.levels().equals(first.levels());
+    }
+
+    void add(ResolvedCommand command, PendingCommand pending) {
+        pending.markBatched();
+        members.add(new Member(command, pending, new CommandCall(command, session, pending)));
+        bytes += command.request().bytes();
+        isExclusive |= command.isExclusive();
+        hasAtomicCommand |= isAtomic(command.command());
+    }
+
+    void forEachKeyHash(IntConsumer action) {
+        for (Member member : members) {
+            for (int key : member.command().keyHashes()) {
+                action.accept(key);
+            }
+        }
+    }
+
+    /** Returns whether a running command conflicts with the batch. */
+    boolean mustWait() {
+        for (Member member : members) {
+            if (pipeline.mustWait(member.command(), true)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    void start() {
+        members.forEach(member -> pipeline.onStarted(member.pending()));
+        runNext();
+    }
+
+    private void runNext() {
+        if (!session.connection().isOpen()) {
+            complete(Collections.nCopies(members.size(), Reply.NO_REPLY));
+            return;
+        }
+        long nowNanos = System.nanoTime();
+        if (unbatched == 0 && members.size() >= (hasAtomicCommand ? 2 : MIN_PLAIN_COMMANDS)) {
+            members.forEach(member -> member.pending().setStartNanos(nowNanos));
+            new SharedTransaction(List.copyOf(members)).start();
+            return;
+        }
+        unbatched = Math.max(0, unbatched - 1);
+        Member first = members.getFirst();
+        first.pending().setStartNanos(nowNanos);
+        CommandCall call = first.call().child(reply -> complete(List.of(reply)));
+        call.runStep(() -> first.command().command().handler().run(call));
+    }
+
+    /** Sends the replies of the first commands, and continues with the others. */
+    private void complete(List<Reply> replies) {
+        replies.forEach(reply -> members.remove().call().reply(reply));
+        if (!members.isEmpty()) {
+            session.loop().execute(this::runNext);
+        }
+    }
+
+    /** One transaction for the first commands of the batch. */
+    private final class SharedTransaction implements Keyspace.TransactionBody<List<Reply>> {
+
+        private final List<Member> candidates;
+        private final CommandCall call;
+
+        /** The number of commands that fit in the time limit. It never grows, because more commands need more keys. */
+        private volatile int size;
+
+        private volatile long limitNanos = MAX_RUN_NANOS;
+        private volatile boolean hasUndeclaredKey;
+
+        SharedTransaction(List<Member> candidates) {
+            this.candidates = candidates;
+            this.size = candidates.size();
+            this.call = new CommandCall(candidates.getFirst().command(), session, this::onFailure);
+        }
+
+        void start() {
+            Set<ByteBuffer> keys = new HashSet<>();
+            for (Member member : candidates) {
+                member.command().keyArguments().forEach(key -> keys.add(ByteBuffer.wrap(key)));
+            }
+            call.runStep(() ->
+                    keyspace.transact(call, keys.stream().map(ByteBuffer::array).toList(), this, this::onCommit));
+        }
+
+        @Override
+        public List<Reply> run(StagedKeyspace staged) {
+            long startNanos = session.loop().ticker().nanoTime();
+            List<Reply> replies = new ArrayList<>();
+            for (Member member : candidates.subList(0, size)) {
+                replies.add(run(member, staged));
+                if (session.loop().ticker().nanoTime() - startNanos > limitNanos) {
+                    break;
+                }
+            }
+            size = replies.size();
+            limitNanos = MAX_RERUN_NANOS;
+            return replies;
+        }
+
+        private Reply run(Member member, StagedKeyspace staged) {
+            long writesBefore = staged.writeCount();
+            try {
+                return member.call().runStaged(staged, member.command().command().handler());
+            } catch (CommandException e) {
+                if (staged.writeCount() != writesBefore) {
+                    // Alone, the command would have no effect.
+                    throw e;
+                }
+                return e.reply();
+            }
+        }
+
+        @Override
+        public void onUndeclaredKey() {
+            hasUndeclaredKey = true;
+        }
+
+        private void onCommit(List<Reply> replies) {
+            if (hasUndeclaredKey && !isExclusive) {
+                // Any of the scripts may be responsible. The others recover when they next run alone.
+                candidates.stream()
+                        .map(Member::command)
+                        .filter(command -> command.command().isScript())
+                        .forEach(script -> session.scripts().update(script.request(), false));
+            }
+            complete(replies);
+        }
+
+        private void onFailure(Reply error) {
+            if (call.hasChanged() || ClusterErrors.isOutcomeUnknown(error)) {
+                complete(Collections.nCopies(candidates.size(), error));
+            } else {
+                unbatched = candidates.size();
+                runNext();
+            }
+        }
+    }
+}

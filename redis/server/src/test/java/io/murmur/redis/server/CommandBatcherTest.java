@@ -1,0 +1,415 @@
+package io.murmur.redis.server;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.ImmutableListMultimap;
+import com.google.common.reflect.Reflection;
+import io.murmur.datatypes.waiting.KeyWaiters;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Consistency;
+import io.murmur.model.ring.Caches;
+import io.murmur.protocol.Failure;
+import io.murmur.redis.command.CommandFamily;
+import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.Commands;
+import io.murmur.redis.command.connection.TransactionCommands;
+import io.murmur.redis.command.data.DataCommands;
+import io.murmur.redis.keyspace.CallKeyspace;
+import io.murmur.redis.keyspace.Databases;
+import io.murmur.redis.keyspace.InMemoryKeyspace;
+import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.monitor.Statistics;
+import io.murmur.redis.resp.ClusterErrors;
+import io.murmur.redis.resp.CommandException;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.script.ScriptCommands;
+import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.Command;
+import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.KeyPositions;
+import io.murmur.redis.session.Levels;
+import io.murmur.transport.ByteBudget;
+import io.murmur.transport.ClientBuffers;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs real commands through a connection, on a keyspace whose operations the test completes explicitly. */
+class CommandBatcherTest {
+
+    private static final String INCR_UNDECLARED = "eval \"return redis.call('incr', 'n')\" 0";
+    private static final String INCR_DECLARED = "eval \"return redis.call('incr', KEYS[1])\" 1 ";
+
+    private record Operation(String name, CommandCall call, Runnable commit) {}
+
+    private final InMemoryKeyspace stored = new InMemoryKeyspace();
+    private final Deque<Operation> inFlight = new ArrayDeque<>();
+    private final EmbeddedChannel channel = new EmbeddedChannel();
+    private final Keyspace keyspace = new CallKeyspace(
+            Reflection.newProxy(Keyspace.class, (proxy, method, arguments) -> hold(method, arguments)),
+            databases());
+    private final Commands commands = new Commands(ImmutableListMultimap.<CommandFamily, CommandGroup>builder()
+            .put(CommandFamily.TRANSACTION, new TransactionCommands(keyspace))
+            .put(CommandFamily.SCRIPT, ScriptCommands.withoutLibraryCache(keyspace))
+            .putAll(DataCommands.of(
+                    keyspace, databases(), 1 << 20, new KeyWaiters(watched -> {}), key -> -1, new Random(1)))
+            .put(CommandFamily.STRING, this::stubCommands)
+            .build());
+    private final Statistics statistics = new Statistics(commands);
+    private final RespConnection connection = new RespServer(
+                    new StubHost(keyspace),
+                    commands,
+                    statistics,
+                    null,
+                    () -> 10,
+                    new ByteBudget(1 << 20, Duration.ofSeconds(1), () -> false),
+                    new ClientBuffers(20 << 20, System::nanoTime, line -> {}),
+                    new ProcessPauseDetector(Duration.ofDays(1), System.nanoTime(), (client, since) -> false))
+            .connection(channel, () -> 0);
+
+    private static Databases databases() {
+        return new Databases(
+                Caches.of(Map.of("default", CacheSettings.named("default"))),
+                name -> {
+                    throw new AssertionError("there is only one database");
+                },
+                (selected, key) -> selected);
+    }
+
+    private List<Command> stubCommands() {
+        Command.Handler writeAndFail = call -> keyspace.put(call, call.request().argument(1), new byte[1], 0, () -> {
+            throw new CommandException("ERR after a write");
+        });
+        Command.Handler slow = call -> {
+            channel.advanceTimeBy(1, TimeUnit.SECONDS);
+            call.reply(Reply.OK);
+        };
+        return List.of(
+                Command.keyless("ping", 1, "", "", call -> call.reply(Reply.OK)),
+                Command.writing("slow", 2, KeyPositions.ONE, "", "", slow),
+                Command.writing("halfway", 2, KeyPositions.ONE, "", "", writeAndFail).wrappedBy(keyspace::atomically));
+    }
+
+    private @Nullable Object hold(Method method, Object @Nullable [] arguments) {
+        if (arguments == null || method.getReturnType() != void.class) {
+            return invoke(method, arguments);
+        }
+        inFlight.add(new Operation(method.getName(), (CommandCall) arguments[0], () -> invoke(method, arguments)));
+        return null;
+    }
+
+    private @Nullable Object invoke(Method method, Object @Nullable [] arguments) {
+        try {
+            return method.invoke(stored, arguments);
+        } catch (InvocationTargetException e) {
+            throw (RuntimeException) Objects.requireNonNull(e.getCause());
+        } catch (IllegalAccessException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    @BeforeEach
+    void connect() {
+        channel.freezeTime();
+        channel.pipeline().addLast(connection).fireChannelActive();
+        // Small replies raise the limit on the commands in flight.
+        send(times(100, "ping"));
+        replies();
+    }
+
+    private static String[] times(int count, String line) {
+        return Collections.nCopies(count, line).toArray(new String[0]);
+    }
+
+    private static String numbers(int first, int last) {
+        return IntStream.rangeClosed(first, last).mapToObj(n -> ":" + n + "|").collect(Collectors.joining());
+    }
+
+    private void send(String... lines) {
+        channel.writeInbound(Unpooled.copiedBuffer(String.join("\n", lines) + "\n", ISO_8859_1));
+        channel.runPendingTasks();
+    }
+
+    private List<String> inFlight() {
+        return inFlight.stream().map(Operation::name).toList();
+    }
+
+    private void finish(Operation operation, Consumer<Operation> action) {
+        inFlight.remove(operation);
+        operation.call().runStep(() -> action.accept(operation));
+        channel.runPendingTasks();
+    }
+
+    private void commit(Operation operation) {
+        finish(operation, each -> each.commit().run());
+    }
+
+    private void failFirst(Failure failure) {
+        finish(inFlight.getFirst(), each -> each.call().reply(ClusterErrors.reply(failure, false)));
+    }
+
+    /** Completes operations until none is left, and returns their names. */
+    private List<String> commitAll() {
+        List<String> names = new ArrayList<>();
+        while (!inFlight.isEmpty()) {
+            names.add(inFlight.getFirst().name());
+            commit(inFlight.getFirst());
+        }
+        return names;
+    }
+
+    /** Returns the output since the previous call, with each CRLF replaced by {@code |}. */
+    private String replies() {
+        StringBuilder all = new StringBuilder();
+        for (ByteBuf buffer = channel.readOutbound(); buffer != null; buffer = channel.readOutbound()) {
+            all.append(buffer.toString(ISO_8859_1));
+            buffer.release();
+        }
+        return all.toString().replace("\r\n", "|");
+    }
+
+    private String run(String... lines) {
+        send(lines);
+        commitAll();
+        return replies();
+    }
+
+    private ClientSession session() {
+        return connection.session();
+    }
+
+    @Test
+    void writesOfOneKeyShareACommitAndKeepTheirRepliesAndStatistics() {
+        send(times(100, "incr a"));
+        assertThat(replies()).isEmpty();
+
+        assertThat(commitAll()).containsExactly("transact");
+        assertThat(replies()).isEqualTo(numbers(1, 100));
+        assertThat(Objects.requireNonNull(statistics.commands().get("incr")).calls())
+                .isEqualTo(100);
+    }
+
+    @Test
+    void singleCommandStartsImmediately() {
+        channel.pipeline().fireChannelRead(Unpooled.copiedBuffer("incr a\n", ISO_8859_1));
+
+        assertThat(inFlight()).containsExactly("update");
+    }
+
+    /** Otherwise a later read on another connection could overtake it. */
+    @Test
+    void batchStartsAsSoonAsTheSocketHasBeenRead() {
+        channel.pipeline().fireChannelRead(Unpooled.copiedBuffer("incr a\nincr a\n", ISO_8859_1));
+        channel.pipeline().fireChannelReadComplete();
+
+        assertThat(inFlight()).containsExactly("transact");
+    }
+
+    @Test
+    void longPipelineTakesSeveralCommits() {
+        send(times(2 * CommandBatch.MAX_COMMANDS + 2, "rpush a x"));
+
+        assertThat(commitAll()).containsExactly("transact", "transact", "transact");
+        assertThat(replies()).isEqualTo(numbers(1, 2 * CommandBatch.MAX_COMMANDS + 2));
+    }
+
+    @Test
+    void slowBatchCommitsInParts() {
+        send("incr a", "slow a", "incr a", "incr a");
+
+        commit(inFlight.getFirst());
+        assertThat(replies()).isEqualTo(":1|+OK|");
+        assertThat(commitAll()).containsExactly("transact");
+        assertThat(replies()).isEqualTo(":2|:3|");
+    }
+
+    @Test
+    void commandsThatArriveDuringACommitFormTheNextBatch() {
+        send("incr a");
+        send("incr a");
+        send("get a");
+        send("incr a");
+        assertThat(inFlight()).containsExactly("update");
+
+        assertThat(commitAll()).containsExactly("update", "transact");
+        assertThat(replies()).isEqualTo(":1|:2|$1|2|:3|");
+    }
+
+    @Test
+    void keyIsNotIdleAfterAnUncommittedWrite() {
+        assertThat(run("incr a", "object idletime a")).isEqualTo(":1|:0|");
+    }
+
+    @Test
+    void readAfterABatchWaitsForIt() {
+        send("incr a", "get a");
+        send("get a");
+
+        assertThat(inFlight()).containsExactly("transact");
+        assertThat(commitAll()).containsExactly("transact", "get");
+        assertThat(replies()).isEqualTo(":1|$1|1|$1|1|");
+    }
+
+    @Test
+    void batchWaitsForAnEarlierWriteOfItsOtherKey() {
+        send("incr b");
+        send("incr a", "del a b");
+        assertThat(inFlight()).containsExactly("update");
+
+        assertThat(commitAll()).containsExactly("update", "transact");
+        assertThat(replies()).isEqualTo(":1|:1|:2|");
+    }
+
+    @Test
+    void differentKeysCommitConcurrentlyAndReplyInOrder() {
+        send("incr a", "incrby b 10", "incr a", "incrby b 10", "incr c", "get d");
+        assertThat(inFlight()).containsExactly("get", "transact", "transact", "update");
+
+        List.copyOf(inFlight).reversed().forEach(this::commit);
+        assertThat(replies()).isEqualTo(":1|:10|:2|:20|:1|$-1|");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"exists a b", "del a b"})
+    void commandOnTheKeysOfTwoBatchesWaitsForBoth(String command) {
+        send("incr a", "incr b", command);
+        assertThat(inFlight()).containsExactly("update", "update");
+
+        commit(inFlight.getFirst());
+        assertThat(inFlight()).containsExactly("update");
+        commitAll();
+        assertThat(replies()).isEqualTo(":1|:1|:2|");
+    }
+
+    @Test
+    void failingCommandsGetTheirOwnErrorsWithinTheCommit() {
+        send("incr a", "lpush a x", "incrby a x", "incr", "incr a");
+
+        assertThat(commitAll()).containsExactly("transact");
+        assertThat(replies()).matches(":1\\|-WRONGTYPE[^|]*\\|-ERR value is not[^|]*\\|-ERR wrong number[^|]*\\|:2\\|");
+    }
+
+    @Test
+    void commandThatFailsAfterAWriteHasNoEffect() {
+        assertThat(run("incr a", "halfway a", "incr a")).isEqualTo(":1|-ERR after a write|:2|");
+    }
+
+    @Test
+    void rejectedCommitFailsOnlyTheResponsibleCommand() {
+        send("incr a", "incr a", "incr a");
+        failFirst(new Failure.CacheFull("default"));
+        assertThat(replies()).isEmpty();
+
+        commit(inFlight.getFirst());
+        failFirst(new Failure.CacheFull("default"));
+        assertThat(commitAll()).containsExactly("update");
+        assertThat(replies()).matches(":1\\|-OOM[^|]*\\|:2\\|");
+    }
+
+    @Test
+    void unknownOutcomeIsReportedForEachCommandAndNeverRetried() {
+        send("incr a", "incr a");
+        failFirst(new Failure.Timeout(1, 2, Failure.Effect.UNKNOWN));
+
+        assertThat(inFlight()).isEmpty();
+        assertThat(replies()).matches("(-TIMEOUT[^|]*the outcome is unknown\\|){2}");
+    }
+
+    @Test
+    void startsNothingAfterTheConnectionHasClosed() {
+        send("incr a", "incr a");
+        send("incr a", "incr a");
+        channel.close();
+
+        assertThat(commitAll()).containsExactly("transact");
+    }
+
+    @Test
+    void completesItsBatchesBeforeAGracefulClose() {
+        send("incr a", "incr a");
+        send("incr a", "incr a");
+        connection.closeGracefully();
+
+        commitAll();
+        assertThat(replies()).isEqualTo(numbers(1, 4));
+        assertThat(channel.isOpen()).isFalse();
+    }
+
+    @Test
+    void batchesOnlyLongRunsOfPlainWrites() {
+        send(times(CommandBatch.MIN_PLAIN_COMMANDS, "set a 1"));
+        assertThat(commitAll()).containsOnly("put");
+
+        send(times(CommandBatch.MIN_PLAIN_COMMANDS + 1, "set a 1"));
+        assertThat(commitAll()).containsExactly("put", "transact");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"one", "all", "each_quorum"})
+    void plainCommandsKeepALevelThatIsNoMajority(String level) {
+        session().setDefaultLevels(new Levels(null, Consistency.parse(level), null));
+        send(times(20, "set a 1"));
+        assertThat(commitAll()).hasSize(20).containsOnly("put");
+
+        send("incr a", "incr a", "set a 1", "incr a", "get a");
+        assertThat(commitAll()).containsExactly("transact", "put", "update", "get");
+    }
+
+    @Test
+    void queuedCommandsAndWatchAreNotBatched() {
+        assertThat(run("incr a", "watch a", "multi", "incr a", "incr a", "exec", "incr a"))
+                .isEqualTo(":1|+OK|+OK|+QUEUED|+QUEUED|*2|:2|:3|:4|");
+    }
+
+    @Test
+    void scriptsWithUndeclaredKeysShareACommitAndExcludeOtherCommands() {
+        run(INCR_UNDECLARED, INCR_DECLARED + "a");
+
+        send(INCR_UNDECLARED, INCR_DECLARED + "a", INCR_UNDECLARED, "get n");
+        assertThat(inFlight()).containsExactly("transact");
+        assertThat(commitAll()).containsExactly("transact", "get");
+        assertThat(replies()).isEqualTo(":2|:2|:3|$1|3|");
+    }
+
+    @Test
+    void scriptsWithDeclaredKeysAreBatchedByKey() {
+        run(INCR_DECLARED + "c");
+
+        send(INCR_DECLARED + "a", INCR_DECLARED + "b", INCR_DECLARED + "a");
+        assertThat(inFlight()).containsExactly("transact", "transact");
+        assertThat(commitAll()).hasSize(2);
+        assertThat(replies()).isEqualTo(":1|:1|:2|");
+    }
+
+    @Test
+    void failedScriptKeepsItsEarlierWritesAsItDoesAlone() {
+        String script = "eval \"redis.call('incr', 'n') return redis.call('lpush', 'n', 'x')\" 0";
+        assertThat(run(script)).startsWith("-WRONGTYPE");
+
+        send(script, script);
+        assertThat(commitAll()).containsExactly("transact");
+        assertThat(replies()).matches("(-WRONGTYPE[^|]*\\|){2}");
+        assertThat(run("get n")).isEqualTo("$1|3|");
+    }
+}

@@ -1,0 +1,77 @@
+package io.murmur.redis.server;
+
+import io.murmur.model.CacheSettings;
+import io.murmur.redis.backend.ChangeBackend;
+import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.pubsub.Channels;
+import io.murmur.redis.session.Levels;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** A ready node with one cache, in one region. */
+class StubHost implements RespServer.Host {
+
+    private final Keyspace keyspace;
+    private final Channels channels = new Channels(message -> {});
+
+    StubHost(Keyspace keyspace) {
+        this.keyspace = keyspace;
+    }
+
+    @Override
+    public Keyspace keyspace() {
+        return keyspace;
+    }
+
+    @Override
+    public Levels levels() {
+        return Levels.CACHE_DEFAULTS;
+    }
+
+    @Override
+    public Channels channels() {
+        return channels;
+    }
+
+    @Override
+    public ChangeBackend tracker() {
+        return new ChangeBackend() {
+            @Override
+            public void listen(Listener listener) {}
+
+            @Override
+            public void track(String cache, Runnable callback) {
+                callback.run();
+            }
+
+            @Override
+            public void stopIf(BooleanSupplier isIdle) {}
+
+            @Override
+            public void written(List<Write> writes, Runnable callback) {
+                callback.run();
+            }
+        };
+    }
+
+    @Override
+    public CacheSettings cache() {
+        return CacheSettings.named("default");
+    }
+
+    @Override
+    public boolean hasOneRegion() {
+        return true;
+    }
+
+    @Override
+    public int maxValueBytes() {
+        return 1 << 20;
+    }
+
+    @Override
+    public @Nullable String notReadyBecause() {
+        return null;
+    }
+}
