@@ -72,15 +72,17 @@ final class ListAppendClient implements AutoCloseable {
         return history;
     }
 
-    /** Connects if necessary, and returns whether the node is reachable. */
+    /** Connects if necessary, and returns whether the node serves commands. */
     boolean connect() {
         try {
             if (connection == null) {
                 connection = new RespClient(port);
-                // A node that is not ready may accept a connection and close it.
-                connection.run("PING");
+                // A node that is starting either closes the connection or rejects commands.
+                if (connection.run("GET unused").startsWith("(error) LOADING")) {
+                    close();
+                }
             }
-            return true;
+            return connection != null;
         } catch (IOException e) {
             close();
             return false;
