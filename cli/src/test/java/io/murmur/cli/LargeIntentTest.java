@@ -20,6 +20,7 @@ import io.murmur.quorum.paxos.TransactionLock;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -62,11 +63,12 @@ class LargeIntentTest {
             assertThat(cluster.nodes()).allMatch(node -> holds(node, intent));
 
             murmur(a, "backup", "create", backups, "--grace", "20000");
-            assertHasPreviousValue(a);
+            // The resolution continues even if the read that has started it times out.
+            Await.until("the intent is resolved", () -> lastByte(a).equals("\"p\""));
         }
         try (TestCluster cluster = TestCluster.started(folder.resolve("second"), "d")) {
             murmur(cluster.node("d"), "backup", "restore", backups);
-            assertHasPreviousValue(cluster.node("d"));
+            assertThat(lastByte(cluster.node("d"))).isEqualTo("\"p\"");
         }
     }
 
@@ -89,10 +91,11 @@ class LargeIntentTest {
         return read.join() instanceof Storage.ReadOutcome.Found found && cell.equals(found.cell());
     }
 
-    private static void assertHasPreviousValue(Node node) throws IOException {
+    private static String lastByte(Node node) {
         try (RespClient redis = new RespClient(node.respPort())) {
-            assertThat(redis.run("GETRANGE key " + (Limits.VALUE_CEILING_BYTES - 1) + " -1"))
-                    .isEqualTo("\"p\"");
+            return redis.run("GETRANGE key " + (Limits.VALUE_CEILING_BYTES - 1) + " -1");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

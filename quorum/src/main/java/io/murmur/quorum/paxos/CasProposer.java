@@ -385,6 +385,12 @@ final class CasProposer implements PendingOperation {
     @Override
     public void receive(long replyId, int index, PeerReply reply) {
         if (replyId == id && phase != Phase.ENDED && round.recordReply(index, reply)) {
+            if (reply instanceof PeerReply.Promised promise
+                    && timer.allowFor(promise.cell())
+                    && phase == Phase.PREPARING
+                    && !isTimeoutShortened) {
+                timer.after(timer.roundTimeoutNanos(deadlineNanos), this::onRoundTimeout);
+            }
             if (round.canAcceptLocally()) {
                 round.sendToSelf(trace);
             } else {
@@ -602,6 +608,7 @@ final class CasProposer implements PendingOperation {
         Invariants.check(ballot.isAfter(replaced), "ballot %s would replace the newer cell %s", ballot, replaced);
         Invariants.check(next == null || next.isAfter(ballot), "ballot %s is followed by ballot %s", ballot, next);
         proposal = new Proposal(cell, batch.operations(), isInOneTrip, next);
+        timer.allowFor(cell);
         if (nextRound(Phase.ACCEPTING, plan)) {
             PeerRequest request =
                     new PeerRequest.Accept(id, plan.epoch(), deadlineNanos, key, cell, ancestry, next, basis);

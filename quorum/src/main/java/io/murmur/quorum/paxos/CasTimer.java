@@ -1,6 +1,7 @@
 package io.murmur.quorum.paxos;
 
 import io.murmur.cluster.Timers.Timer;
+import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.CallTimes;
@@ -18,6 +19,9 @@ final class CasTimer {
 
     private static final long MIN_ROUND_TIMEOUT_NANOS = 10_000_000;
 
+    /** Extends the timeout of a round for each whole MiB of the key's cell, which assumes at least 8 MiB/s. */
+    private static final long NANOS_PER_MEBIBYTE = 125_000_000;
+
     /** The backoff stops growing after this many consecutive conflicts. */
     private static final int MAX_BACKOFF_DOUBLINGS = 4;
 
@@ -31,6 +35,7 @@ final class CasTimer {
     private final CasFairness fairness;
     private final Key key;
     private int conflicts;
+    private int cellMebibytes;
     private @Nullable Timer timer;
 
     CasTimer(CallContext context, CasFairness fairness, Key key) {
@@ -57,8 +62,18 @@ final class CasTimer {
         }
     }
 
+    /**
+     * Allows the time to transfer this cell in each round, and returns whether that extends their timeout. Otherwise
+     * every round could time out, and add to the load that delays the next.
+     */
+    boolean allowFor(@Nullable Cell cell) {
+        int before = cellMebibytes;
+        cellMebibytes = Math.max(before, cell == null ? 0 : cell.weightBytes() >> 20);
+        return cellMebibytes > before;
+    }
+
     long roundTimeoutNanos(long deadlineNanos) {
-        return timeoutNanos(deadlineNanos, ROUND_TIMEOUT_DIVISOR);
+        return timeoutNanos(deadlineNanos, ROUND_TIMEOUT_DIVISOR) + cellMebibytes * NANOS_PER_MEBIBYTE;
     }
 
     /** Returns how long to wait for the remaining replies after one replica has reported a higher ballot. */

@@ -146,6 +146,31 @@ class CasProposerTest {
     }
 
     @Test
+    void waitsLongerForPromisesWithLargeCell() {
+        Cell large = live(WALL_MILLIS - 9, "x".repeat(4 << 20));
+        bench.storage.held.put(KEY, large);
+        append("y");
+        Prepare first = prepare(SECOND);
+
+        bench.advance(Duration.ofMillis(600));
+
+        assertThat(prepare(SECOND)).isEqualTo(first);
+        bench.advance(Duration.ofMillis(200));
+        assertThat(prepare(SECOND)).isNotEqualTo(first);
+    }
+
+    @Test
+    void waitsLongerForAcceptanceOfLargeCell() {
+        append("x".repeat(4 << 20));
+        promise(SECOND, null);
+
+        bench.advance(Duration.ofMillis(600));
+        accepts(SECOND);
+
+        assertThat(done(0).result()).isEmpty();
+    }
+
+    @Test
     void ignoresPromisesAfterStallPastDeadline() {
         append("b");
         bench.freeze(Duration.ofSeconds(15));
