@@ -55,7 +55,7 @@ record InterceptedAtomicBackend(AtomicBackend cluster, Mutant mutant, BiConsumer
             case AtomicRequest.OneKey<R> it -> new AtomicRequest.OneKey<>(
                     it.key(), it.level(), it.sinceNanos(), it.deadlineNanos(), it.origin(), mutant.mutatePagedChange(it.function()));
             case AtomicRequest.Transaction<R> it -> new AtomicRequest.Transaction<>(
-                    it.keys(), it.level(), it.sinceNanos(), it.deadlineNanos(), mutant.mutatePagedTransaction(it.function()));
+                    it.keys(), it.level(), it.sinceNanos(), it.deadlineNanos(), mutant.mutateTransaction(it.function()));
         };
         cluster.submit(mutated, callerLoop, callback);
     }

@@ -22,6 +22,7 @@ import io.murmur.cluster.message.RingMessage;
 import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.TrackingMessage;
+import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.datatypes.page.AtomicBackend;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.page.PageCounter;
@@ -62,6 +63,7 @@ import io.murmur.quorum.read.CountOutcome;
 import io.murmur.quorum.read.KeysCall;
 import io.murmur.quorum.read.KeysOutcome;
 import io.murmur.quorum.replica.Replica;
+import io.murmur.quorum.transaction.TransactionRouter;
 import io.murmur.simulation.ChangeScenario;
 import io.murmur.simulation.InstalledBuilds;
 import io.murmur.simulation.NodeEnvironment;
@@ -122,6 +124,7 @@ final class MurmurProcess implements SimulatedProcess {
     private final int maxCatchUpDelayMillis;
     private final Engine engine;
     private final AtomicCalls calls;
+    private final TransactionInbox transactionInbox;
     private final SimulatedClientCache clientCache;
 
     /** Peer requests that await a reply. Some never get one, because their deadline has passed. */
@@ -188,6 +191,9 @@ final class MurmurProcess implements SimulatedProcess {
                 profile == SimulationProfile.YOUNG_MARKS
                         || (isRegional && environment.random().nextBoolean()),
                 isRegional);
+        this.transactionInbox = profile == SimulationProfile.LOST_LOCKS && this.mutant == Mutant.NONE
+                ? new TransactionInbox.LosingLocks(engine, environment, environment.random().nextDouble())
+                : this.mutant.newInbox(engine, environment);
         this.clientCache = new SimulatedClientCache(engine, environment);
         engine.start(member -> new EndpointAttributes(
                 member, 0, 0, EndpointStatus.UP, EndpointLoad.NONE, "simulated", build.versions()));
@@ -278,7 +284,7 @@ final class MurmurProcess implements SimulatedProcess {
 
         @Override
         public Timers timers() {
-            return loop.timers();
+            return mutant.mutateTimers(loop.timers());
         }
     }
 
@@ -349,6 +355,11 @@ final class MurmurProcess implements SimulatedProcess {
         @Override
         public RequestRouter tagRouter(RequestRouter router) {
             return mutant.mutateTagRouter(router);
+        }
+
+        @Override
+        public TransactionRouter transactionRouter(TransactionRouter router) {
+            return new InterceptedTransactionRouter(router, mutant);
         }
 
         @Override
@@ -657,7 +668,7 @@ final class MurmurProcess implements SimulatedProcess {
         } else {
             long now = monotonicNanos();
             EngineShard shard = keys.isEmpty() ? engine.shards().getFirst() : engine.shardOf(keys.getFirst());
-            shard.submit(new AtomicRequest.Transaction<>(keys, Consistency.SERIAL, now, now + timeout.toNanos(), function),
+            shard.submit(new AtomicRequest.Transaction<>(keys, Consistency.SERIAL, now, now + timeout.toNanos(), mutant.mutateTransaction(function)),
                             environment.shard(),
                             callback);
         }
@@ -800,6 +811,9 @@ final class MurmurProcess implements SimulatedProcess {
                 }
             }
             case StoreWrites batch when engine.ring() != null -> serve(from, batch);
+            case TransactionMessage.Requests all when engine.ring() != null -> transactionInbox.receive(from, TransactionInbox.withRequests(all,
+                    all.requests().stream().map(request -> mutant.mutatePeerRequest(request, new Rings())).toList()));
+            case TransactionMessage other -> transactionInbox.receive(from, other);
             case SyncRequest request -> {
                 SyncRequest served =
                         engine.ring() == null ? null : mutant.mutateSyncRequest(request, from, environment);

@@ -7,6 +7,7 @@ import io.murmur.cluster.Hints;
 import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
+import io.murmur.cluster.Timers;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.TransactionView;
 import io.murmur.cluster.atomic.UpdateFunction;
@@ -22,6 +23,10 @@ import io.murmur.cluster.message.SyncReply.KeySetDigest;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TrackingMessage.AsOf;
+import io.murmur.cluster.message.TransactionMessage;
+import io.murmur.cluster.message.TransactionMessage.ChangeLocks;
+import io.murmur.cluster.message.TransactionMessage.Contention;
+import io.murmur.cluster.message.TransactionMessage.LockAction;
 import io.murmur.cluster.message.VersionMessage;
 import io.murmur.cluster.message.WritesStored;
 import io.murmur.datatypes.page.OwnerRecord;
@@ -29,6 +34,7 @@ import io.murmur.datatypes.page.PageKeys;
 import io.murmur.datatypes.page.PageSettings;
 import io.murmur.datatypes.page.RootSteps;
 import io.murmur.engine.CleanupSteps;
+import io.murmur.engine.Engine;
 import io.murmur.membership.IdentityVerifier;
 import io.murmur.membership.PartitionSyncs;
 import io.murmur.model.CacheRange;
@@ -40,6 +46,7 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Durability;
 import io.murmur.model.ExpiredStub;
 import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
@@ -70,6 +77,8 @@ import io.murmur.protocol.lock.Permits;
 import io.murmur.protocol.wire.ViewCodec;
 import io.murmur.quorum.call.RequestRouter;
 import io.murmur.quorum.paxos.TransactionLock;
+import io.murmur.quorum.transaction.Decide;
+import io.murmur.quorum.transaction.LockResolver;
 import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.ForwardingDisk;
 import io.murmur.simulation.NodeEnvironment;
@@ -982,6 +991,210 @@ enum Mutant {
         }
     },
 
+    /** A transaction does not validate the keys that it has only read. */
+    SKIP_READ_VALIDATION("TransactionSafetyTest#rerunsIfKeyChangesWhileFunctionRuns") {
+        @Override
+        TransactionInbox newInbox(Engine engine, NodeEnvironment environment) {
+            return new TransactionInbox.SkippingValidation(engine, environment, false);
+        }
+    },
+
+    /** A transaction does not validate that its intents are still there. */
+    SKIP_INTENT_VALIDATION("TransactionSafetyTest#takesEffectOnlyAfterItsLastIntent") {
+        @Override
+        TransactionInbox newInbox(Engine engine, NodeEnvironment environment) {
+            return new TransactionInbox.SkippingValidation(engine, environment, true);
+        }
+    },
+
+    /** A transaction validates its reads while it stores its intents. That is serializable, but not strictly. */
+    VALIDATE_WITH_INTENTS("TransactionSafetyTest#takesEffectOnlyAfterItsLastIntent") {
+        @Override
+        TransactionInbox newInbox(Engine engine, NodeEnvironment environment) {
+            return new TransactionInbox.ValidatingEarly(engine, environment);
+        }
+    },
+
+    /** A transaction relies on a value that only a minority has, without storing it on a majority. */
+    SKIP_REWRITE_OF_READ_KEY("TransactionSafetyTest#valueOfOneReplicaStaysOnceItWasRead") {
+        @Override
+        TransactionInbox newInbox(Engine engine, NodeEnvironment environment) {
+            return new TransactionInbox(engine, environment) {
+                @Override
+                @Nullable
+                PeerReply answer(Version owner, PeerRequest request) {
+                    return TransactionStage.of(request) == TransactionStage.REWRITE ? new PeerReply.Accepted(request.id(), request.epoch()) : null;
+                }
+            };
+        }
+    },
+
+    /** An aborted transaction withdraws its promises although a minority may have accepted its proposals. */
+    WITHDRAW_USED_PROMISES("TransactionSafetyTest#abortKeepsThePromiseOfAnIncompleteRewrite") {
+        @Override
+        TransactionInbox newInbox(Engine engine, NodeEnvironment environment) {
+            return new TransactionInbox(engine, environment) {
+                @Override
+                void change(NodeId from, ChangeLocks it) {
+                    LockAction action = it.action() == LockAction.RENEW ? it.action() : LockAction.UNLOCK_UNCHANGED;
+                    super.change(from, new ChangeLocks(it.id(), it.epoch(), it.deadlineNanos(), it.owner(), action, it.slots()));
+                }
+            };
+        }
+    },
+
+    /** A rollback skips the prepare phase even for a key whose intent only a minority has accepted. */
+    ROLL_BACK_WITHOUT_MAJORITY("TransactionSafetyTest#rollbackOfMinorityIntentLosesNoWrite") {
+        @Override
+        TransactionInbox newInbox(Engine engine, NodeEnvironment environment) {
+            return new TransactionInbox.RollingBackAlone(engine, environment);
+        }
+    },
+
+    /** A transaction commits what its function has computed from a wrong guess. */
+    ACCEPT_WRONG_GUESS("TransactionSafetyTest#rerunsAfterWrongGuess") {
+        @Override
+        <R> TransactionFunction<R> mutateTransaction(TransactionFunction<R> function) {
+            Map<Key, Cell> guesses = new HashMap<>();
+            return view -> function.run(Reflection.newProxy(TransactionView.class, (proxy, method, arguments) ->
+                    method.getName().equals("get") && arguments[0] instanceof Key key && (!view.isLocked(key) || guesses.containsKey(key))
+                            ? guesses.computeIfAbsent(key, view::get)
+                            : method.invoke(view, arguments)));
+        }
+    },
+
+    /** A node that finds an abandoned intent aborts its transaction even if that has committed. */
+    ABORT_OVERWRITES_COMMIT("TransactionSafetyTest#commitSurvivesItsCoordinatorAndAClearOfAnotherCache") {
+        @Override
+        UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
+            return step instanceof Decide it && !it.isCommit() ? onAbsentKey(it) : step;
+        }
+    },
+
+    /** A coordinator commits a transaction that another node has aborted. */
+    COMMIT_OVERWRITES_ABORT("TransactionSafetyTest#abortedTransactionCannotCommit") {
+        @Override
+        UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
+            return step instanceof Decide it && it.isCommit() ? onAbsentKey(it) : step;
+        }
+    },
+
+    /** A decision record is reused although an intent of its committed transaction is left. */
+    REUSE_RECORD_BEFORE_RELEASE("TransactionSafetyTest#decisionStaysUntilTheLastIntentIsReplaced") {
+        @Override
+        UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
+            return step instanceof LockResolver.Release ? skipped() : step;
+        }
+    },
+
+    /** Decisions are stored in a cache that clients can clear. */
+    DECIDE_IN_CLEARED_CACHE("TransactionSafetyTest#commitSurvivesItsCoordinatorAndAClearOfAnotherCache") {
+        @Override
+        Key mutateStepKey(Key key) {
+            return key.kind() == KeyKind.DECISION ? new Key(ClusterScenario.SMALL.name(), key.kind(), key.bytes()) : key;
+        }
+    },
+
+    /** A replica that misses the final value of a transaction gets no hint. */
+    SKIP_HINT_OF_FINAL_VALUE("TransactionSafetyTest#replicaThatMissedTheFinalValueGetsAHint") {
+        @Override
+        boolean hintsFinalValues() {
+            return false;
+        }
+    },
+
+    /** No request waits for the locks of a transaction. */
+    IGNORE_TRANSACTION_LOCKS("TransactionProgressTest#mutantStarvesOneSide") {
+        @Override
+        TransactionInbox newInbox(Engine engine, NodeEnvironment environment) {
+            return new TransactionInbox.LosingLocks(engine, environment, 1);
+        }
+    },
+
+    /** A request that has waited for a transaction cannot reserve its key, so the next transaction preempts it. */
+    SKIP_RESERVATION("TransactionProgressTest#mutantStarvesOneSide") {
+        @Override
+        Timers mutateTimers(Timers timers) {
+            return (delay, task) -> {
+                boolean isReservation = StackWalker.getInstance().walk(frames -> frames.limit(3).anyMatch(frame -> frame.getMethodName().equals("reserve")));
+                return timers.after(isReservation ? Duration.ZERO : delay, task);
+            };
+        }
+    },
+
+    /** Younger transactions get locks first. */
+    PREFER_YOUNGER_TRANSACTIONS("TransactionProgressTest#largeTransactionCompletesAmongSmallOnes") {
+        @Override
+        TransactionInbox newInbox(Engine engine, NodeEnvironment environment) {
+            return new TransactionInbox(engine, environment) {
+                @Override
+                void serve(NodeId from, TransactionMessage.Requests it) {
+                    Version reversed = new Version(Long.MAX_VALUE - it.priority().timestamp(), it.priority().node());
+                    super.serve(from, new TransactionMessage.Requests(it.id(), it.epoch(), it.deadlineNanos(), it.owner(), reversed, it.requests()));
+                }
+            };
+        }
+    },
+
+    /** A transaction keeps waiting for locks while an older one waits for it. */
+    IGNORE_WOUNDS("TransactionProgressTest#transactionsThatLockInOppositeOrderDoNotDeadlock") {
+        @Override
+        TransactionInbox newInbox(Engine engine, NodeEnvironment environment) {
+            return new TransactionInbox(engine, environment) {
+                @Override
+                Contention contention(Contention reported) {
+                    return reported == Contention.WOUNDED ? Contention.BLOCKING : reported;
+                }
+            };
+        }
+    },
+
+    /** A transaction blocks other requests while it waits for a partition that does not respond. */
+    HOLD_LOCKS_DURING_OUTAGE("TransactionFailureTest#requestForSilentPartitionGivesUpItsOtherLocks") {
+        @Override
+        TransactionInbox newInbox(Engine engine, NodeEnvironment environment) {
+            return new TransactionInbox(engine, environment) {
+                @Override
+                Contention contention(Contention reported) {
+                    return reported == Contention.BLOCKING ? Contention.NONE : reported;
+                }
+            };
+        }
+    },
+
+    /** A replica confirms the renewal of locks without extending their lease. */
+    IGNORE_LOCK_RENEWALS("TransactionProgressTest#functionKeepsItsLocksForLongerThanTheLease") {
+        @Override
+        TransactionInbox newInbox(Engine engine, NodeEnvironment environment) {
+            return new TransactionInbox(engine, environment) {
+                @Override
+                void change(NodeId from, ChangeLocks it) {
+                    Version owner = it.action() == LockAction.RENEW ? Version.ZERO : it.owner();
+                    super.change(from, new ChangeLocks(it.id(), it.epoch(), it.deadlineNanos(), owner, it.action(), it.slots()));
+                }
+            };
+        }
+    },
+
+    /** The locks of a transaction never expire. */
+    KEEP_EXPIRED_LOCKS("TransactionFailureTest#locksOfDeadCoordinatorExpire") {
+        @Override
+        TransactionInbox newInbox(Engine engine, NodeEnvironment environment) {
+            return new TransactionInbox(engine, environment) {
+                @Override
+                void serve(NodeId from, TransactionMessage.Requests message) {
+                    super.serve(from, message);
+                    renewForever(from, message);
+                }
+
+                private void renewForever(NodeId from, TransactionMessage.Requests message) {
+                    changeLocks(from, message, LockAction.RENEW);
+                    environment.timers().after(Duration.ofMillis(100), () -> renewForever(from, message));
+                }
+            };
+        }
+    },
+
     /** A page counts as durable once one replica has it. */
     WRITE_PAGES_AT_ONE("PageRulesTest#pagesStayInlineUntilAMajorityHasThem") {
         @Override
@@ -1031,16 +1244,14 @@ enum Mutant {
     FLUSH_OVERWRITES_OWNER("PageRulesTest#lateFlushDoesNotUndoARename") {
         @Override
         UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
-            return step instanceof OwnerRecord.Create create
-                    ? (UpdateFunction<Boolean>) (current, now) -> create.apply(null, now)
-                    : step;
+            return step instanceof OwnerRecord.Create ? onAbsentKey(step) : step;
         }
     },
 
     /** A rename leaves the owner record unchanged. */
     RENAME_KEEPS_OWNER("PageRulesTest#ownerRecordFollowsTheRoot") {
         @Override
-        <R> TransactionFunction<R> mutatePagedTransaction(TransactionFunction<R> function) {
+        <R> TransactionFunction<R> mutateTransaction(TransactionFunction<R> function) {
             return view -> function.run(Reflection.newProxy(TransactionView.class, (proxy, method, arguments) -> {
                 boolean isOwner = method.getName().equals("put") && SystemCache.is(((Key) arguments[0]).cache());
                 return isOwner ? null : method.invoke(view, arguments);
@@ -1051,7 +1262,7 @@ enum Mutant {
     /** A transaction keeps waiting for its locks after the lease of its new pages has ended. */
     OUTLIVE_PAGE_LEASE("RerunTest#transactionDoesNotOutliveTheLeaseOfItsPages") {
         @Override
-        <R> TransactionFunction<R> mutatePagedTransaction(TransactionFunction<R> function) {
+        <R> TransactionFunction<R> mutateTransaction(TransactionFunction<R> function) {
             return new TransactionFunction<>() {
                 @Override
                 public CompletableFuture<R> run(TransactionView view) {
@@ -2008,8 +2219,8 @@ enum Mutant {
         return request;
     }
 
-    /** Returns the transaction that the page store submits. */
-    <R> TransactionFunction<R> mutatePagedTransaction(TransactionFunction<R> function) {
+    /** Returns the transaction that a client or the page store submits. */
+    <R> TransactionFunction<R> mutateTransaction(TransactionFunction<R> function) {
         return function;
     }
 
@@ -2063,6 +2274,31 @@ enum Mutant {
     /** Returns an atomic operation that reports success without changing anything. */
     private static UpdateFunction<Boolean> skipped() {
         return (current, wallMillis) -> new UpdateFunction.Update.Keep<>(true);
+    }
+
+    /** Returns a step that ignores the value of its key. */
+    private static <R> UpdateFunction<R> onAbsentKey(UpdateFunction<R> step) {
+        return (current, wallMillis) -> step.apply(null, wallMillis);
+    }
+
+    /** Returns the key on which a transaction runs a step. */
+    Key mutateStepKey(Key key) {
+        return key;
+    }
+
+    /** Returns the inbox through which a node receives the messages of transactions. */
+    TransactionInbox newInbox(Engine engine, NodeEnvironment environment) {
+        return new TransactionInbox(engine, environment);
+    }
+
+    /** Returns whether a transaction stores hints. */
+    boolean hintsFinalValues() {
+        return true;
+    }
+
+    /** Returns the timers of a shard. */
+    Timers mutateTimers(Timers timers) {
+        return timers;
     }
 
     /** Returns the router through which coordinators read and extend tag records. */

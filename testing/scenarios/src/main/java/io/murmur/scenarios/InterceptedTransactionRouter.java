@@ -1,0 +1,43 @@
+package io.murmur.scenarios;
+
+import io.murmur.cluster.atomic.AtomicRequest;
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.quorum.transaction.TransactionRouter;
+import java.util.function.Consumer;
+
+/** Applies a mutant to the single-key steps and the hints of a shard's transactions. */
+record InterceptedTransactionRouter(TransactionRouter router, Mutant mutant) implements TransactionRouter {
+
+    @Override
+    @SuppressWarnings("unchecked") // A mutant replaces a step with one of the same result type.
+    public <R> void submit(Key key, AtomicRequest<R> request, Consumer<CasOutcome<R>> callback) {
+        if (request instanceof AtomicRequest.OneKey<R> it) {
+            Key target = mutant.mutateStepKey(key);
+            UpdateFunction<R> step = (UpdateFunction<R>) mutant.mutateStep(it.function());
+            router.submit(target, new AtomicRequest.OneKey<>(target, it.level(), it.sinceNanos(), it.deadlineNanos(), it.origin(), step), callback);
+        } else {
+            router.submit(key, request, callback);
+        }
+    }
+
+    @Override
+    public void storeHint(NodeId target, Key key, Cell cell) {
+        if (mutant.hintsFinalValues()) {
+            router.storeHint(target, key, cell);
+        }
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        router.execute(task);
+    }
+
+    @Override
+    public boolean isOnShardOf(Key key) {
+        return router.isOnShardOf(key);
+    }
+}

@@ -1,0 +1,205 @@
+package io.murmur.scenarios;
+
+import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.Multimap;
+import com.google.common.collect.Table;
+import io.murmur.cluster.Storage;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.TransactionMessage;
+import io.murmur.cluster.message.TransactionMessage.ChangeLocks;
+import io.murmur.cluster.message.TransactionMessage.Contention;
+import io.murmur.cluster.message.TransactionMessage.LockAction;
+import io.murmur.cluster.message.TransactionMessage.Replies;
+import io.murmur.cluster.message.TransactionMessage.Requests;
+import io.murmur.engine.Engine;
+import io.murmur.model.Cell;
+import io.murmur.model.Digest;
+import io.murmur.model.Durability;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.quorum.paxos.TransactionLock;
+import io.murmur.simulation.NodeEnvironment;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** Delivers the messages of transactions to a node's engine. Subclasses inject faults and {@link Mutant}s. */
+class TransactionInbox {
+
+    private final Engine engine;
+    private final NodeEnvironment environment;
+
+    TransactionInbox(Engine engine, NodeEnvironment environment) {
+        this.engine = engine;
+        this.environment = environment;
+    }
+
+    final void receive(NodeId from, TransactionMessage message) {
+        switch (message) {
+            case Requests requests -> serve(from, requests);
+            case ChangeLocks change -> change(from, change);
+            case Replies it -> engine.receive(from, new Replies(it.id(), it.epoch(), it.replies(), contention(it.contention())));
+        }
+    }
+
+    void serve(NodeId from, Requests message) {
+        List<PeerRequest> served = new ArrayList<>();
+        for (PeerRequest request : message.requests()) {
+            PeerReply reply = answer(message.owner(), request);
+            if (reply == null) {
+                served.add(request);
+            } else {
+                environment.network().send(from, new Replies(message.id(), message.epoch(), List.of(reply), Contention.NONE));
+            }
+        }
+        if (!served.isEmpty()) {
+            engine.receive(from, withRequests(message, served));
+        }
+    }
+
+    /** Returns the reply to a request that the engine must not see, or null to deliver the request. */
+    @Nullable
+    PeerReply answer(Version owner, PeerRequest request) {
+        return null;
+    }
+
+    void change(NodeId from, ChangeLocks message) {
+        engine.receive(from, message);
+    }
+
+    /** Returns the contention that the coordinator learns of. */
+    Contention contention(Contention reported) {
+        return reported;
+    }
+
+    /** Applies an action to the locks on the keys of a message, although the coordinator has not asked for it. */
+    final void changeLocks(NodeId from, Requests message, LockAction action) {
+        List<Integer> slots = message.requests().stream().map(request -> request.key().slot()).toList();
+        engine.receive(from, new ChangeLocks(message.id(), message.epoch(), Long.MAX_VALUE, message.owner(), action, slots));
+    }
+
+    static Requests withRequests(Requests it, List<PeerRequest> requests) {
+        return new Requests(it.id(), it.epoch(), it.deadlineNanos(), it.owner(), it.priority(), requests);
+    }
+
+    /** Loses locks at random. Locks hide most races, but the data must stay correct without them. */
+    static final class LosingLocks extends TransactionInbox {
+
+        private final RandomGenerator random;
+        private final double fraction;
+
+        /** Creates an inbox that releases a transaction's locks after the given fraction of its messages. */
+        LosingLocks(Engine engine, NodeEnvironment environment, double fraction) {
+            super(engine, environment);
+            this.random = environment.random();
+            this.fraction = fraction;
+        }
+
+        @Override
+        void serve(NodeId from, Requests message) {
+            super.serve(from, message);
+            if (random.nextDouble() < fraction) {
+                changeLocks(from, message, LockAction.UNLOCK_ALL);
+            }
+        }
+    }
+
+    /** Confirms either the keys with an intent or the others, whatever they hold. */
+    static final class SkippingValidation extends TransactionInbox {
+
+        private final Multimap<Version, Key> intents = HashMultimap.create();
+        private final boolean skipsIntents;
+
+        SkippingValidation(Engine engine, NodeEnvironment environment, boolean skipsIntents) {
+            super(engine, environment);
+            this.skipsIntents = skipsIntents;
+        }
+
+        @Override
+        @Nullable
+        PeerReply answer(Version owner, PeerRequest request) {
+            TransactionStage stage = TransactionStage.of(request);
+            if (stage == TransactionStage.INTENT) {
+                intents.put(owner, request.key());
+            }
+            return stage == TransactionStage.VALIDATE && intents.containsEntry(owner, request.key()) == skipsIntents
+                    ? new PeerReply.DigestReply(request.id(), request.epoch(), null)
+                    : null;
+        }
+    }
+
+    /** Validates the keys without an intent by the cells that they held when the first intent arrived. */
+    static final class ValidatingEarly extends TransactionInbox {
+
+        private final Multimap<Version, Key> locked = LinkedHashMultimap.create();
+        private final Table<Version, Key, Optional<Digest>> digests = HashBasedTable.create();
+        private final Storage storage;
+
+        ValidatingEarly(Engine engine, NodeEnvironment environment) {
+            super(engine, environment);
+            this.storage = engine.store().shard(0);
+        }
+
+        @Override
+        @Nullable
+        PeerReply answer(Version owner, PeerRequest request) {
+            TransactionStage stage = TransactionStage.of(request);
+            if (stage == TransactionStage.LOCK) {
+                locked.put(owner, request.key());
+            } else if (stage == TransactionStage.INTENT) {
+                locked.removeAll(owner).forEach(key -> recordDigest(owner, key));
+                digests.remove(owner, request.key());
+            } else if (stage == TransactionStage.VALIDATE) {
+                Optional<Digest> early = digests.get(owner, request.key());
+                return early == null ? null : new PeerReply.DigestReply(request.id(), request.epoch(), early.orElse(null));
+            }
+            return null;
+        }
+
+        private void recordDigest(Version owner, Key key) {
+            if (storage.readFromMemory(key) instanceof Storage.ReadOutcome.Found found) {
+                digests.put(owner, key, Optional.ofNullable(found.cell()).map(Digest::of));
+            }
+        }
+    }
+
+    /** Restores the previous values at the next ballot when a transaction aborts, even if no majority has promised it. */
+    static final class RollingBackAlone extends TransactionInbox {
+
+        private final Multimap<Version, PeerRequest.Accept> intents = LinkedHashMultimap.create();
+        private final Storage storage;
+
+        RollingBackAlone(Engine engine, NodeEnvironment environment) {
+            super(engine, environment);
+            this.storage = engine.store().shard(0);
+        }
+
+        @Override
+        @Nullable
+        PeerReply answer(Version owner, PeerRequest request) {
+            if (request instanceof PeerRequest.Accept accept && accept.next() != null) {
+                intents.put(owner, accept);
+            }
+            return null;
+        }
+
+        @Override
+        void change(NodeId from, ChangeLocks message) {
+            if (message.action() == LockAction.UNLOCK_ALL) {
+                for (PeerRequest.Accept accept : intents.removeAll(message.owner())) {
+                    Cell previous = Objects.requireNonNull(TransactionLock.of(accept.cell()))
+                            .resolve(false, Objects.requireNonNull(accept.next()), accept.cell().lastChange());
+                    storage.write(accept.key(), previous, Durability.FSYNC, outcome -> {});
+                }
+            }
+            super.change(from, message);
+        }
+    }
+}

@@ -1,0 +1,451 @@
+package io.murmur.scenarios;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.cluster.Storage;
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.cluster.atomic.TransactionView;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.TransactionMessage;
+import io.murmur.engine.Engine;
+import io.murmur.engine.EngineShard;
+import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
+import io.murmur.model.Version;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingPlanner;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.Message;
+import io.murmur.quorum.common.QuorumCounter;
+import io.murmur.simulation.ClusterScenario;
+import io.murmur.simulation.NodeEnvironment;
+import io.murmur.simulation.Transcript;
+import io.murmur.simulation.World;
+import io.murmur.simulation.WorldSettings;
+import io.murmur.simulation.register.RegisterAction;
+import io.murmur.simulation.register.RegisterOperation;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** A simulated cluster for tests of transactions, whose values are counters. Tests can hold back any message. */
+final class TransactionCluster {
+
+    static final Duration TIMEOUT = Duration.ofSeconds(5);
+    static final NodeId FIRST = node(1);
+    static final NodeId SECOND = node(2);
+    static final NodeId THIRD = node(3);
+    static final Key A = key("a");
+    static final Key B = key("b");
+    static final Key C = key("c");
+
+    /** Longer than the lease of a lock. */
+    static final Duration LEASE = Duration.ofMillis(500);
+
+    final World world;
+    final Ring ring;
+
+    private final Map<NodeId, MurmurProcess> processes = new HashMap<>();
+    private final List<Hold> holds = new ArrayList<>();
+    private final List<Pending<?>> requests = new ArrayList<>();
+    private Consumer<Sent> observer = sent -> {};
+    private long lastTransactionMessageNanos;
+    private boolean isStopped;
+
+    TransactionCluster(Mutant mutant) {
+        this(mutant, 3, 1);
+    }
+
+    TransactionCluster(Mutant mutant, int nodes, long seed) {
+        this(mutant, nodes, 16, seed);
+    }
+
+    TransactionCluster(Mutant mutant, int nodes, int partitions, long seed) {
+        List<Member> members = IntStream.rangeClosed(1, nodes)
+                .mapToObj(n -> new Member(node(n), "node" + n, "host" + n, 7000, "region", "zone", 1))
+                .toList();
+        ring = RingPlanner.first(partitions, 3, members);
+        world = new World(seed, WorldSettings.DEFAULT, environment -> start(environment, mutant), Transcript.NONE);
+        members.forEach(member -> world.addNode(member.id(), member.name()));
+        world.publish(ring);
+        world.startAll();
+        world.run(Duration.ofSeconds(1));
+    }
+
+    private MurmurProcess start(NodeEnvironment environment, Mutant mutant) throws IOException {
+        SimulationProfile profile = SimulationProfile.HINTS_ALONE;
+        NodeEnvironment intercepted = environment.withNetwork((to, message) -> send(environment, to, message));
+        MurmurProcess process = new MurmurProcess(intercepted, mutant, profile, null, profile.caches(mutant));
+        processes.put(environment.id(), process);
+        return process;
+    }
+
+    private static NodeId node(int number) {
+        return new NodeId(number, number);
+    }
+
+    static Key key(String name) {
+        return Key.of(ClusterScenario.CACHE.name(), name);
+    }
+
+    static List<Key> keys(int count) {
+        return IntStream.range(0, count).mapToObj(index -> key("key-" + index)).toList();
+    }
+
+    static int count(@Nullable Cell cell) {
+        return cell instanceof Cell.Live live ? Integer.parseInt(new String(live.bytes(), UTF_8)) : 0;
+    }
+
+    static Cell.Live counter(int count, Version version) {
+        return new Cell.Live(version, Cell.NEVER, TypedValue.string(Integer.toString(count).getBytes(UTF_8)));
+    }
+
+    /** Increments the written keys, and returns the previous counts of the read ones. */
+    static List<Integer> increment(TransactionView view, List<Key> read, List<Key> written) {
+        List<Integer> counts = read.stream().map(key -> count(view.get(key))).toList();
+        written.forEach(key -> view.put(key, counter(count(view.get(key)) + 1, Version.ZERO)));
+        return counts;
+    }
+
+    List<NodeId> replicasOf(Key key) {
+        return ring.owners(ring.partitionOf(key.slot()), 3);
+    }
+
+    Engine engine(NodeId node) {
+        return Objects.requireNonNull(processes.get(node)).engine();
+    }
+
+    /** Returns the sum of a counter over all shards of all nodes. */
+    long total(QuorumCounter counter) {
+        return processes.values().stream()
+                .flatMap(process -> process.engine().shards().stream())
+                .mapToLong(shard -> shard.quorum().statistics().get(counter))
+                .sum();
+    }
+
+    // ---- messages
+
+    /** A message between nodes. Each request of a {@link TransactionMessage.Requests} counts as one message. */
+    record Sent(NodeId from, NodeId to, Message message) {
+
+        /** Returns the request for a key, within a transaction or outside, or null for other messages. */
+        @Nullable
+        PeerRequest request() {
+            return switch (message) {
+                case TransactionMessage.Requests it -> it.requests().getFirst();
+                case PeerRequest it -> it;
+                default -> null;
+            };
+        }
+
+        boolean isFor(Key key) {
+            PeerRequest request = request();
+            return request != null && request.key().equals(key);
+        }
+
+        boolean is(TransactionStage stage) {
+            PeerRequest request = request();
+            return request != null
+                    && (message instanceof TransactionMessage || stage == TransactionStage.DECIDE)
+                    && TransactionStage.of(request) == stage;
+        }
+
+        boolean is(TransactionMessage.LockAction action) {
+            return message instanceof TransactionMessage.ChangeLocks it && it.action() == action;
+        }
+
+        boolean hasReply(Class<? extends PeerReply> type) {
+            return message instanceof TransactionMessage.Replies it && it.replies().stream().anyMatch(type::isInstance);
+        }
+    }
+
+    /** Keeps messages from their recipients. The failure detector does not notice. */
+    final class Hold {
+        private final Predicate<Sent> filter;
+        private final List<Sent> held = new ArrayList<>();
+
+        private Hold(Predicate<Sent> filter) {
+            this.filter = filter;
+        }
+
+        /** Runs until a message is held, and returns the first one. */
+        Sent await() {
+            TransactionCluster.this.await(() -> !held.isEmpty());
+            return held.getFirst();
+        }
+
+        int size() {
+            return held.size();
+        }
+
+        /** Lets further messages pass. Those held so far are lost. */
+        void drop() {
+            holds.remove(this);
+        }
+
+        /** Delivers the replies held so far, and lets further ones pass. */
+        void release() {
+            drop();
+            held.forEach(sent -> world.runInProcess(sent.to(), process -> process.receive(sent.from(), sent.message())));
+        }
+    }
+
+    Hold hold(Predicate<Sent> filter) {
+        holds.add(new Hold(filter));
+        return holds.getLast();
+    }
+
+    /** Lets the locks of all transactions expire while they wait for a held message or for their function. */
+    Hold dropRenewals() {
+        return hold(sent -> sent.is(TransactionMessage.LockAction.RENEW));
+    }
+
+    void observe(Consumer<Sent> listener) {
+        observer = listener;
+    }
+
+    private void send(NodeEnvironment from, NodeId to, Message message) {
+        if (message instanceof TransactionMessage) {
+            lastTransactionMessageNanos = world.nowNanos();
+        }
+        if (message instanceof TransactionMessage.Requests all) {
+            List<PeerRequest> passing = all.requests().stream()
+                    .filter(part -> passes(new Sent(from.id(), to, TransactionInbox.withRequests(all, List.of(part)))))
+                    .toList();
+            if (!passing.isEmpty()) {
+                from.network().send(to, TransactionInbox.withRequests(all, passing));
+            }
+        } else if (passes(new Sent(from.id(), to, message))) {
+            from.network().send(to, message);
+        }
+    }
+
+    private boolean passes(Sent sent) {
+        observer.accept(sent);
+        for (Hold hold : holds) {
+            if (hold.filter.test(sent)) {
+                hold.held.add(sent);
+                return false;
+            }
+        }
+        return true;
+    }
+
+    // ---- requests
+
+    /** A request and, once it has ended, its outcome. */
+    final class Pending<R> {
+        private final NodeId node;
+        private final long startNanos = world.nowNanos();
+        private @Nullable CasOutcome<R> outcome;
+        private long endNanos;
+        private Runnable onEnd = () -> {};
+
+        private Pending(NodeId node) {
+            this.node = node;
+            requests.add(this);
+        }
+
+        private void end(CasOutcome<R> result) {
+            assertThat(outcome).as("an earlier outcome").isNull();
+            outcome = result;
+            endNanos = world.nowNanos();
+            onEnd.run();
+        }
+
+        boolean hasEnded() {
+            return outcome != null;
+        }
+
+        CasOutcome<R> outcome() {
+            await(this::hasEnded);
+            return Objects.requireNonNull(outcome);
+        }
+
+        /** Runs until the request has succeeded, and returns its result. */
+        R result() {
+            assertThat(outcome()).isInstanceOf(CasOutcome.Done.class);
+            return ((CasOutcome.Done<R>) outcome()).result();
+        }
+
+        /** Runs until the request has failed, and returns the reason. */
+        Failure failure() {
+            assertThat(outcome()).isInstanceOf(CasOutcome.Failed.class);
+            return ((CasOutcome.Failed<R>) outcome()).failure();
+        }
+
+        /** Runs until the request has succeeded, and returns how long it took. */
+        Duration latency() {
+            result();
+            return Duration.ofNanos(endNanos - startNanos);
+        }
+    }
+
+    Pending<List<Integer>> increment(NodeId node, List<Key> keys) {
+        return transact(node, keys, view -> increment(view, keys, keys));
+    }
+
+    <R> Pending<R> transact(NodeId node, List<Key> declared, Function<TransactionView, R> function) {
+        return transactAsync(node, declared, view -> CompletableFuture.completedFuture(function.apply(view)));
+    }
+
+    /** Starts a transaction whose client keeps waiting after the deadline, as a Redis client does. */
+    <R> Pending<R> transactAsync(NodeId node, List<Key> declared, TransactionFunction<R> function) {
+        return submit(node, declared, TIMEOUT, new TransactionFunction<R>() {
+            @Override
+            public CompletableFuture<R> run(TransactionView view) {
+                return function.run(view);
+            }
+
+            @Override
+            public boolean isClientWaiting() {
+                return true;
+            }
+        });
+    }
+
+    <R> Pending<R> submit(NodeId node, List<Key> declared, Duration timeout, TransactionFunction<R> function) {
+        Pending<R> pending = new Pending<>(node);
+        world.runInProcess(node, process -> process.transact(declared, timeout, function, pending::end));
+        return pending;
+    }
+
+    /** Returns a function that increments keys at once, but ends only after a delay. */
+    TransactionFunction<List<Integer>> slowly(Duration delay, List<Key> read, List<Key> written) {
+        return view -> {
+            List<Integer> counts = increment(view, read, written);
+            CompletableFuture<List<Integer>> result = new CompletableFuture<>();
+            world.after(delay, () -> result.complete(counts));
+            return result;
+        };
+    }
+
+    /** Starts an atomic increment of one key, whose result is the new count. */
+    Pending<Integer> incrementOne(NodeId node, Key key) {
+        return change(node, key, new RegisterAction.Increment(1));
+    }
+
+    /** Starts a plain write at QUORUM. */
+    Pending<Integer> put(NodeId node, Key key, int count) {
+        return change(node, key, new RegisterAction.Write(Integer.toString(count), RegisterAction.FOREVER, false));
+    }
+
+    Pending<Integer> change(NodeId node, Key key, RegisterAction action) {
+        Pending<Integer> pending = new Pending<>(node);
+        world.runInProcess(node, process -> process.change(key, action, TIMEOUT, null, result -> pending.end(
+                result instanceof RegisterOperation.Done done
+                        ? new CasOutcome.Done<>(Integer.valueOf(Objects.requireNonNullElse(done.returnValue(), "0")), null, 0)
+                        : new CasOutcome.Failed<>(new Failure.BadRequest(result.toString())))));
+        return pending;
+    }
+
+    /** Starts a plain read at QUORUM. */
+    Pending<Integer> get(NodeId node, Key key) {
+        Pending<Integer> pending = new Pending<>(node);
+        world.runInProcess(node, process -> {
+            long now = ((MurmurProcess) process).monotonicNanos();
+            ClientRequest get = new ClientRequest.Get(0, 0, now + TIMEOUT.toNanos(), key, Consistency.QUORUM);
+            engine(node).call(get, now, Runnable::run, reply -> {
+                ClientReply.Result result = ((ClientReply.One) reply).result();
+                pending.end(result instanceof ClientReply.Value value
+                        ? new CasOutcome.Done<>(count(value.cell()), null, 0)
+                        : new CasOutcome.Failed<>(((ClientReply.Failed) result).failure()));
+            });
+        });
+        return pending;
+    }
+
+    /** Reads keys in a transaction on the second node. */
+    List<Integer> read(List<Key> keys) {
+        return transact(SECOND, keys, view -> increment(view, keys, List.of())).result();
+    }
+
+    /** Returns the cell that one replica stores. */
+    @Nullable
+    Cell stored(NodeId node, Key key) {
+        List<Storage.ReadOutcome> outcomes = new ArrayList<>();
+        EngineShard shard = engine(node).shardOf(key);
+        shard.loop().execute(() -> engine(node).store().shard(shard.index()).read(key, outcomes::add));
+        await(() -> !outcomes.isEmpty());
+        return ((Storage.ReadOutcome.Found) outcomes.getFirst()).cell();
+    }
+
+    /** Sends a cell to one replica as another node's write, and returns whether the replica acknowledges it. */
+    boolean store(NodeId node, Key key, Cell cell) {
+        long id = Long.MAX_VALUE;
+        Hold reply = hold(sent -> sent.message() instanceof PeerReply it && it.id() == id);
+        NodeId sender = node.equals(THIRD) ? SECOND : THIRD;
+        world.runInProcess(node, process -> {
+            long deadlineNanos = ((MurmurProcess) process).monotonicNanos() + TIMEOUT.toNanos();
+            process.receive(sender, new PeerRequest.Write(id, ring.epoch(), deadlineNanos, key, cell));
+        });
+        Message message = reply.await().message();
+        reply.drop();
+        return message instanceof PeerReply.WriteReply it && it.superseding() == null;
+    }
+
+    /** Starts a client that sends one request after another until {@link #finish}. Returns its growing history. */
+    <R> List<Pending<R>> repeat(Supplier<Pending<R>> request) {
+        List<Pending<R>> history = new ArrayList<>();
+        repeat(request, history);
+        return history;
+    }
+
+    private <R> void repeat(Supplier<Pending<R>> request, List<Pending<R>> history) {
+        if (!isStopped) {
+            history.add(request.get());
+            history.getLast().onEnd = () -> repeat(request, history);
+        }
+    }
+
+    /** Returns the highest latency of requests that must all succeed. */
+    static Duration slowest(List<? extends Pending<?>> history) {
+        return history.stream().map(Pending::latency).max(Duration::compareTo).orElseThrow();
+    }
+
+    void await(BooleanSupplier condition) {
+        assertThat(world.runUntil(condition, TIMEOUT.multipliedBy(6))).as("%s", world.violations()).isTrue();
+    }
+
+    /** Ends a node for good, with the requests that it coordinates. */
+    void lose(NodeId node) {
+        world.lose(node);
+        processes.remove(node);
+        requests.removeIf(request -> request.node.equals(node));
+    }
+
+    /** Stops the clients and the faults, and verifies that all requests end and leave no transaction behind. */
+    void finish() {
+        isStopped = true;
+        holds.clear();
+        List.copyOf(requests).forEach(Pending::outcome);
+        await(() -> processes.values().stream()
+                .flatMap(process -> process.engine().shards().stream())
+                .allMatch(shard -> shard.quorum().pendingCalls() == 0));
+        // A transaction sends renewals for as long as it has a timer and a reply handler.
+        world.run(Duration.ofSeconds(2));
+        assertThat(Duration.ofNanos(world.nowNanos() - lastTransactionMessageNanos)).isGreaterThan(LEASE);
+        assertThat(world.violations()).isEmpty();
+    }
+}

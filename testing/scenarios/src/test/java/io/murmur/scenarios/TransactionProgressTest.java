@@ -1,0 +1,286 @@
+package io.murmur.scenarios;
+
+import static io.murmur.scenarios.TransactionCluster.A;
+import static io.murmur.scenarios.TransactionCluster.B;
+import static io.murmur.scenarios.TransactionCluster.C;
+import static io.murmur.scenarios.TransactionCluster.FIRST;
+import static io.murmur.scenarios.TransactionCluster.SECOND;
+import static io.murmur.scenarios.TransactionCluster.THIRD;
+import static io.murmur.scenarios.TransactionCluster.count;
+import static io.murmur.scenarios.TransactionCluster.increment;
+import static io.murmur.scenarios.TransactionCluster.key;
+import static io.murmur.scenarios.TransactionCluster.keys;
+import static io.murmur.scenarios.TransactionCluster.slowest;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.quorum.common.QuorumCounter;
+import io.murmur.scenarios.TransactionCluster.Pending;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Verifies that all requests complete however busy their keys are, and that contention produces batches. */
+class TransactionProgressTest {
+
+    private static final List<Key> BOTH = List.of(A, B);
+
+    /** Shorter than the lease of a lock, whose expiry would also end a wait. */
+    private static final Duration MAX_LATENCY = Duration.ofMillis(300);
+
+    enum Competitor {
+        PLAIN_WRITE,
+        SINGLE_KEY_OPERATION,
+        READ,
+        TRANSACTION;
+
+        Pending<?> start(TransactionCluster cluster, NodeId node) {
+            return switch (this) {
+                case PLAIN_WRITE -> cluster.put(node, A, 0);
+                case SINGLE_KEY_OPERATION -> cluster.incrementOne(node, A);
+                case READ -> cluster.get(node, A);
+                case TRANSACTION -> cluster.increment(node, List.of(C, A));
+            };
+        }
+    }
+
+    /** Where the competitor runs, relative to the transactions. */
+    enum Placement {
+        SAME_NODE,
+        OTHER_REPLICA,
+        CLOCK_BEHIND,
+        CLOCK_AHEAD,
+        NO_REPLICA
+    }
+
+    static Stream<Arguments> competitors() {
+        return Stream.of(Competitor.values())
+                .flatMap(competitor -> Stream.of(Placement.values()).map(placement -> Arguments.of(competitor, placement)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("competitors")
+    void neitherTransactionsNorTheirCompetitorsStarve(Competitor competitor, Placement placement) {
+        assertThat(slowestOfBoth(Mutant.NONE, competitor, placement)).isLessThan(MAX_LATENCY);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "IGNORE_TRANSACTION_LOCKS, PLAIN_WRITE",
+        "IGNORE_TRANSACTION_LOCKS, SINGLE_KEY_OPERATION",
+        "SKIP_RESERVATION, PLAIN_WRITE",
+        "SKIP_RESERVATION, SINGLE_KEY_OPERATION"
+    })
+    void mutantStarvesOneSide(Mutant mutant, Competitor competitor) {
+        assertThat(slowestOfBoth(mutant, competitor, Placement.OTHER_REPLICA)).isGreaterThan(MAX_LATENCY);
+    }
+
+    /** Runs two clients of each kind, and returns the time for which one of them made no progress. */
+    private static Duration slowestOfBoth(Mutant mutant, Competitor competitor, Placement placement) {
+        TransactionCluster cluster = new TransactionCluster(mutant, placement == Placement.NO_REPLICA ? 5 : 3, Long.getLong("seed", 1));
+        List<NodeId> nodes = new ArrayList<>(cluster.world.nodes());
+        if (placement == Placement.NO_REPLICA) {
+            nodes.removeAll(cluster.replicasOf(A));
+        }
+        NodeId other = nodes.get(placement == Placement.SAME_NODE ? 0 : 1);
+        cluster.world.skew(other, placement == Placement.CLOCK_BEHIND ? -200 : placement == Placement.CLOCK_AHEAD ? 200 : 0);
+        List<List<? extends Pending<?>>> clients = new ArrayList<>();
+        for (int client = 0; client < 2; client++) {
+            clients.add(cluster.repeat(() -> cluster.increment(nodes.getFirst(), BOTH)));
+            clients.add(cluster.repeat(() -> competitor.start(cluster, other)));
+        }
+        cluster.world.run(Duration.ofSeconds(1));
+        cluster.finish();
+        if (Boolean.getBoolean("show")) System.out.println(mutant + " " + competitor + " " + placement + " " + clients.stream().map(c -> c.size() + "/" + slowest(c).toMillis() + "ms").toList());
+        return clients.stream().map(TransactionCluster::slowest).max(Duration::compareTo).orElseThrow();
+    }
+
+    @Test
+    void wideTransactionProgressesAndLosesNoSingleKeyUpdate() {
+        TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
+        List<Key> keys = keys(50);
+        List<List<Pending<Integer>>> clients = new ArrayList<>();
+        for (Key key : keys.subList(0, 4)) {
+            clients.add(cluster.repeat(() -> cluster.incrementOne(SECOND, key)));
+            clients.add(cluster.repeat(() -> cluster.incrementOne(THIRD, key)));
+        }
+
+        for (int round = 0; round < 5; round++) {
+            assertThat(cluster.increment(FIRST, keys).latency()).isLessThan(MAX_LATENCY);
+        }
+        cluster.finish();
+
+        assertThat(clients).allSatisfy(client -> assertThat(slowest(client)).isLessThan(MAX_LATENCY));
+        assertThat(sum(cluster.read(keys))).isEqualTo(250 + clients.stream().mapToInt(List::size).sum());
+    }
+
+    /** The large transaction needs many round trips, because it learns of its keys one by one. */
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "PREFER_YOUNGER_TRANSACTIONS"})
+    void largeTransactionCompletesAmongSmallOnes(Mutant mutant) {
+        TransactionCluster cluster = new TransactionCluster(mutant);
+        List<Key> keys = keys(12);
+        RandomGenerator random = cluster.world.newRandom();
+        for (int client = 0; client < 8; client++) {
+            NodeId node = client % 2 == 0 ? SECOND : THIRD;
+            cluster.repeat(() -> cluster.increment(node, List.of(keys.get(random.nextInt(6)), keys.get(random.nextInt(6, 12)))));
+        }
+        cluster.world.run(Duration.ofMillis(50));
+
+        Pending<List<Integer>> large = cluster.transactAsync(FIRST, List.of(), view -> {
+            CompletableFuture<Void> locked = CompletableFuture.completedFuture(null);
+            for (Key key : keys) {
+                locked = locked.thenCompose(ignored -> view.lock(key));
+            }
+            return locked.thenApply(ignored -> increment(view, keys, keys));
+        });
+
+        cluster.world.runUntil(large::hasEnded, MAX_LATENCY);
+        assertThat(large.hasEnded()).isEqualTo(mutant == Mutant.NONE);
+        cluster.finish();
+        assertThat(sum(large.result().subList(0, 6))).isEqualTo(sum(large.result().subList(6, 12)));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "IGNORE_WOUNDS"})
+    void transactionsThatLockInOppositeOrderDoNotDeadlock(Mutant mutant) {
+        TransactionCluster cluster = new TransactionCluster(mutant);
+        Duration work = Duration.ofMillis(10);
+        Pending<List<Integer>> forward = cluster.submit(FIRST, List.of(A), Duration.ofSeconds(1), cluster.slowly(work, BOTH, BOTH));
+        Pending<List<Integer>> backward = cluster.submit(SECOND, List.of(B), Duration.ofSeconds(1), cluster.slowly(work, BOTH, BOTH));
+
+        cluster.world.run(MAX_LATENCY);
+
+        assertThat(forward.hasEnded() && backward.hasEnded()).isEqualTo(mutant == Mutant.NONE);
+        cluster.finish();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void transactionsOnRandomKeysAllSucceed(long seed) {
+        TransactionCluster cluster = new TransactionCluster(Mutant.NONE, 3, seed);
+        List<Key> keys = keys(20);
+        RandomGenerator random = cluster.world.newRandom();
+        List<List<Pending<List<Integer>>>> clients = new ArrayList<>();
+        for (int client = 0; client < 18; client++) {
+            NodeId node = cluster.world.nodes().get(client % 3);
+            clients.add(cluster.repeat(() -> {
+                List<Key> used = random.ints(0, keys.size()).distinct().limit(3).mapToObj(keys::get).toList();
+                return cluster.transact(node, used.subList(0, random.nextInt(4)), view -> increment(view, used, used));
+            }));
+        }
+        cluster.world.run(Duration.ofSeconds(1));
+        cluster.finish();
+
+        if (Boolean.getBoolean("show")) System.out.println("random " + clients.stream().map(c -> c.size() + "/" + slowest(c).toMillis() + "ms").toList());
+        assertThat(clients).allSatisfy(client -> assertThat(slowest(client)).isLessThan(MAX_LATENCY));
+        assertThat(sum(cluster.read(keys))).isEqualTo(3 * clients.stream().mapToInt(List::size).sum());
+    }
+
+    /** Each request takes the next id, creates the job with that id, and reads the previous job. */
+    @Test
+    void contendingRequestsWithUndeclaredKeysShareTransactions() {
+        TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
+        List<List<Pending<List<Integer>>>> clients = new ArrayList<>();
+        for (int client = 0; client < 48; client++) {
+            NodeId node = cluster.world.nodes().get(client % 3);
+            Key own = key("client-" + client);
+            clients.add(cluster.repeat(() -> cluster.transact(node, List.of(own, A), view -> {
+                int id = count(view.get(A));
+                Key job = key("job-" + id);
+                return increment(view, List.of(A, job, key("job-" + (id - 1))), List.of(A, job));
+            })));
+        }
+        cluster.world.run(Duration.ofMillis(500));
+        cluster.finish();
+
+        List<List<Integer>> results = clients.stream().flatMap(List::stream).map(Pending::result).toList();
+        assertThat(results).containsExactlyInAnyOrderElementsOf(
+                IntStream.range(0, results.size()).mapToObj(id -> List.of(id, 0, Math.min(id, 1))).toList());
+        if (Boolean.getBoolean("show")) System.out.println("batch " + results.size() + " " + cluster.total(QuorumCounter.TRANSACTION_COMMITS));
+        assertThat(cluster.total(QuorumCounter.TRANSACTION_COMMITS)).isLessThan(results.size() / 6);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "IGNORE_LOCK_RENEWALS"})
+    void functionKeepsItsLocksForLongerThanTheLease(Mutant mutant) {
+        TransactionCluster cluster = new TransactionCluster(mutant);
+        Pending<List<Integer>> slow = cluster.transactAsync(FIRST, BOTH, cluster.slowly(Duration.ofSeconds(3), BOTH, BOTH));
+        cluster.world.run(Duration.ofMillis(50));
+
+        int count = cluster.incrementOne(SECOND, A).result();
+
+        assertThat(count).isEqualTo(mutant == Mutant.NONE ? 2 : 1);
+        assertThat(slow.result()).containsExactly(2 - count, 0);
+        cluster.finish();
+    }
+
+    @Test
+    void readsDoNotWaitForARunningFunction() {
+        TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
+        cluster.transactAsync(FIRST, BOTH, cluster.slowly(Duration.ofSeconds(1), BOTH, BOTH));
+        cluster.world.run(Duration.ofMillis(50));
+
+        assertThat(cluster.get(SECOND, A).latency()).isLessThan(Duration.ofMillis(30));
+        cluster.finish();
+    }
+
+    /** A disk factor of 1 means up to 2 ms. */
+    @ParameterizedTest
+    @CsvSource({"70, 10", "1, 60", "15, 1"})
+    void slowClusterWithPausesFailsNoRequest(int maxDelayMillis, int diskFactor) {
+        TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
+        cluster.world.conditions(cluster.world.conditions().withDelays(maxDelayMillis * 1_000L, 0, 1_000_000));
+        cluster.world.nodes().forEach(node -> cluster.world.slowDisk(node, diskFactor));
+        List<List<Pending<List<Integer>>>> clients = new ArrayList<>();
+        for (int client = 0; client < 12; client++) {
+            NodeId node = cluster.world.nodes().get(client % 3);
+            List<Key> keys = List.of(A, B, key("client-" + client));
+            clients.add(cluster.repeat(() -> cluster.increment(node, keys)));
+        }
+        for (NodeId node : cluster.world.nodes()) {
+            cluster.world.run(Duration.ofMillis(1500));
+            cluster.world.stall(node, Duration.ofMillis(350));
+        }
+        cluster.finish();
+
+        clients.forEach(client -> client.forEach(Pending::result));
+        assertThat(cluster.read(BOTH)).containsOnly(clients.stream().mapToInt(List::size).sum());
+    }
+
+    /** A replica normally keeps at most 65,536 Paxos promises per shard. */
+    @Test
+    @Tag("soak")
+    void changesAHundredThousandKeysOfOneShardWhileOthersAreServed() {
+        TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
+        List<Key> keys = IntStream.range(0, 100_000).mapToObj(index -> key("{large}" + index)).toList();
+
+        Pending<List<Integer>> large = cluster.increment(FIRST, keys);
+        while (!large.hasEnded()) {
+            assertThat(cluster.increment(SECOND, List.of(key("{large}a"), B)).latency()).isLessThan(Duration.ofSeconds(1));
+            cluster.world.run(Duration.ofMillis(100));
+        }
+
+        assertThat(large.result()).containsOnly(0);
+        assertThat(cluster.read(keys)).containsOnly(1);
+        assertThat(cluster.total(QuorumCounter.TRANSACTION_CONFLICTS)).isZero();
+        cluster.finish();
+    }
+
+    private static int sum(List<Integer> counts) {
+        return counts.stream().mapToInt(Integer::intValue).sum();
+    }
+}
