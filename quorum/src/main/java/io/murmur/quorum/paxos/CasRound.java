@@ -215,7 +215,7 @@ final class CasRound {
         return preemptingVersion;
     }
 
-    /** Returns whether a replica that rejected the ballot holds transactions back for the next one. */
+    /** Returns whether a replica that rejected the ballot will give the next one a turn between transactions. */
     boolean isReserved() {
         return isReserved;
     }

@@ -5,6 +5,7 @@ import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.cluster.message.TransactionMessage.Contention;
+import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
@@ -13,8 +14,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +43,8 @@ final class KeyLocks {
     private static final long MIN_RESERVATION_NANOS = Duration.ofMillis(5).toNanos();
     private static final long MAX_RESERVATION_NANOS = SWEEP_INTERVAL.toNanos() * LEASE_SWEEPS;
 
+    private static final int MAX_UNLOCKED = 1 << 10;
+
     /** Serves a request without regard to locks. */
     interface Server {
         void serve(NodeId from, PeerRequest request, long arrivedNanos, Consumer<PeerReply> reply);
@@ -50,6 +55,10 @@ final class KeyLocks {
     private final Server server;
     private final Map<Key, Lock> locks = new HashMap<>();
     private final Map<Version, Owner> owners = new LinkedHashMap<>();
+    
+    /** Attempts that need no further locks, oldest first. An unlock can overtake a request for a lock. */
+    private final SequencedSet<Version> unlocked = new LinkedHashSet<>();
+
     private boolean isSweepScheduled;
 
     /** An attempt of a transaction. */
@@ -133,7 +142,7 @@ final class KeyLocks {
             this.request = request;
             this.sinceNanos = sinceNanos;
             this.reply = reply;
-            this.isBehindTransaction = !lock.queue.isEmpty() && lock.queue.getFirst().owner != null;
+            this.isBehindTransaction = owner == null && Iterables.any(lock.queue, other -> other.owner != null);
         }
 
         /** Returns the ballot of a transaction's entry. */
@@ -167,8 +176,12 @@ final class KeyLocks {
     /** Serves a request now, or when it is its turn. */
     void handle(NodeId from, PeerRequest request, long arrivedNanos, Consumer<PeerReply> reply) {
         Lock lock = locks.isEmpty() ? null : locks.get(request.key());
-        if (lock == null || !mustWait(lock, request)) {
+        if (lock == null) {
             server.serve(from, request, arrivedNanos, reply);
+            return;
+        }
+        if (!mustWait(lock, request)) {
+            server.serve(from, request, arrivedNanos, answer -> reply.accept(asQueued(request, answer)));
             return;
         }
         Entry entry = new Entry(lock, null, from, request, arrivedNanos, reply);
@@ -206,21 +219,28 @@ final class KeyLocks {
 
     /** Serves a request of the node that has reserved the key, and ends the reservation if none will follow. */
     private void serveReserved(Entry reservation, Entry entry) {
-        server.serve(entry.from, entry.request, now(), reply -> entry.reply.accept(asReserved(entry.request, reply)));
+        server.serve(entry.from, entry.request, now(), reply -> entry.reply.accept(asQueued(entry.request, reply)));
         if (!isRead(entry.request) && !entry.lock.needsReservation(entry.request)) {
             environment.storage().afterPendingWrites(() -> remove(reservation));
         }
     }
 
-    /** Makes a proposer use its reservation: it retries without a backoff, and does not skip the accept phase. */
-    private static PeerReply asReserved(PeerRequest request, PeerReply reply) {
-        if (request instanceof PeerRequest.Prepare && reply instanceof PeerReply.BallotRejected it) {
+    /**
+     * Adapts a reply for a locked key. A preempted proposer retries without a backoff, because the queue gives it a
+     * turn. Any other does not skip the accept phase, which ends its reservation.
+     */
+    private static PeerReply asQueued(PeerRequest request, PeerReply reply) {
+        if (reply instanceof PeerReply.BallotRejected it && !(request instanceof PeerRequest.Write)) {
             return new PeerReply.BallotRejected(it.id(), it.epoch(), it.version(), true);
         }
-        return reply instanceof PeerReply.Promised it
-                ? new PeerReply.Promised(
-                        it.id(), it.epoch(), it.cell(), false, it.links(), it.applied(), it.forgotten(), it.history())
-                : reply;
+        if (!(reply instanceof PeerReply.Promised it && request instanceof PeerRequest.Prepare prepare)) {
+            return reply;
+        }
+        Cell cell = it.cell();
+        return cell != null && !prepare.ballot().isAfter(cell.version())
+                ? new PeerReply.BallotRejected(it.id(), it.epoch(), cell.version(), true)
+                : new PeerReply.Promised(
+                        it.id(), it.epoch(), cell, false, it.links(), it.applied(), it.forgotten(), it.history());
     }
 
     // ---- transactions
@@ -234,9 +254,10 @@ final class KeyLocks {
         if (owner != null) {
             owner.idleSweeps = 0;
         }
+        boolean mayLock = !unlocked.contains(message.owner());
         List<Entry> resolved = new ArrayList<>();
         for (PeerRequest request : message.requests()) {
-            if (request instanceof PeerRequest.Prepare prepare) {
+            if (request instanceof PeerRequest.Prepare prepare && mayLock) {
                 owner = owner == null ? addOwner(from, message) : owner;
                 if (!acquire(owner, prepare, arrivedNanos, lateReplies)) {
                     continue;
@@ -308,7 +329,12 @@ final class KeyLocks {
                 owner.idleSweeps = 0;
             }
             report(from, message.id(), owner == null ? Contention.NONE : contentionOf(owner));
-        } else if (owner != null) {
+            return;
+        }
+        if (unlocked.add(message.owner()) && unlocked.size() > MAX_UNLOCKED) {
+            unlocked.removeFirst();
+        }
+        if (owner != null) {
             boolean isAll = message.action() == TransactionMessage.LockAction.UNLOCK_ALL;
             for (Entry entry : List.copyOf(owner.entries)) {
                 if (isAll) {

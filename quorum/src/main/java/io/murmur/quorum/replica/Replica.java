@@ -116,6 +116,10 @@ public final class Replica {
 
     /** Serves the requests of a transaction, whose keys must belong to this shard, and replies over the network. */
     public void handle(NodeId from, TransactionMessage.Requests requests) {
+        if (hybridClock.millisTooFarAhead(requests.priority()) <= 0) {
+            // Otherwise this node's transactions would count as older than a waiting one whose clock is ahead.
+            hybridClock.observe(requests.priority());
+        }
         locks.handle(from, requests);
     }
 
@@ -437,9 +441,14 @@ public final class Replica {
         boolean isDuplicate = acceptor.wasAccepted(accept.key(), accept.cell().version());
         acceptor.link(accept.key(), accept.links(), null);
         counters.increment(QuorumCounter.BALLOTS_REJECTED);
-        if (!isDuplicate) {
+        if (!isDuplicate || toleratesDoubt(reply)) {
             reply.accept(new PeerReply.BallotRejected(accept.id(), epoch, conflicting));
         }
+    }
+
+    /** Returns whether a rejection may be sent for a cell that was stored. A transaction concludes nothing from it. */
+    private static boolean toleratesDoubt(Consumer<PeerReply> reply) {
+        return reply instanceof TransactionReplies;
     }
 
     private void accept(PeerRequest.Accept accept, long epoch, long arrivedNanos, Consumer<PeerReply> reply) {
@@ -730,7 +739,7 @@ public final class Replica {
 
         private void replyIfReady() {
             if (promised != null && written != null) {
-                if (isConclusive(written)) {
+                if (isConclusive(written) || toleratesDoubt(reply)) {
                     reply.accept(accepted(promised, written));
                 }
             }

@@ -38,6 +38,9 @@ final class ExecutionPhase {
     /** Number of passes after which the functions that still guess wrong are left to another transaction. */
     private static final int MAX_SHARED_PASSES = 3;
 
+    /** Number of guesses that are checked once, in case a wrong one has made a function use too many keys. */
+    private static final int MAX_GUESSES_OF_OVERSIZED_RUN = 1024;
+
     /** A guessed cell, and the index of the first run that used it. */
     private record Guess(@Nullable Cell cell, int run) {}
 
@@ -190,6 +193,9 @@ final class ExecutionPhase {
             }
             elapsedNanos += context.now() - startNanos;
             Failure rejection = hasTooManyKeys ? TransactionCall.TOO_MANY_KEYS : null;
+            if (hasTooManyKeys) {
+                dropGuesses(call.wrongRuns() == 0 ? MAX_GUESSES_OF_OVERSIZED_RUN : 0);
+            }
             for (Key key : guessed) {
                 Failure ofKey = coordinator.rejection(key, transaction.level());
                 if (ofKey != null) {
@@ -211,6 +217,14 @@ final class ExecutionPhase {
             addChanges(this);
             if (!isStarting) {
                 runRemaining();
+            }
+        }
+
+        /** Forgets all but the first guesses of this run, so that their keys are not locked. */
+        private void dropGuesses(int kept) {
+            while (guessed.size() > kept) {
+                guesses.remove(guessed.getLast());
+                used.remove(guessed.removeLast());
             }
         }
 

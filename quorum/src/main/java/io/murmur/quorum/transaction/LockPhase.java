@@ -12,6 +12,7 @@ import io.murmur.protocol.Failure;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.paxos.TransactionLock;
+import io.murmur.quorum.plan.ReplicaPlan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -59,7 +60,12 @@ final class LockPhase {
         List<KeyState> added = new ArrayList<>();
         for (Key key : wanted) {
             if (!transaction.keys().containsKey(key)) {
-                added.add(new KeyState(key, coordinator.plan(key), transaction.level()));
+                ReplicaPlan plan = coordinator.plan(key);
+                if (coordinator.isAwaiting(plan)) {
+                    transaction.awaitPartition(key, key);
+                    return;
+                }
+                added.add(new KeyState(key, plan, transaction.level()));
                 transaction.keys().put(key, added.getLast());
             }
         }

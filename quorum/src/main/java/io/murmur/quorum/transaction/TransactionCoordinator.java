@@ -123,7 +123,7 @@ public final class TransactionCoordinator {
                 return false;
             }
             ReplicaPlan plan = plan(key);
-            if (awaitingPartition.containsKey(plan.partition())
+            if (isAwaiting(plan)
                     || !context.plans().isAvailable(plan, plan.paxosLevel(call.level()))) {
                 awaitPartition(key, call);
                 return false;
@@ -151,6 +151,11 @@ public final class TransactionCoordinator {
             }
         }
         return false;
+    }
+
+    /** Returns whether requests wait for a partition to respond. */
+    boolean isAwaiting(ReplicaPlan plan) {
+        return awaitingPartition.containsKey(plan.partition());
     }
 
     /** Runs a request again once a majority has answered for a key, or fails it if none does. */

@@ -1373,6 +1373,12 @@ enum Mutant {
 
     /** The lock of a LOCAL_SERIAL transaction does not record its region. */
     OMIT_REGION_FROM_LOCKS("RegionRulesTest#otherRegionFinishesACommittedTransactionWhoseLockItFinds") {
+        // The coordinator would not recognize the altered intent.
+        @Override
+        TransactionInbox newInbox(Engine engine, NodeEnvironment environment) {
+            return SKIP_INTENT_VALIDATION.newInbox(engine, environment);
+        }
+
         @Override
         PeerRequest mutatePeerRequest(PeerRequest request, RingSource rings) {
             if (!(request instanceof PeerRequest.Accept it)) {

@@ -7,6 +7,7 @@ import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -41,6 +42,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies LOCAL_SERIAL and invalidation in two simulated regions of three nodes, 50 ms apart. */
 @Tag("slow")
@@ -74,7 +77,7 @@ class RegionRulesTest {
                     () -> assertThat(cluster.increment(EAST_2, KEY)).isEqualTo("2"),
                     () -> assertThat(cluster.get(EAST, KEY, Consistency.LOCAL_SERIAL))
                             .isEqualTo("2"),
-                    () -> cluster.incrementBoth(Consistency.LOCAL_SERIAL, () -> {}),
+                    () -> cluster.incrementBoth(Consistency.LOCAL_SERIAL),
                     () -> assertThat(cluster.get(EAST_2, KEY, null)).isEqualTo("3"),
                     () -> cluster.putTagged(EAST),
                     () -> assertThat(cluster.increment(EAST, KEY)).isEqualTo("8"),
@@ -102,7 +105,7 @@ class RegionRulesTest {
         Cluster cluster = new Cluster(Mutant.NONE);
         Key far = Key.of(CACHE, "far");
         cluster.cut();
-        cluster.startIncrement(Stream.of(KEY, far).sorted().toList(), Consistency.LOCAL_SERIAL, () -> {});
+        cluster.startIncrement(Stream.of(KEY, far).sorted().toList(), Consistency.LOCAL_SERIAL);
         cluster.world.run(DISTANCE);
         assertThat(cluster.get(EAST_2, KEY, null)).isEqualTo("1");
         cluster.heal();
@@ -213,7 +216,7 @@ class RegionRulesTest {
         cluster.cut();
         int count = 0;
         for (int millis = 0; millis < 30; millis++) {
-            List<CasOutcome<Boolean>> outcomes = cluster.startIncrementBoth(Consistency.LOCAL_SERIAL, () -> {});
+            List<CasOutcome<Boolean>> outcomes = cluster.startIncrementBoth(Consistency.LOCAL_SERIAL);
             cluster.world.run(Duration.ofMillis(millis));
             cluster.world.crash(EAST);
             cluster.world.run(Duration.ofMillis(400));
@@ -261,18 +264,22 @@ class RegionRulesTest {
         }
     }
 
-    @Test
-    void deleteAndSerialTransactionDoNotBlockEachOther() {
+    /** The delete waits for its turn, but not for a transaction that cannot reach the other region. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void deleteAndSerialTransactionDoNotBlockEachOther(boolean isCut) {
         Cluster cluster = new Cluster(Mutant.NONE);
         for (int millis = 0; millis < 700; millis += 50) {
-            List<CasOutcome<Boolean>> outcomes = cluster.startIncrementBoth(Consistency.SERIAL, () -> {});
+            List<CasOutcome<Boolean>> outcomes = cluster.startIncrementBoth(Consistency.SERIAL);
             cluster.world.run(Duration.ofMillis(millis));
+            cluster.isLost = (from, to) -> isCut && (NODES.indexOf(from) < 3) != (NODES.indexOf(to) < 3);
             long startNanos = cluster.world.nowNanos();
             cluster.delete(EAST_2, KEY, Consistency.LOCAL_SERIAL);
 
-            assertThat(cluster.world.nowNanos() - startNanos).isLessThan(DISTANCE.toNanos());
-            cluster.world.run(Duration.ofSeconds(2));
-            assertThat(outcomes).singleElement().isInstanceOf(CasOutcome.Done.class);
+            assertThat(Duration.ofNanos(cluster.world.nowNanos() - startNanos)).as("after %d ms", millis).isLessThan(Duration.ofMillis(900));
+            cluster.isLost = (from, to) -> false;
+            cluster.world.run(Duration.ofSeconds(6));
+            assertThat(outcomes).singleElement().matches(outcome -> isCut || outcome instanceof CasOutcome.Done);
         }
     }
 
@@ -280,7 +287,9 @@ class RegionRulesTest {
     private static Cluster withAbandonedLocks(Consistency level, Mutant mutant) {
         Cluster cluster = new Cluster(RING, SimulationProfile.LONG, mutant, mutant);
         cluster.increment(EAST, KEY);
-        cluster.incrementBoth(level, () -> cluster.isLost = (from, to) -> from.equals(EAST));
+        cluster.areFinalValuesLost = true;
+        cluster.incrementBoth(level);
+        cluster.areFinalValuesLost = false;
         cluster.world.lose(EAST);
         cluster.world.run(Duration.ofSeconds(30));
         return cluster;
@@ -311,6 +320,8 @@ class RegionRulesTest {
         /** Drops messages without notifying the failure detector. */
         private BiPredicate<NodeId, NodeId> isLost = (from, to) -> false;
 
+        private boolean areFinalValuesLost;
+
         Cluster(Mutant mutant) {
             this(RING, SimulationProfile.HINTS_ALONE, mutant, mutant);
         }
@@ -333,6 +344,11 @@ class RegionRulesTest {
         }
 
         private void send(NodeEnvironment node, NodeId to, Message message) {
+            if (areFinalValuesLost
+                    && message instanceof TransactionMessage.Requests it
+                    && TransactionStage.of(it.requests().getFirst()) == TransactionStage.RELEASE) {
+                return;
+            }
             if (isLost.test(node.id(), to)) {
                 return;
             }
@@ -421,11 +437,11 @@ class RegionRulesTest {
                             tags));
         }
 
-        List<CasOutcome<Boolean>> startIncrementBoth(Consistency level, Runnable onCommit) {
-            return startIncrement(List.of(KEY, OTHER), level, onCommit);
+        List<CasOutcome<Boolean>> startIncrementBoth(Consistency level) {
+            return startIncrement(List.of(KEY, OTHER), level);
         }
 
-        List<CasOutcome<Boolean>> startIncrement(List<Key> keys, Consistency level, Runnable onCommit) {
+        List<CasOutcome<Boolean>> startIncrement(List<Key> keys, Consistency level) {
             List<CasOutcome<Boolean>> outcomes = new ArrayList<>();
             TransactionFunction<Boolean> function = view -> {
                 keys.forEach(key -> view.put(key, incremented(view.get(key))));
@@ -436,16 +452,13 @@ class RegionRulesTest {
                 long now = node.monotonicNanos();
                 node.engine()
                         .shardOf(keys.getFirst())
-                        .submit(new AtomicRequest.Transaction<>(keys, level, now, now + TIMEOUT.toNanos(), function), Runnable::run, outcome -> {
-                            outcomes.add(outcome);
-                            onCommit.run();
-                        });
+                        .submit(new AtomicRequest.Transaction<>(keys, level, now, now + TIMEOUT.toNanos(), function), Runnable::run, outcomes::add);
             });
             return outcomes;
         }
 
-        void incrementBoth(Consistency level, Runnable onCommit) {
-            List<CasOutcome<Boolean>> outcomes = startIncrementBoth(level, onCommit);
+        void incrementBoth(Consistency level) {
+            List<CasOutcome<Boolean>> outcomes = startIncrementBoth(level);
             world.runUntil(() -> !outcomes.isEmpty(), TIMEOUT);
             assertThat(outcomes).singleElement().isInstanceOf(CasOutcome.Done.class);
         }

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Verifies that the work on independent queues spreads over all nodes and shards, and prints their shares. */
 class TransactionBalanceTest {
 
-    private static final int QUEUES = 96;
+    private static final int QUEUES = 360;
 
     @ParameterizedTest
     @ValueSource(ints = {3, 12})
@@ -34,12 +34,12 @@ class TransactionBalanceTest {
                 served.get(sent.to())[cluster.engine(sent.to()).shardOf(request.key()).index()]++;
             }
         });
-        for (int client = 0; client < 3 * QUEUES; client++) {
+        for (int client = 0; client < 2 * QUEUES; client++) {
             NodeId node = cluster.world.nodes().get(client % nodes);
-            String queue = "{queue-" + client / 3 + "}";
+            String queue = "{queue-" + client / 2 + "}";
             cluster.repeat(() -> cluster.increment(node, List.of(key(queue + "waiting"), key(queue + "active"))));
         }
-        cluster.world.run(Duration.ofMillis(200));
+        cluster.world.run(Duration.ofMillis(60));
         cluster.finish();
 
         Map<NodeId, long[]> coordinated = Maps.toMap(cluster.world.nodes(), node -> cluster.engine(node).shards().stream()

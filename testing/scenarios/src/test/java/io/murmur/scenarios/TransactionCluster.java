@@ -3,6 +3,7 @@ package io.murmur.scenarios;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.Network;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
@@ -67,6 +68,7 @@ final class TransactionCluster {
     final Ring ring;
 
     private final Map<NodeId, MurmurProcess> processes = new HashMap<>();
+    private final Map<NodeId, Network> networks = new HashMap<>();
     private final List<Hold> holds = new ArrayList<>();
     private final List<Pending<?>> requests = new ArrayList<>();
     private Consumer<Sent> observer = sent -> {};
@@ -98,6 +100,7 @@ final class TransactionCluster {
         NodeEnvironment intercepted = environment.withNetwork((to, message) -> send(environment, to, message));
         MurmurProcess process = new MurmurProcess(intercepted, mutant, profile, null, profile.caches(mutant));
         processes.put(environment.id(), process);
+        networks.put(environment.id(), environment.network());
         return process;
     }
 
@@ -204,10 +207,10 @@ final class TransactionCluster {
             holds.remove(this);
         }
 
-        /** Delivers the replies held so far, and lets further ones pass. */
+        /** Delivers the messages held so far, and lets further ones pass. */
         void release() {
             drop();
-            held.forEach(sent -> world.runInProcess(sent.to(), process -> process.receive(sent.from(), sent.message())));
+            held.forEach(sent -> Objects.requireNonNull(networks.get(sent.from())).send(sent.to(), sent.message()));
         }
     }
 
@@ -272,6 +275,11 @@ final class TransactionCluster {
             outcome = result;
             endNanos = world.nowNanos();
             onEnd.run();
+        }
+
+        @Override
+        public String toString() {
+            return outcome + " after " + Duration.ofNanos(endNanos - startNanos);
         }
 
         boolean hasEnded() {

@@ -188,6 +188,35 @@ class TransactionFailureTest {
     }
 
     @Test
+    void restartsIfItsResentIntentWasReplaced() {
+        TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
+        Hold replies = cluster.hold(sent -> sent.hasReply(PeerReply.Accepted.class) && sent.to().equals(FIRST));
+        Pending<List<Integer>> transaction = cluster.increment(FIRST, BOTH);
+        replies.await();
+        cluster.world.run(Duration.ofMillis(30));
+        cluster.world.stall(FIRST, Duration.ofMillis(600));
+
+        assertThat(cluster.increment(SECOND, BOTH).result()).containsExactly(0, 0);
+        replies.drop();
+
+        assertThat(transaction.result()).containsExactly(1, 1);
+        cluster.finish();
+    }
+
+    @Test
+    void lockRequestThatArrivesAfterTheUnlockBlocksNobody() {
+        TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
+        Hold late = cluster.hold(sent -> sent.is(LOCK) && sent.to().equals(THIRD));
+        cluster.transact(FIRST, BOTH, view -> increment(view, BOTH, List.of())).result();
+        cluster.world.run(Duration.ofMillis(30));
+        late.release();
+        cluster.hold(sent -> sent.to().equals(FIRST));
+
+        assertThat(cluster.increment(SECOND, BOTH).latency()).isLessThan(Duration.ofMillis(50));
+        cluster.finish();
+    }
+
+    @Test
     void commitsOnceIfEveryMessageIsDuplicated() {
         TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
         cluster.world.conditions(cluster.world.conditions().withDuplication(1));
