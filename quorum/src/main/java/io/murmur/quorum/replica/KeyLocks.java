@@ -43,7 +43,7 @@ final class KeyLocks {
     private static final long MIN_RESERVATION_NANOS = Duration.ofMillis(5).toNanos();
     private static final long MAX_RESERVATION_NANOS = SWEEP_INTERVAL.toNanos() * LEASE_SWEEPS;
 
-    private static final int MAX_UNLOCKED = 1 << 10;
+    private static final int MAX_PAST_LOCKING = 1 << 10;
 
     /** Serves a request without regard to locks. */
     interface Server {
@@ -56,8 +56,8 @@ final class KeyLocks {
     private final Map<Key, Lock> locks = new HashMap<>();
     private final Map<Version, Owner> owners = new LinkedHashMap<>();
     
-    /** Attempts that need no further locks, oldest first. An unlock can overtake a request for a lock. */
-    private final SequencedSet<Version> unlocked = new LinkedHashSet<>();
+    /** Attempts that need no further locks, oldest first. A request for a lock can arrive after its release. */
+    private final SequencedSet<Version> pastLocking = new LinkedHashSet<>();
 
     private boolean isSweepScheduled;
 
@@ -102,7 +102,7 @@ final class KeyLocks {
         }
 
         boolean hasWaitingWrite() {
-            return queue.stream().skip(1).anyMatch(entry -> entry.request instanceof PeerRequest.Write);
+            return queue.stream().skip(1).anyMatch(entry -> entry.request instanceof PeerRequest.Write write && write.origin() != null);
         }
 
         void observe(Version ballot) {
@@ -124,7 +124,7 @@ final class KeyLocks {
         private final @Nullable Owner owner;
         private final NodeId from;
         private final long sinceNanos;
-        private final boolean isBehindTransaction;
+        private boolean mayReserve;
         private PeerRequest request;
         private Consumer<PeerReply> reply;
         private boolean hasIntent;
@@ -142,7 +142,7 @@ final class KeyLocks {
             this.request = request;
             this.sinceNanos = sinceNanos;
             this.reply = reply;
-            this.isBehindTransaction = owner == null && Iterables.any(lock.queue, other -> other.owner != null);
+            this.mayReserve = owner == null && Iterables.any(lock.queue, other -> other.owner != null);
         }
 
         /** Returns the ballot of a transaction's entry. */
@@ -165,7 +165,7 @@ final class KeyLocks {
         return !locks.isEmpty() && locks.containsKey(key);
     }
 
-    /** Returns whether a read would overtake a write that waits for the key's lock. */
+    /** Returns whether a read would overtake a client's write that waits for the key's lock. */
     boolean hasWaitingWrite(Key key) {
         Lock lock = locks.isEmpty() ? null : locks.get(key);
         return lock != null && lock.hasWaitingWrite();
@@ -254,7 +254,7 @@ final class KeyLocks {
         if (owner != null) {
             owner.idleSweeps = 0;
         }
-        boolean mayLock = !unlocked.contains(message.owner());
+        boolean mayLock = !pastLocking.contains(message.owner());
         List<Entry> resolved = new ArrayList<>();
         for (PeerRequest request : message.requests()) {
             if (request instanceof PeerRequest.Prepare prepare && mayLock) {
@@ -266,6 +266,9 @@ final class KeyLocks {
                 trackIntent(owner, accept, resolved);
             }
             server.serve(from, request, arrivedNanos, replies);
+        }
+        if (message.requests().getFirst() instanceof PeerRequest.Accept) {
+            endLocking(message.owner());
         }
         if (!resolved.isEmpty()) {
             // A waiting write in the same log record would hide whether the final value was accepted.
@@ -331,9 +334,7 @@ final class KeyLocks {
             report(from, message.id(), owner == null ? Contention.NONE : contentionOf(owner));
             return;
         }
-        if (unlocked.add(message.owner()) && unlocked.size() > MAX_UNLOCKED) {
-            unlocked.removeFirst();
-        }
+        endLocking(message.owner());
         if (owner != null) {
             boolean isAll = message.action() == TransactionMessage.LockAction.UNLOCK_ALL;
             for (Entry entry : List.copyOf(owner.entries)) {
@@ -344,6 +345,12 @@ final class KeyLocks {
                     remove(entry);
                 }
             }
+        }
+    }
+
+    private void endLocking(Version owner) {
+        if (pastLocking.add(owner) && pastLocking.size() > MAX_PAST_LOCKING) {
+            pastLocking.removeFirst();
         }
     }
 
@@ -403,7 +410,7 @@ final class KeyLocks {
 
     private boolean takesLock(Entry entry) {
         return entry.owner != null
-                || (entry.isBehindTransaction && entry.lock.needsReservation(entry.request) && !isOverdue(entry, now()));
+                || (entry.mayReserve && entry.lock.needsReservation(entry.request) && !isOverdue(entry, now()));
     }
 
     /** Reserves a key for as long as the request has waited, which scales with the round trips of the cluster. */
@@ -430,7 +437,11 @@ final class KeyLocks {
         isSweepScheduled = false;
         for (Owner owner : List.copyOf(owners.values())) {
             if (++owner.idleSweeps >= LEASE_SWEEPS) {
-                owner.entries.forEach(this::remove);
+                for (Entry expired : owner.entries) {
+                    // The node is unlikely to use a reservation, which would last as long again.
+                    expired.lock.queue.forEach(entry -> entry.mayReserve &= !entry.from.equals(owner.node));
+                    remove(expired);
+                }
             }
         }
         scheduleSweep();

@@ -16,7 +16,7 @@ record InterceptedTransactionRouter(TransactionRouter router, Mutant mutant) imp
     @SuppressWarnings("unchecked") // A mutant replaces a step with one of the same result type.
     public <R> void submit(Key key, AtomicRequest<R> request, Consumer<CasOutcome<R>> callback) {
         if (request instanceof AtomicRequest.OneKey<R> it) {
-            Key target = mutant.mutateStepKey(key);
+            Key target = mutant.mutateStepKey(key, it.function());
             UpdateFunction<R> step = (UpdateFunction<R>) mutant.mutateStep(it.function());
             router.submit(target, new AtomicRequest.OneKey<>(target, it.level(), it.sinceNanos(), it.deadlineNanos(), it.origin(), step), callback);
         } else {

@@ -1082,15 +1082,15 @@ enum Mutant {
     /** A decision record is reused although an intent of its committed transaction is left. */
     REUSE_RECORD_BEFORE_RELEASE("TransactionSafetyTest#decisionStaysUntilTheLastIntentIsReplaced") {
         @Override
-        UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
-            return step instanceof LockResolver.Release ? skipped() : step;
+        Key mutateStepKey(Key key, UpdateFunction<?> step) {
+            return step instanceof LockResolver.Release ? Key.of(key.cache(), "without an intent") : key;
         }
     },
 
     /** Decisions are stored in a cache that clients can clear. */
     DECIDE_IN_CLEARED_CACHE("TransactionSafetyTest#commitSurvivesItsCoordinatorAndAClearOfAnotherCache") {
         @Override
-        Key mutateStepKey(Key key) {
+        Key mutateStepKey(Key key, UpdateFunction<?> step) {
             return key.kind() == KeyKind.DECISION ? new Key(ClusterScenario.SMALL.name(), key.kind(), key.bytes()) : key;
         }
     },
@@ -2288,7 +2288,7 @@ enum Mutant {
     }
 
     /** Returns the key on which a transaction runs a step. */
-    Key mutateStepKey(Key key) {
+    Key mutateStepKey(Key key, UpdateFunction<?> step) {
         return key;
     }
 

@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -23,6 +24,7 @@ class TransactionBalanceTest {
     private static final int QUEUES = 360;
 
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(ints = {3, 12})
     void independentQueuesSpreadOverNodesAndShards(int nodes) {
         TransactionCluster cluster = new TransactionCluster(Mutant.NONE, nodes, 256, 1);

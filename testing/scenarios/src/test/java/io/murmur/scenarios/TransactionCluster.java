@@ -359,12 +359,13 @@ final class TransactionCluster {
         return change(node, key, new RegisterAction.Write(Integer.toString(count), RegisterAction.FOREVER, false));
     }
 
+    /** Starts an operation on one key. Every failure is reported as a timeout with the same effect. */
     Pending<Integer> change(NodeId node, Key key, RegisterAction action) {
         Pending<Integer> pending = new Pending<>(node);
         world.runInProcess(node, process -> process.change(key, action, TIMEOUT, null, result -> pending.end(
                 result instanceof RegisterOperation.Done done
                         ? new CasOutcome.Done<>(Integer.valueOf(Objects.requireNonNullElse(done.returnValue(), "0")), null, 0)
-                        : new CasOutcome.Failed<>(new Failure.BadRequest(result.toString())))));
+                        : new CasOutcome.Failed<>(new Failure.Timeout(0, 1, result instanceof RegisterOperation.NotDone ? Failure.Effect.NONE : Failure.Effect.UNKNOWN)))));
         return pending;
     }
 

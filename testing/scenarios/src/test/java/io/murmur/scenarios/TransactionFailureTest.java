@@ -153,7 +153,7 @@ class TransactionFailureTest {
         cluster.world.run(Duration.ofMillis(1000));
         cluster.finish();
 
-        assertThat(survivors).allSatisfy(client -> assertThat(TransactionCluster.slowest(client)).isLessThan(Duration.ofMillis(650)));
+        assertThat(TransactionCluster.slowest(survivors.stream().flatMap(List::stream).toList())).isLessThan(MAX_RECOVERY);
     }
 
     /** Loses each message of a transaction in turn, while the third replica is down so that each one matters. */

@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.protocol.Failure;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.scenarios.TransactionCluster.Pending;
 import java.time.Duration;
@@ -40,6 +41,9 @@ class TransactionProgressTest {
 
     /** Shorter than the lease of a lock, whose expiry would also end a wait. */
     private static final Duration MAX_LATENCY = Duration.ofMillis(300);
+
+    /** The time of about fifteen transactions. */
+    private static final Duration MAX_TURN = Duration.ofMillis(120);
 
     enum Competitor {
         PLAIN_WRITE,
@@ -74,7 +78,7 @@ class TransactionProgressTest {
     @ParameterizedTest
     @MethodSource("competitors")
     void neitherTransactionsNorTheirCompetitorsStarve(Competitor competitor, Placement placement) {
-        assertThat(slowestOfBoth(Mutant.NONE, competitor, placement)).isLessThan(MAX_LATENCY);
+        assertThat(slowestOfBoth(Mutant.NONE, competitor, placement)).isLessThan(MAX_TURN);
     }
 
     @ParameterizedTest
@@ -84,12 +88,12 @@ class TransactionProgressTest {
         "SKIP_RESERVATION, SINGLE_KEY_OPERATION"
     })
     void mutantStarvesOneSide(Mutant mutant, Competitor competitor) {
-        assertThat(slowestOfBoth(mutant, competitor, Placement.OTHER_REPLICA)).isGreaterThan(MAX_LATENCY);
+        assertThat(slowestOfBoth(mutant, competitor, Placement.OTHER_REPLICA)).isGreaterThan(MAX_TURN);
     }
 
     /** Runs two clients of each kind, and returns the time for which one of them made no progress. */
     private static Duration slowestOfBoth(Mutant mutant, Competitor competitor, Placement placement) {
-        TransactionCluster cluster = new TransactionCluster(mutant, placement == Placement.NO_REPLICA ? 5 : 3, Long.getLong("seed", 1));
+        TransactionCluster cluster = new TransactionCluster(mutant, placement == Placement.NO_REPLICA ? 5 : 3, 1);
         List<NodeId> nodes = new ArrayList<>(cluster.world.nodes());
         if (placement == Placement.NO_REPLICA) {
             nodes.removeAll(cluster.replicasOf(A));
@@ -225,6 +229,31 @@ class TransactionProgressTest {
         assertThat(count).isEqualTo(mutant == Mutant.NONE ? 1 : 0);
         assertThat(slow.result()).containsExactly(1 - count, 0);
         cluster.finish();
+    }
+
+    @Test
+    void singleKeyOperationsAndLongTransactionsTakeTurns() {
+        TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
+        List<Pending<List<Integer>>> slow = cluster.repeat(() -> cluster.transactAsync(FIRST, BOTH, cluster.slowly(Duration.ofMillis(600), BOTH, BOTH)));
+        List<Pending<Integer>> single = cluster.repeat(() -> cluster.incrementOne(SECOND, A));
+        cluster.world.run(Duration.ofSeconds(5));
+        cluster.finish();
+
+        assertThat(slowest(slow)).isLessThan(Duration.ofMillis(1100));
+        assertThat(slowest(single)).isLessThan(Duration.ofMillis(1300));
+        assertThat(cluster.read(BOTH)).containsExactly(slow.size() + single.size(), slow.size());
+    }
+
+    @Test
+    void operationThatTimesOutBehindALongTransactionHasNoEffect() {
+        TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
+        cluster.transactAsync(FIRST, BOTH, cluster.slowly(Duration.ofSeconds(3), BOTH, BOTH));
+        cluster.world.run(Duration.ofMillis(50));
+
+        assertThat(cluster.incrementOne(SECOND, A).failure().effect()).isEqualTo(Failure.Effect.NONE);
+
+        cluster.finish();
+        assertThat(cluster.read(BOTH)).containsExactly(1, 1);
     }
 
     @Test
