@@ -1372,7 +1372,7 @@ enum Mutant {
     },
 
     /** The lock of a LOCAL_SERIAL transaction does not record its region. */
-    OMIT_REGION_FROM_LOCKS("RegionRulesTest#otherRegionFinishesACommittedTransactionWhoseLockItFinds") {
+    OMIT_REGION_FROM_LOCKS("RegionRulesTest#regionFinishesItsOwnTransactionDuringACut") {
         // The coordinator would not recognize the altered intent.
         @Override
         TransactionInbox newInbox(Engine engine, NodeEnvironment environment) {

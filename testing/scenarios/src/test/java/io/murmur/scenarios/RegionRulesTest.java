@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies LOCAL_SERIAL and invalidation in two simulated regions of three nodes, 50 ms apart. */
@@ -235,9 +236,17 @@ class RegionRulesTest {
     void otherRegionFinishesACommittedTransactionWhoseLockItFinds() {
         assertThat(withAbandonedLocks(Consistency.LOCAL_SERIAL, Mutant.NONE).increment(WEST, KEY))
                 .isEqualTo("3");
-        assertThat(withAbandonedLocks(Consistency.LOCAL_SERIAL, Mutant.OMIT_REGION_FROM_LOCKS)
-                        .increment(WEST, KEY))
-                .isEqualTo("2");
+        }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "OMIT_REGION_FROM_LOCKS"})
+    void regionFinishesItsOwnTransactionDuringACut(Mutant mutant) {
+        Cluster cluster = withAbandonedLocks(Consistency.LOCAL_SERIAL, mutant);
+        cluster.cut();
+
+        ClientReply.Result result = cluster.attempt(EAST_2, increment(KEY, Consistency.LOCAL_SERIAL));
+
+        assertThat(result instanceof ClientReply.Failed).isEqualTo(mutant != Mutant.NONE);
     }
 
     @Test
