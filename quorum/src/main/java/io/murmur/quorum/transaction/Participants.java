@@ -120,6 +120,10 @@ final class Participants {
         }
     }
 
+    boolean hasResponsiveMajority(KeyState key) {
+        return key.isMajority(responsive(key.plan()));
+    }
+
     /** Returns the replicas that have recently replied, as a bit mask. */
     int responsive(ReplicaPlan plan) {
         int responsive = 0;

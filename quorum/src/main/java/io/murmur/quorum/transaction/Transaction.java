@@ -179,6 +179,10 @@ final class Transaction implements PeerCalls.ReplyHandler {
             } else if (silent != null && (isBlocking || calls.size() > 1)) {
                 awaitPartition(silent.key(), silent.key());
             }
+        } else if (isBlocking && !keys.values().stream().allMatch(participants::hasResponsiveMajority)) {
+            // The decision may take until its timeout, and a write within one region does not need it.
+            participants.changeLocks(LockAction.UNLOCK_ALL);
+            isBlocking = false;
         }
     }
 

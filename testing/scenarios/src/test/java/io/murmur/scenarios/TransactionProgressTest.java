@@ -18,6 +18,7 @@ import io.murmur.model.NodeId;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.scenarios.TransactionCluster.Pending;
+import io.murmur.simulation.NetworkConditions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,6 +99,10 @@ class TransactionProgressTest {
         if (placement == Placement.NO_REPLICA) {
             nodes.removeAll(cluster.replicasOf(A));
         }
+        if (competitor == Competitor.READ) {
+            // A batched read expects its two replies in order, as over TCP. Otherwise it waits for its hedge.
+            cluster.world.conditions(new NetworkConditions(0, 0, 400, 400, 0, 400));
+        }
         NodeId other = nodes.get(placement == Placement.SAME_NODE ? 0 : 1);
         cluster.world.skew(other, placement == Placement.CLOCK_BEHIND ? -200 : placement == Placement.CLOCK_AHEAD ? 200 : 0);
         List<List<? extends Pending<?>>> clients = new ArrayList<>();
@@ -107,7 +112,6 @@ class TransactionProgressTest {
         }
         cluster.world.run(Duration.ofSeconds(1));
         cluster.finish();
-        if (Boolean.getBoolean("show")) System.out.println(mutant + " " + competitor + " " + placement + " " + clients.stream().map(c -> c.size() + "/" + slowest(c).toMillis() + "ms").toList());
         return clients.stream().map(TransactionCluster::slowest).max(Duration::compareTo).orElseThrow();
     }
 
@@ -188,7 +192,6 @@ class TransactionProgressTest {
         cluster.world.run(Duration.ofSeconds(1));
         cluster.finish();
 
-        if (Boolean.getBoolean("show")) System.out.println("random " + clients.stream().map(c -> c.size() + "/" + slowest(c).toMillis() + "ms").toList());
         assertThat(clients.stream().map(TransactionCluster::slowest)).allMatch(latency -> latency.compareTo(MAX_LATENCY) < 0);
         assertThat(sum(cluster.read(keys))).isEqualTo(3 * clients.stream().mapToInt(List::size).sum());
     }
@@ -213,7 +216,6 @@ class TransactionProgressTest {
         List<List<Integer>> results = clients.stream().flatMap(List::stream).map(Pending::result).toList();
         assertThat(results).containsExactlyInAnyOrderElementsOf(
                 IntStream.range(0, results.size()).mapToObj(id -> List.of(id, 0, Math.min(id, 1))).toList());
-        if (Boolean.getBoolean("show")) System.out.println("batch " + results.size() + " " + cluster.total(QuorumCounter.TRANSACTION_COMMITS));
         assertThat(cluster.total(QuorumCounter.TRANSACTION_COMMITS)).isLessThan(results.size() / 6);
     }
 
