@@ -317,7 +317,7 @@ class RespCrossNodeTest {
                 + " return redis.call('set', KEYS[1], seen + 1)";
         clientA.send("EVAL", slow, "2", "{a}1", "{a}2");
         for (int i = 0; i < 20; i++) {
-            clientB.run("INCR {a}1");
+            assertThat(clientB.run("INCR {a}1")).matches("\\d+");
         }
         assertThat(clientA.receive()).isEqualTo("OK");
         assertThat(clientB.run("GET {a}1")).isEqualTo("\"21\"");
