@@ -53,6 +53,12 @@ public final class WireReader {
         position = end;
     }
 
+    /** Skips {@code length} bytes, which must not be negative. */
+    public void skip(int length) {
+        require(length);
+        position += length;
+    }
+
     public byte readByte() {
         require(1);
         return bytes[position++];

@@ -71,7 +71,7 @@ final class Branch implements TreeNode {
         while (belongsAfter(index, key)) {
             offset += children.get(index++).count();
         }
-        long rank = children.get(index).open(pages).rank(key, pages);
+        long rank = children.get(index).rank(key, pages);
         return rank >= 0 ? rank + offset : rank - offset;
     }
 

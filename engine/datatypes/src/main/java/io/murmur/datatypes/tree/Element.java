@@ -38,6 +38,15 @@ final class Element implements Patch.Piece {
         page = isLarge ? in.readReference() : null;
     }
 
+    /** Skips the output of {@link #write}, and compares its key with {@code other}. */
+    static int skipAndCompare(PageReader in, byte[] other) {
+        int order = in.compareBytes(other);
+        if (in.skipBytes() == 0 && in.readNumber() > 0) {
+            in.readReference();
+        }
+        return order;
+    }
+
     /** Writes the key and the value. A large value is written as an empty one, followed by its length and page. */
     void write(PageWriter out, PageTable pages) {
         if (isLarge && page == null) {

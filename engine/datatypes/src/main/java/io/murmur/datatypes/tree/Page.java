@@ -42,6 +42,24 @@ public record Page(PageName name, byte[] content) {
         return new PageReader(name.collection(), content, 0, content.length).readAll(TreeNode::read);
     }
 
+    /** Implements {@link PagedTree#rank} for a leaf, without decoding its elements. */
+    long rankInLeaf(byte[] key) {
+        verify();
+        if (content[0] != LEAF) {
+            throw new DamagedCollectionException(name + " does not match its parent");
+        }
+        return new PageReader(name.collection(), content, 1, content.length).readPrefix(in -> {
+            long count = in.readNumber();
+            for (long rank = 0; rank < count; rank++) {
+                int order = Element.skipAndCompare(in, key);
+                if (order >= 0) {
+                    return order == 0 ? rank : -rank - 1;
+                }
+            }
+            return -count - 1;
+        });
+    }
+
     byte[] value() {
         verify();
         return Arrays.copyOfRange(content, 1, content.length);

@@ -3,6 +3,7 @@ package io.murmur.datatypes.tree;
 import io.murmur.protocol.wire.MalformedException;
 import io.murmur.protocol.wire.WireReader;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 
@@ -10,20 +11,29 @@ import java.util.function.Function;
 final class PageReader {
 
     private final CollectionId collection;
+    private final byte[] bytes;
     private final WireReader in;
     private final List<PageName> references = new ArrayList<>();
 
     PageReader(CollectionId collection, byte[] bytes, int from, int to) {
         this.collection = collection;
+        this.bytes = bytes;
         this.in = new WireReader(bytes, from, to);
     }
 
     /** Runs a parser that must consume all input, and reports malformed input as a damaged collection. */
     <T> T readAll(Function<PageReader, T> parser) {
-        try {
-            T result = parser.apply(this);
+        return readPrefix(reader -> {
+            T result = parser.apply(reader);
             in.expectEnd();
             return result;
+        });
+    }
+
+    /** Like {@link #readAll}, for a parser that may stop early. */
+    <T> T readPrefix(Function<PageReader, T> parser) {
+        try {
+            return parser.apply(this);
         } catch (MalformedException e) {
             throw new DamagedCollectionException("malformed data in " + collection + " (" + e.getMessage() + ")");
         }
@@ -35,6 +45,19 @@ final class PageReader {
 
     byte[] readBytes() {
         return in.readBytes(Integer.MAX_VALUE);
+    }
+
+    /** Skips a byte string, and returns its length. */
+    int skipBytes() {
+        int length = in.readCount(Integer.MAX_VALUE);
+        in.skip(length);
+        return length;
+    }
+
+    /** Skips a byte string, and compares it with {@code other} in unsigned order. */
+    int compareBytes(byte[] other) {
+        int length = skipBytes();
+        return Arrays.compareUnsigned(bytes, in.position() - length, in.position(), other, 0, other.length);
     }
 
     <T> List<T> readList(Function<PageReader, T> parser) {

@@ -1,6 +1,7 @@
 package io.murmur.datatypes.tree;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -113,6 +114,27 @@ final class Patch {
     private void add(int index, Piece piece) {
         pieces.add(index, piece);
         bytes += piece.bytes();
+    }
+
+    /**
+     * Converts the {@linkplain PagedTree#rank rank} of a key among the stored elements to its rank after the changes.
+     */
+    long rank(byte[] key, long storedRank) {
+        long lowerBound = storedRank >= 0 ? storedRank : -storedRank - 1;
+        long rank = 0;
+        for (Piece piece : pieces) {
+            if (piece instanceof Element element) {
+                int order = Arrays.compareUnsigned(element.key(), key);
+                if (order >= 0) {
+                    return order == 0 ? rank : -rank - 1;
+                }
+            } else if (piece instanceof Slice slice && lowerBound < slice.to()) {
+                rank += Math.max(0, lowerBound - slice.from());
+                return storedRank >= slice.from() ? rank : -rank - 1;
+            }
+            rank += piece.count();
+        }
+        return -rank - 1;
     }
 
     void insert(long rank, Element element) {

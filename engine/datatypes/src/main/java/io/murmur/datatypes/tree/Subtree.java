@@ -21,6 +21,9 @@ final class Subtree {
     /** The share of removed elements above which a subtree is rewritten to release their pages. */
     private static final double MAX_REMOVED_SHARE = 0.25;
 
+    /** The number of searches in an encoded leaf that cost about as much as decoding it. */
+    private static final int MAX_SCANS = 4;
+
     /** A page, its size in bytes with all descendants, and the changes since it was written. */
     private record Stored(PageName page, long totalBytes, Patch patch) {}
 
@@ -34,6 +37,10 @@ final class Subtree {
     /** The current content, or null if the subtree has not been opened. */
     private @Nullable TreeNode node;
 
+    /** The stored page, once it has been read. */
+    private @Nullable Page page;
+
+    private int scans;
     private boolean isBalanced;
 
     /** Creates a dirty subtree. */
@@ -68,11 +75,11 @@ final class Subtree {
         if ((flags & IS_STORED) == 0) {
             return new Subtree(separator, new Leaf(in.readList(Element::new)));
         }
-        PageName page = in.readReference();
+        PageName name = in.readReference();
         long totalBytes = in.readNumber();
         long storedCount = in.readNumber();
         Patch patch = (flags & HAS_PATCH) != 0 ? Patch.read(in, storedCount) : new Patch(storedCount);
-        return new Subtree(separator, flags >>> FLAG_BITS, new Stored(page, totalBytes, patch));
+        return new Subtree(separator, flags >>> FLAG_BITS, new Stored(name, totalBytes, patch));
     }
 
     /** Writes the reference and patch of a stored subtree, or the elements of a dirty leaf. */
@@ -102,9 +109,10 @@ final class Subtree {
         if (stored == null) {
             PageWriter out = new PageWriter();
             open(pages).write(out, pages);
-            PageName page = pages.add(out.toByteArray(), !out.references().isEmpty());
-            stored = new Stored(page, out.totalBytes(), new Patch(count));
+            PageName name = pages.add(out.toByteArray(), !out.references().isEmpty());
+            stored = new Stored(name, out.totalBytes(), new Patch(count));
             node = null;
+            page = null;
         }
     }
 
@@ -112,7 +120,7 @@ final class Subtree {
     TreeNode open(PageTable pages) {
         if (node == null) {
             Stored source = Objects.requireNonNull(stored);
-            TreeNode decoded = pages.get(source.page()).node();
+            TreeNode decoded = page(source, pages).node();
             if (decoded.height() != height || decoded.count() != source.patch().storedCount()) {
                 throw new DamagedCollectionException(source.page() + " does not match its parent");
             }
@@ -120,6 +128,24 @@ final class Subtree {
             node = decoded;
         }
         return node;
+    }
+
+    private Page page(Stored source, PageTable pages) {
+        if (page == null) {
+            page = pages.get(source.page());
+        }
+        return page;
+    }
+
+    /** Implements {@link PagedTree#rank}. Adding a key needs only its rank, so a leaf is not decoded for that. */
+    long rank(byte[] key, PageTable pages) {
+        if (node != null || height > 0 || scans == MAX_SCANS) {
+            return open(pages).rank(key, pages);
+        }
+        Stored source = Objects.requireNonNull(stored);
+        long storedRank = page(source, pages).rankInLeaf(key);
+        scans++;
+        return source.patch().rank(key, storedRank);
     }
 
     /** Opens the subtree, or else adds its page to {@code missing} and returns false. */

@@ -87,6 +87,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     private @Nullable OpenCollections collections;
     private int accesses;
     private long writeCount;
+    private boolean isEnding;
 
     /**
      * Creates the keyspace of a run.
@@ -106,6 +107,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     /** Runs the body of the transaction, and completes the roots that it has written. */
     <R> R run(TransactionBody<R> work) {
         R result = work.run(this);
+        isEnding = true;
         if (collections != null) {
             collections.closeAll();
         }
@@ -301,7 +303,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
             case UpdateFunction.Update.Keep<R> ignored when change.isDeletion() -> remove(key);
             case UpdateFunction.Update.Keep<R> ignored -> {}
             case UpdateFunction.Update.Put<R> put
-            when put.value().isPaged() -> {
+            when put.value().isPaged() && !isEnding -> {
                 countAccesses(PAGED_CHANGE_ACCESSES);
                 stageWrite(
                         key, detached.detach(put.value(), pages(key).shape()), put.expiresAtMillis());
