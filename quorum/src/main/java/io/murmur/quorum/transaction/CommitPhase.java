@@ -64,10 +64,10 @@ final class CommitPhase {
     private Key mostSharedKey() {
         List<TransactionCall<?>> calls = transaction.calls();
         Key best = changes.keySet().iterator().next();
-        if (calls.stream().allMatch(call -> call.keys().contains(changes.keySet().iterator().next()))) {
+        if (calls.size() == 1) {
             return best;
         }
-        Map<Key, Integer> users = new HashMap<>(Map.of(best, 0));
+        Map<Key, Integer> users = new HashMap<>();
         for (TransactionCall<?> call : calls) {
             for (Key key : call.keys()) {
                 if (changes.containsKey(key) && users.merge(key, 1, Integer::sum) > users.getOrDefault(best, 0)) {

@@ -151,9 +151,9 @@ final class ExecutionPhase {
 
     /** Returns whether a function sees no difference between two cells, apart from the versions of absent keys. */
     private static boolean isSameValue(@Nullable Cell guessed, @Nullable Cell found) {
-        return guessed instanceof Cell.Live && found != null
-                ? Cell.compare(guessed, found) == 0
-                : !(guessed instanceof Cell.Live) && !(found instanceof Cell.Live);
+        return found instanceof Cell.Live
+                ? (guessed != null && Cell.compare(guessed, found) == 0)
+                : !(guessed instanceof Cell.Live);
     }
 
     private void addChanges(Run run) {

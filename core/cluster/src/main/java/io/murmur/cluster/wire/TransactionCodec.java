@@ -43,14 +43,14 @@ final class TransactionCodec {
         } else if (message instanceof ChangeLocks m) {
             header.writeRequest(out, CHANGE_LOCKS, m);
             CellCodec.writeVersion(out, m.owner());
-            out.writeCount(m.action().ordinal(), ACTIONS.size() - 1);
+            out.writeCount(ACTIONS.indexOf(m.action()), ACTIONS.size() - 1);
             out.writeCount(m.slots().size(), Slots.COUNT);
             m.slots().forEach(slot -> out.writeCount(slot, Slots.COUNT - 1));
         } else if (message instanceof Replies m) {
             HeaderCodec.writeReply(out, REPLIES, m);
             out.writeCount(m.replies().size(), TransactionMessage.MAX_PARTS);
             m.replies().forEach(reply -> PeerCodec.write(out, reply));
-            out.writeCount(m.contention().ordinal(), CONTENTIONS.size() - 1);
+            out.writeCount(CONTENTIONS.indexOf(m.contention()), CONTENTIONS.size() - 1);
         } else {
             throw new IllegalStateException("unknown transaction message type: " + message);
         }
