@@ -267,7 +267,7 @@ final class KeyLocks {
             }
             server.serve(from, request, arrivedNanos, replies);
         }
-        if (message.requests().getFirst() instanceof PeerRequest.Accept) {
+        if (Iterables.getFirst(message.requests(), null) instanceof PeerRequest.Accept) {
             endLocking(message.owner());
         }
         if (!resolved.isEmpty()) {

@@ -36,10 +36,10 @@ final class CommandBatch {
     static final int MIN_PLAIN_COMMANDS = 8;
 
     /** Time after which a transaction starts no further command, because it blocks a shard's event loop. */
-    private static final long MAX_RUN_NANOS = Duration.ofMillis(10).toNanos();
+    private static final long MAX_RUN_NANOS = Duration.ofMillis(25).toNanos();
 
     /** The limit for later runs. Dropping a command then wastes its earlier runs and the locks on its keys. */
-    private static final long MAX_RERUN_NANOS = Duration.ofMillis(20).toNanos();
+    private static final long MAX_RERUN_NANOS = Duration.ofMillis(50).toNanos();
 
     /** The commands that write at the connection's write level, if they have no condition. */
     private static final Set<String> PLAIN_WRITES = Set.of("set", "setex", "psetex", "mset", "del", "unlink");
