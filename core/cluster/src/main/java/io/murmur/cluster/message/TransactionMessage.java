@@ -1,6 +1,5 @@
 package io.murmur.cluster.message;
 
-import com.google.common.collect.Lists;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.protocol.Message;
@@ -30,7 +29,7 @@ public sealed interface TransactionMessage extends PeerMessage {
 
         @Override
         public List<Key> orderingKeys() {
-            return Lists.transform(requests, PeerRequest::key);
+            return requests.stream().map(PeerRequest::key).toList();
         }
     }
 

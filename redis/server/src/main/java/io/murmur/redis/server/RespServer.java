@@ -17,7 +17,7 @@ import io.murmur.redis.resp.RequestDecoder;
 import io.murmur.redis.session.ClientInfo;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Levels;
-import io.murmur.redis.session.Transaction;
+import io.murmur.redis.session.QueuedTransaction;
 import io.murmur.security.RejectionLog;
 import io.murmur.security.Security;
 import io.murmur.security.ServerBootstraps;
@@ -155,7 +155,7 @@ public final class RespServer implements Clients {
     private final IntSupplier maxConnections;
     private final ByteBudget requestBytes;
     private final ClientBuffers buffers;
-    private final Transaction.QueueBudget transactionBudget;
+    private final QueuedTransaction.QueueBudget transactionBudget;
     private final ProcessPauseDetector pauseDetector;
     private final Redirects redirects = new Redirects();
     private final KeyTracking tracking;
@@ -190,7 +190,7 @@ public final class RespServer implements Clients {
         this.maxConnections = maxConnections;
         this.requestBytes = requestBytes;
         this.buffers = buffers;
-        this.transactionBudget = new Transaction.QueueBudget(TRANSACTION_BUDGET_FACTOR * requestBytes.maxBytes());
+        this.transactionBudget = new QueuedTransaction.QueueBudget(TRANSACTION_BUDGET_FACTOR * requestBytes.maxBytes());
         this.pauseDetector = pauseDetector;
         this.tracking = new KeyTracking(host.tracker(), this, host::cacheOf);
     }
@@ -301,7 +301,7 @@ public final class RespServer implements Clients {
     }
 
     /** Returns the memory budget for commands queued by {@code MULTI}, shared by all connections. */
-    Transaction.QueueBudget transactionBudget() {
+    QueuedTransaction.QueueBudget transactionBudget() {
         return transactionBudget;
     }
 

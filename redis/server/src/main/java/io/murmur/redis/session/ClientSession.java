@@ -103,7 +103,7 @@ public final class ClientSession {
     private final Connection connection;
     private final SessionWrites writes = new SessionWrites();
     private final Subscriptions subscriptions = new Subscriptions();
-    private final Transaction transaction = new Transaction();
+    private final QueuedTransaction transaction = new QueuedTransaction();
     private final TrackingState tracking = new TrackingState();
     private final KnownScripts scripts = new KnownScripts();
     private final HashFieldsets fieldsets = new HashFieldsets();
@@ -296,7 +296,7 @@ public final class ClientSession {
     }
 
     /** Returns the {@code MULTI} and {@code WATCH} state. */
-    public Transaction transaction() {
+    public QueuedTransaction transaction() {
         return transaction;
     }
 

@@ -4,7 +4,7 @@
  *
  * <ul>
  *   <li>{@link io.murmur.redis.session.ClientSession} holds the user, the cache, the consistency
- *       {@link io.murmur.redis.session.Levels}, the {@link io.murmur.redis.session.Transaction}, the
+ *       {@link io.murmur.redis.session.Levels}, the {@link io.murmur.redis.session.QueuedTransaction}, the
  *       {@link io.murmur.redis.session.Subscriptions} and the {@link io.murmur.redis.session.TrackingState} state.
  *       {@link io.murmur.redis.session.ClientInfo} is its line in {@code CLIENT LIST}.
  *   <li>{@link io.murmur.redis.session.Command} defines a command, with {@link io.murmur.redis.session.KeyPositions}

@@ -7,14 +7,14 @@ import java.util.function.Consumer;
 /** Lets tests queue commands between {@code MULTI} and {@code EXEC} as a real connection does. */
 public final class QueuedCommands {
 
-    private static final Transaction.QueueBudget UNLIMITED_BUDGET = new Transaction.QueueBudget(Long.MAX_VALUE);
+    private static final QueuedTransaction.QueueBudget UNLIMITED_BUDGET = new QueuedTransaction.QueueBudget(Long.MAX_VALUE);
 
     private QueuedCommands() {}
 
     /** Queues a command if the session's transaction requires it. Returns false if the caller must run the command. */
     public static boolean tryQueue(
             ClientSession session, Command command, CommandRequest request, Consumer<Reply> callback) {
-        Transaction transaction = session.transaction();
+        QueuedTransaction transaction = session.transaction();
         if (!transaction.shouldQueue(command)) {
             return false;
         }

@@ -18,7 +18,7 @@ import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.KeyPositions;
 import io.murmur.redis.session.Levels;
 import io.murmur.redis.session.ResolvedCommand;
-import io.murmur.redis.session.Transaction;
+import io.murmur.redis.session.QueuedTransaction;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -72,7 +72,7 @@ public final class TransactionCommands implements CommandGroup {
     }
 
     private static void multi(CommandCall call) {
-        Transaction transaction = call.session().transaction();
+        QueuedTransaction transaction = call.session().transaction();
         if (transaction.isOpen()) {
             call.fail("ERR MULTI calls can not be nested");
             return;
@@ -82,7 +82,7 @@ public final class TransactionCommands implements CommandGroup {
     }
 
     private static void discard(CommandCall call) {
-        Transaction transaction = call.session().transaction();
+        QueuedTransaction transaction = call.session().transaction();
         if (!transaction.isOpen()) {
             call.fail("ERR DISCARD without MULTI");
             return;
@@ -92,7 +92,7 @@ public final class TransactionCommands implements CommandGroup {
     }
 
     private void watch(CommandCall call) {
-        Transaction transaction = call.session().transaction();
+        QueuedTransaction transaction = call.session().transaction();
         if (transaction.isOpen()) {
             call.fail("ERR WATCH inside MULTI is not allowed");
             return;
@@ -119,7 +119,7 @@ public final class TransactionCommands implements CommandGroup {
     // ---- EXEC
 
     private void exec(CommandCall call) {
-        Transaction transaction = call.session().transaction();
+        QueuedTransaction transaction = call.session().transaction();
         if (!transaction.isOpen()) {
             call.fail("ERR EXEC without MULTI");
             return;

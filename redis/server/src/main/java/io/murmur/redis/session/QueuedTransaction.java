@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The {@code MULTI} and {@code WATCH} state of a connection: queued commands and watched keys. Confined to the
  * connection's event loop.
  */
-public final class Transaction {
+public final class QueuedTransaction {
 
     /** Maximum number of watched keys per connection. */
     private static final int MAX_WATCHED_KEYS = 100_000;
