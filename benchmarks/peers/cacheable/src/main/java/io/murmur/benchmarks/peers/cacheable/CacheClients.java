@@ -100,6 +100,7 @@ final class CacheClients {
         context.registerBean(CacheManager.class, () -> manager);
     }
 
+    @SuppressWarnings("LockNotBeforeTry") // The critical section is empty.
     private static void lockAndUnlock(Lock lock) {
         lock.lock();
         lock.unlock();
