@@ -37,7 +37,7 @@ public sealed interface RunResult<R> {
     @SuppressWarnings("unchecked") // Only a Commit contains a value of type R.
     static <R> RunResult<R> of(RuntimeException thrown) {
         return switch (thrown) {
-            case RunEnded ended -> (RunResult<R>) ended.result;
+            case RunEnded ended -> (RunResult<R>) ended.result();
             case MissingPages missing -> new NeedPages<>(missing);
             default -> new Fail<>(thrown);
         };
