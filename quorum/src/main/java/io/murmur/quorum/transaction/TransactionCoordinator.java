@@ -1,5 +1,6 @@
 package io.murmur.quorum.transaction;
 
+import com.google.common.base.Suppliers;
 import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
@@ -45,7 +46,7 @@ public final class TransactionCoordinator {
     private final RecentSet<Key> contendedKeys;
 
     /** Distinguishes this shard's versions from those that other shards issue for the same key at the same time. */
-    private final NodeId identity;
+    private final Supplier<NodeId> identity;
 
     /** The transactions that requests can still join, by key. */
     private final Map<Key, Transaction> joinable = new HashMap<>();
@@ -65,7 +66,7 @@ public final class TransactionCoordinator {
         this.router = router;
         this.sendBatches = sendBatches;
         RandomGenerator random = context.environment().random();
-        this.identity = new NodeId(random.nextLong() >>> 1, random.nextLong());
+        this.identity = Suppliers.memoize(() -> new NodeId(random.nextLong() >>> 1, random.nextLong()));
         this.decisions = new DecisionRecords(this);
         this.resolver = new LockResolver(this);
         this.contendedKeys = new RecentSet<>(context);
@@ -200,7 +201,7 @@ public final class TransactionCoordinator {
     Version stamp() {
         long timestamp = context.hybridClock().stamp().timestamp();
         context.hybridClock().stamp();
-        return new Version(timestamp, identity);
+        return new Version(timestamp, identity.get());
     }
 
     /** Returns the replicas of a key. If its cache has been dropped, they reject the requests. */

@@ -991,6 +991,22 @@ enum Mutant {
         }
     },
 
+    /** A transaction relies on its locks instead of validating its keys. */
+    TRUST_TRANSACTION_LOCKS(Scenario.TRANSACTIONS) {
+        @Override
+        TransactionInbox newInbox(Engine engine, NodeEnvironment environment) {
+            return new TransactionInbox.LosingLocks(engine, environment, 0.5) {
+                @Override
+                @Nullable
+                PeerReply answer(Version owner, PeerRequest request) {
+                    return TransactionStage.of(request) == TransactionStage.VALIDATE
+                            ? new PeerReply.DigestReply(request.id(), request.epoch(), null)
+                            : null;
+                }
+            };
+        }
+    },
+
     /** A transaction does not validate the keys that it has only read. */
     SKIP_READ_VALIDATION("TransactionSafetyTest#rerunsIfKeyChangesWhileFunctionRuns") {
         @Override
@@ -1052,7 +1068,7 @@ enum Mutant {
     },
 
     /** A transaction commits what its function has computed from a wrong guess. */
-    ACCEPT_WRONG_GUESS("TransactionSafetyTest#rerunsAfterWrongGuess") {
+    ACCEPT_WRONG_GUESS(Scenario.TRANSACTIONS) {
         @Override
         <R> TransactionFunction<R> mutateTransaction(TransactionFunction<R> function) {
             Map<Key, Cell> guesses = new HashMap<>();

@@ -90,7 +90,7 @@ class TransactionInbox {
     }
 
     /** Loses locks at random. Locks hide most races, but the data must stay correct without them. */
-    static final class LosingLocks extends TransactionInbox {
+    static class LosingLocks extends TransactionInbox {
 
         private final RandomGenerator random;
         private final double fraction;
