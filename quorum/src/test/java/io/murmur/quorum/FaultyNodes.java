@@ -266,8 +266,9 @@ public abstract class FaultyNodes {
         faultRate = 0;
     }
 
-    public void quiesce() {
-        for (int i = 0; i < 300; i++) {
+    /** Lets time pass, while messages arrive and disks sync promptly. */
+    public void runFor(Duration duration) {
+        for (int i = 0; i < duration.toMillis() / 10; i++) {
             for (int round = 0; round < 4; round++) {
                 List<Runnable> arriving = List.copyOf(inFlight);
                 inFlight.clear();
@@ -276,6 +277,10 @@ public abstract class FaultyNodes {
             }
             time.advance(Duration.ofMillis(10));
         }
+    }
+
+    public void quiesce() {
+        runFor(Duration.ofSeconds(3));
         for (Node node : nodes.values()) {
             assertThat(node.shard.pendingCalls()).isZero();
             assertThat(node.calls.size()).isZero();

@@ -59,6 +59,10 @@ final class TransactionCall<R> {
     private @Nullable Transaction transaction;
     private long deadlineNanos;
     private Timer deadline;
+
+    /** The request's age when it was last seen to make progress. */
+    private long progressNanos;
+
     private @Nullable R result;
     private @Nullable Failure rejection;
     private int wrongRuns;
@@ -184,13 +188,18 @@ final class TransactionCall<R> {
         return context.timers().after(Duration.ofNanos(Math.max(0, deadlineNanos - context.now())), this::onDeadline);
     }
 
-    /** Extends the deadline if the client is waiting and no fault is the cause of the delay, or fails the request. */
+    /**
+     * Extends the deadline if the client is waiting and no fault is the cause of the delay, or fails the request. A
+     * request that has made progress may stall for a quarter of that time, so that a short pause does not waste it.
+     */
     private void onDeadline() {
         long now = context.now();
+        long elapsedNanos = now - request.sinceNanos();
+        progressNanos = transaction == null || transaction.isStalled() ? progressNanos : elapsedNanos;
         if (transaction != null
-                && !transaction.isStalled()
+                && elapsedNanos - progressNanos <= progressNanos / 4
                 && failedAttempts - failedAttemptsAtExtension <= 1
-                && now - request.sinceNanos() < MAX_NANOS
+                && elapsedNanos < MAX_NANOS
                 && request.function().isClientWaiting()) {
             failedAttemptsAtExtension = failedAttempts;
             deadlineNanos = now + EXTENSION_NANOS;

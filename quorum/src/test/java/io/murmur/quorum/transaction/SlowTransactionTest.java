@@ -17,6 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests transactions that overloaded replicas or a slow function delay. */
 class SlowTransactionTest {
@@ -35,7 +37,7 @@ class SlowTransactionTest {
 
         @Override
         public Duration minPurgeAge() {
-            return Duration.ofSeconds(4);
+            return Duration.ofSeconds(40);
         }
 
         @Override
@@ -50,6 +52,7 @@ class SlowTransactionTest {
         cluster.nodes.values().forEach(node -> node.storage.overloadedWrites = 3);
 
         write(1 << 20, Duration.ZERO);
+        cluster.quiesce();
 
         assertThat(outcomes).singleElement().isInstanceOf(CasOutcome.Done.class);
         assertThat(runs).isOne();
@@ -60,15 +63,31 @@ class SlowTransactionTest {
         cluster.nodes.values().forEach(node -> node.storage.overloadedWrites = 1);
 
         write(1, Duration.ZERO);
+        cluster.quiesce();
 
         assertThat(((CasOutcome.Failed<Boolean>) outcomes.getFirst()).failure()).isInstanceOf(Failure.Overloaded.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, true", "5, false"})
+    void toleratesStallInProportionToItsProgress(int stallSeconds, boolean isCommitted) {
+        write(1, Duration.ofSeconds(12));
+        cluster.runFor(Duration.ofSeconds(12));
+
+        cluster.time.advance(Duration.ofSeconds(stallSeconds));
+        cluster.quiesce();
+
+        assertThat(outcomes)
+                .singleElement()
+                .isInstanceOf(isCommitted ? CasOutcome.Done.class : CasOutcome.Failed.class);
     }
 
     @Test
     void restartsWhenItsVersionsApproachThePurgeAge() {
         long startMillis = cluster.time.clock(0).wallMillis();
 
-        write(1, Duration.ofMillis(2500));
+        write(1, Duration.ofSeconds(21));
+        cluster.runFor(Duration.ofSeconds(22));
 
         assertThat(outcomes).singleElement().isInstanceOf(CasOutcome.Done.class);
         Cell stored = cluster.nodes.values().stream()
@@ -76,10 +95,10 @@ class SlowTransactionTest {
                 .filter(Cell.Live.class::isInstance)
                 .findFirst()
                 .orElseThrow();
-        assertThat(stored.version().wallMillis()).isGreaterThan(startMillis + 2000);
+        assertThat(stored.version().wallMillis()).isGreaterThan(startMillis + 20_000);
     }
 
-    /** Writes a value for a client that keeps waiting. Only the first run of the function takes time. */
+    /** Starts to write a value for a client that keeps waiting. Only the first run of the function takes time. */
     private void write(int bytes, Duration firstRun) {
         TransactionFunction<Boolean> function = new TransactionFunction<>() {
             @Override
@@ -102,6 +121,5 @@ class SlowTransactionTest {
                         new AtomicRequest.Transaction<>(
                                 List.of(KEY), Consistency.SERIAL, now, now + 1_000_000_000L, function),
                         outcomes::add);
-        cluster.quiesce();
     }
 }
