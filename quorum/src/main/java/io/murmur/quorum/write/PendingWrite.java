@@ -55,6 +55,10 @@ import org.jspecify.annotations.Nullable;
  * their first reply ({@code RecentWrites}), even if the write has been overwritten since. If it was restamped, they
  * report the second version and this write adopts it: a third version could overwrite values written by clients that
  * saw the second. For the same reason, a node does not restamp a write that it has held for long, as during a stall.
+ *
+ * <p>A retry misses a restamped cell that reached only replicas outside its quorum, and that cell can take effect after
+ * the retry was acknowledged. Such a write is therefore restamped only after a quorum has replied, or when no quorum
+ * can acknowledge its version. This makes the fault rare, but not impossible (decision 0024).
  * <h2>Ring changes</h2>
  *
  * <p>Replicas serve only requests with the partition's current epoch ({@link Replica}). When that epoch changes,
@@ -249,10 +253,13 @@ final class PendingWrite implements PendingOperation {
                 reroute();
             } else if (round.restamped() != null && rounds < MAX_ROUNDS) {
                 adoptVersion(round.restamped(), round.plan);
-            } else if (round.superseding() != null && rounds < MAX_ROUNDS && !round.mayHaveSucceeded()) {
+            } else if (round.superseding() != null
+                    && rounds < MAX_ROUNDS
+                    && round.canQuorumReply()
+                    && !round.mayHaveSucceeded()) {
                 // An outstanding reply may show that the write already succeeded. Restamping would then overwrite later
                 // writes.
-                if (!round.cannotRuleOutSuccess()) {
+                if (!round.cannotRuleOutSuccess() && hasRepliesForRestamp()) {
                     restamp(round.superseding(), round.plan);
                 }
             } else if (!round.isAwaitingNewerRing()) {
@@ -290,7 +297,12 @@ final class PendingWrite implements PendingOperation {
      * already have succeeded on the outstanding replicas and been overwritten since.
      */
     private boolean canRestampEarly() {
-        return !origin.isRetry() && round.restamped() == null && !round.isAnyHistoryUnknown();
+        return !origin.isRetry() && round.restamped() == null && !round.isAnyHistoryUnknown() && hasRepliesForRestamp();
+    }
+
+    /** Returns whether enough replicas have replied that a retry is unlikely to miss a restamped cell. */
+    private boolean hasRepliesForRestamp() {
+        return !isRetryable() || round.hasQuorumReplied() || round.isSupersededInEveryQuorum();
     }
 
     /**
@@ -491,6 +503,9 @@ final class PendingWrite implements PendingOperation {
         private long rejectionEpoch;
 
         private @Nullable Version superseding;
+        /** Replicas that reported a newer cell or promise. */
+        private int supersededBy;
+
         private @Nullable Version restamped;
         /** Replicas that no longer know whether they stored this write before their current cell. */
         private int historyUnknown;
@@ -588,6 +603,21 @@ final class PendingWrite implements PendingOperation {
         /** Returns whether outstanding replies can still make {@link #mayHaveSucceeded} true. */
         boolean cannotRuleOutSuccess() {
             return historyUnknown != 0 && rule.isMetBy(responses.possible() | historyUnknown, plan);
+        }
+
+        /** Returns whether a quorum has acknowledged the cell or reported a newer one. */
+        boolean hasQuorumReplied() {
+            return rule.isMetBy(responses.acknowledged() | holders, plan);
+        }
+
+        /** Returns whether {@link #hasQuorumReplied} is true, or outstanding replies can still make it true. */
+        boolean canQuorumReply() {
+            return rule.isMetBy(responses.possible() | holders, plan);
+        }
+
+        /** Returns whether every quorum contains a replica that reported a newer cell or promise. */
+        boolean isSupersededInEveryQuorum() {
+            return !rule.isMetBy(plan.all() & ~supersededBy, plan);
         }
 
         /** Returns whether a replica rejected the write because of a ring that this node does not have yet. */
@@ -745,6 +775,7 @@ final class PendingWrite implements PendingOperation {
         }
 
         private void superseded(int index, Version higher) {
+            supersededBy |= 1 << index;
             holders |= 1 << index;
             responses.markFailed(index);
             if (superseding == null || higher.isAfter(superseding)) {

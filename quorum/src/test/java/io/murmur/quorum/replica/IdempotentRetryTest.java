@@ -221,6 +221,10 @@ class IdempotentRetryTest {
     // Writes, on the coordinator.
 
     private void put(Version version, boolean isRetry) {
+        put(version, isRetry, Consistency.QUORUM);
+    }
+
+    private void put(Version version, boolean isRetry, Consistency level) {
         bench.submit(new ClientRequest.Put(
                 ++lastId,
                 1,
@@ -228,7 +232,7 @@ class IdempotentRetryTest {
                 KEY,
                 TypedValue.string(ShardTestBench.bytes("value")),
                 1_000,
-                Consistency.QUORUM,
+                level,
                 false,
                 false,
                 origin(version, isRetry)));
@@ -317,6 +321,60 @@ class IdempotentRetryTest {
         bench.storage.catchUp();
 
         assertThat(bench.lastTo(SECOND, Write.class).cell().version()).isGreaterThan(version(NOW + 1, THIRD));
+    }
+
+    /** Only this node would store the restamped cell, so a retry through the other replicas would miss it. */
+    @Test
+    void doesNotRestampWhenTooFewReplicasAcceptWrites() {
+        Cell newer = cell(version(NOW + 1, THIRD));
+        write(newer, null);
+        bench.storage.isSlow = true;
+        bench.dead.add(THIRD);
+        put(version(NOW, SECOND), false);
+
+        bench.reject(SECOND, new Failure.Overloaded("busy"));
+        bench.storage.catchUp();
+
+        assertThat(bench.sentTo(SECOND, Write.class)).hasSize(1);
+        assertThat(bench.storage.held.get(KEY)).isEqualTo(newer);
+        assertThat(bench.failure(Failure.class).effect()).isEqualTo(Effect.UNKNOWN);
+    }
+
+    @Test
+    void restampsOnlyAfterQuorumHasReplied() {
+        Cell newer = cell(version(NOW + 1, THIRD));
+        write(newer, null);
+        bench.dead.add(THIRD);
+        put(version(NOW, SECOND), false);
+        assertThat(bench.sentTo(SECOND, Write.class)).hasSize(1);
+
+        bench.acknowledge(SECOND);
+
+        assertThat(bench.lastTo(SECOND, Write.class).cell().version()).isGreaterThan(newer.version());
+    }
+
+    @Test
+    void ringChangeDoesNotRestampBeforeQuorumHasReplied() {
+        Version first = version(NOW, SECOND);
+        write(cell(version(NOW + 1, THIRD)), null);
+        put(first, false);
+
+        bench.adopt(Layouts.atEpoch(2, bench.ring));
+
+        assertThat(bench.sentTo(SECOND, Write.class))
+                .extracting(write -> write.cell().version())
+                .containsExactly(first, first);
+    }
+
+    /** A distant replica may reply too late for a restamp. */
+    @Test
+    void restampsImmediatelyWhenNoQuorumCanAcknowledgeTheVersion() {
+        Cell newer = cell(version(NOW + 1, THIRD));
+        write(newer, null);
+
+        put(version(NOW, SECOND), false, Consistency.ALL);
+
+        assertThat(bench.lastTo(SECOND, Write.class).cell().version()).isGreaterThan(newer.version());
     }
 
     @Test

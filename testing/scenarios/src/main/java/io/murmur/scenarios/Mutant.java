@@ -2083,6 +2083,25 @@ enum Mutant {
         }
     },
 
+    /** A coordinator restamps a client's first attempt without waiting for the other replicas. */
+    RESTAMP_BEFORE_QUORUM_REPLIES("IsolatedCoordinatorTest#mutantRestoresOverwrittenValue") {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return environment.withNetwork((to, message) -> {
+                if (message instanceof StoreWrites batch) {
+                    for (PeerRequest.Write write : batch.writes()) {
+                        if (write.origin() != null && !write.origin().isRetry()) {
+                            PeerReply superseded = new PeerReply.WriteReply(
+                                    write.id(), write.epoch(), write.cell().version());
+                            environment.shard().execute(() -> process.receive(to, superseded));
+                        }
+                    }
+                }
+                environment.network().send(to, message);
+            });
+        }
+    },
+
     /** Each retry of a write gets a new version, as if it were a first attempt. */
     RESTAMP_ON_EVERY_RETRY {
         @Override
