@@ -117,6 +117,12 @@ final class KeyState {
         return new PeerRequest.Accept(id, plan.epoch(), deadlineNanos, key, cell, links, next);
     }
 
+    /** Returns the size of the last cell that this transaction has read or written. */
+    int cellBytes() {
+        Cell cell = proposed == null ? found : proposed;
+        return cell == null ? 0 : cell.weightBytes();
+    }
+
     /** Returns whether a replica's cell is no newer than the last one that this transaction has read or written. */
     boolean isUnchanged(@Nullable Digest digest) {
         Cell expected = proposed == null ? found : proposed;

@@ -124,7 +124,9 @@ final class Round {
 
     private int send(Votes votes, int replicas, long deadlineNanos) {
         PeerRequest request = exchange.request(votes.key, votes.id, deadlineNanos);
-        return participants.send(votes.key.plan(), replicas & votes.key.acceptors(), request);
+        int bytes = participants.send(votes.key.plan(), replicas & votes.key.acceptors(), request);
+        // A replica reads the whole cell to compute its digest.
+        return request instanceof PeerRequest.ReadDigest ? bytes + votes.key.cellBytes() : bytes;
     }
 
     /** Counts replies. Those for keys that already have an outcome only add to {@link #succeeded}. */
