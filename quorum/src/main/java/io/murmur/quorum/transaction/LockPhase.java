@@ -113,6 +113,11 @@ final class LockPhase {
         }
 
         @Override
+        public boolean isCheapToRepeat() {
+            return true;
+        }
+
+        @Override
         public void onMajority(KeyState key) {
             Cell found = key.found();
             if (found != null && !key.ballot().isAfter(found.version())) {

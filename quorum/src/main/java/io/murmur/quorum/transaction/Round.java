@@ -46,6 +46,11 @@ final class Round {
             return isStored(reply);
         }
 
+        /** Returns whether a preempted key is tried again without aborting the transaction. */
+        default boolean isCheapToRepeat() {
+            return false;
+        }
+
         /** Called when a key has its majority. */
         default void onMajority(KeyState key) {}
 
@@ -166,6 +171,18 @@ final class Round {
                 giveUp(votes, votes.failure);
             }
         }
+        if (votes.failed != 0 && isPreemptedEarly(votes)) {
+            giveUp(votes, null);
+        }
+    }
+
+    /** Returns whether a majority has replied, so that the deciding replica, which may be frozen, is not awaited. */
+    private boolean isPreemptedEarly(Votes votes) {
+        return !isOver
+                && exchange.isCheapToRepeat()
+                && votes.failure == null
+                && inFlight.contains(votes)
+                && votes.key.isMajority(votes.succeeded | votes.failed);
     }
 
     /** Returns whether a reply reports an overload that this round may have caused, and can therefore wait out. */

@@ -170,7 +170,7 @@ class TransactionInbox {
         }
     }
 
-    /** Restores the previous values at the next ballot when a transaction aborts, even if no majority has promised it. */
+    /** Rolls back intents at the next ballot, even if no majority has promised it. */
     static final class RollingBackAlone extends TransactionInbox {
 
         private final Multimap<Version, PeerRequest.Accept> intents = LinkedHashMultimap.create();
