@@ -73,7 +73,8 @@ class LargeIntentTest {
     }
 
     private static Cell intent(Node coordinator) {
-        Version id = new Version(Version.before(coordinator.clock().wallMillis()).timestamp(), coordinator.self());
+        Version id =
+                new Version(Version.before(coordinator.clock().wallMillis()).timestamp(), coordinator.self());
         Key record = Key.inSlot(SystemCache.of(Caches.FUNCTIONS), KeyKind.DECISION, KEY.slot(), "record");
         TransactionLock intent = new TransactionLock(id, record, largest(id, "p"), largest(id, "n"), null);
         return new Cell.Live(id, Cell.NEVER, intent.value());

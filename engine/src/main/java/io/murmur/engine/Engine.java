@@ -654,7 +654,10 @@ public final class Engine implements Receiver {
             Executor callerLoop,
             Consumer<CasOutcome<R>> callback) {
         router.shardOf(key)
-                .submit(new AtomicRequest.OneKey<>(key, level, sinceNanos, deadlineNanos, null, change), callerLoop, callback);
+                .submit(
+                        new AtomicRequest.OneKey<>(key, level, sinceNanos, deadlineNanos, null, change),
+                        callerLoop,
+                        callback);
     }
 
     /**

@@ -106,7 +106,9 @@ final class ShardRouter {
             @Override
             public <R> void submit(Key key, AtomicRequest<R> request, Consumer<CasOutcome<R>> callback) {
                 EngineShard shard = shardOf(key);
-                shard.loop().run(() -> shard.quorum().run(request, outcome -> caller.loop().run(() -> callback.accept(outcome))));
+                shard.loop()
+                        .run(() -> shard.quorum()
+                                .run(request, outcome -> caller.loop().run(() -> callback.accept(outcome))));
             }
 
             @Override
@@ -128,20 +130,33 @@ final class ShardRouter {
 
     /** Splits the requests of a transaction by shard, and passes each part to its shard. */
     void serve(NodeId from, TransactionMessage.Requests all) {
-        forEachShard(all.requests(), request -> request.key().slot(), (shard, part) -> shard.quorum()
-                .receive(from, new TransactionMessage.Requests(all.id(), all.epoch(), all.deadlineNanos(), all.owner(), all.priority(), part)));
+        forEachShard(
+                all.requests(),
+                request -> request.key().slot(),
+                (shard, part) -> shard.quorum()
+                        .receive(
+                                from,
+                                new TransactionMessage.Requests(
+                                        all.id(),
+                                        all.epoch(),
+                                        all.deadlineNanos(),
+                                        all.owner(),
+                                        all.priority(),
+                                        part)));
     }
 
     /** Passes a change of a transaction's locks to each shard that may have some. */
     void serve(NodeId from, TransactionMessage.ChangeLocks change) {
-        forEachShard(change.slots(), slot -> slot, (shard, part) -> shard.quorum().receive(from, change));
+        forEachShard(
+                change.slots(), slot -> slot, (shard, part) -> shard.quorum().receive(from, change));
     }
 
     /** Groups items by the shard of their slot, and handles each group on its shard's event loop. */
     private <T> void forEachShard(List<T> items, ToIntFunction<T> slotOf, BiConsumer<EngineShard, List<T>> handler) {
         Map<Integer, List<T>> byShard = shards.size() == 1
                 ? Map.of(0, items)
-                : items.stream().collect(Collectors.groupingBy(item -> shardOfSlot.applyAsInt(slotOf.applyAsInt(item))));
+                : items.stream()
+                        .collect(Collectors.groupingBy(item -> shardOfSlot.applyAsInt(slotOf.applyAsInt(item))));
         byShard.forEach((index, part) -> shards.get(index).loop().run(() -> handler.accept(shards.get(index), part)));
     }
 
@@ -164,13 +179,19 @@ final class ShardRouter {
 
     /** Splits a peer's write batch by shard, and passes each part to its shard. */
     void store(NodeId from, StoreWrites request) {
-        forEachShard(request.writes(), write -> write.key().slot(), (shard, part) -> shard.quorum()
-                .receive(from, new StoreWrites(request.id(), request.epoch(), request.deadlineNanos(), part)));
+        forEachShard(
+                request.writes(),
+                write -> write.key().slot(),
+                (shard, part) -> shard.quorum()
+                        .receive(from, new StoreWrites(request.id(), request.epoch(), request.deadlineNanos(), part)));
     }
 
     /** Passes a peer's read batch to each shard that owns at least one of its keys. */
     void compare(NodeId from, CompareDigests request) {
-        forEachShard(request.reads(), read -> read.key().slot(), (shard, part) -> shard.quorum().receive(from, request));
+        forEachShard(
+                request.reads(),
+                read -> read.key().slot(),
+                (shard, part) -> shard.quorum().receive(from, request));
     }
 
     /** Prefetches the keys of the caller's shard into the CPU cache. Skips other keys, which other cores will read. */

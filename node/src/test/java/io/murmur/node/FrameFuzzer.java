@@ -155,7 +155,12 @@ final class FrameFuzzer {
                 new StoreWrites(30, 1, deadline, List.of(new PeerRequest.Write(31, 1, deadline, key, live))),
                 new WritesStored(30, 1, 1),
                 new TransactionMessage.Requests(
-                        32, 1, deadline, version, version, List.of(new PeerRequest.Prepare(33, 1, deadline, key, version, version))),
+                        32,
+                        1,
+                        deadline,
+                        version,
+                        version,
+                        List.of(new PeerRequest.Prepare(33, 1, deadline, key, version, version))),
                 new TransactionMessage.ChangeLocks(
                         34, 1, deadline, version, TransactionMessage.LockAction.RENEW, List.of(key.slot())),
                 new TransactionMessage.Replies(

@@ -118,7 +118,8 @@ class RespCrossSlotTest {
 
     @Test
     void pipelinedScriptsRunInOrderAndFailSeparately() throws Exception {
-        String script = "for i = 2, ARGV[1] do redis.call('SETRANGE', i, 4000000, 'x') end return redis.call('INCR', 'b')";
+        String script =
+                "for i = 2, ARGV[1] do redis.call('SETRANGE', i, 4000000, 'x') end return redis.call('INCR', 'b')";
         // The first error comes from Lua. The second aborts the transaction, which writes too much.
         Map<Integer, String> invalid = Map.of(20, "text", 60, "30");
         RespClient client = clients.getFirst();
@@ -196,7 +197,8 @@ class RespCrossSlotTest {
     void serialListingDoesNotWaitForTheScriptsOwnLocks() throws Exception {
         run(0, "MSET a 1 b 2; MURMUR LEVEL READ serial");
 
-        assertThat(clients.getFirst().execute("EVAL", "redis.call('INCR', 'a') return #redis.call('KEYS', '*')", "2", "a", "b"))
+        assertThat(clients.getFirst()
+                        .execute("EVAL", "redis.call('INCR', 'a') return #redis.call('KEYS', '*')", "2", "a", "b"))
                 .isEqualTo("2");
     }
 

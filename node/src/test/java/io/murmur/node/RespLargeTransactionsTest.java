@@ -49,7 +49,8 @@ class RespLargeTransactionsTest {
     }
 
     private static RespClient connect(String node) throws Exception {
-        Socket socket = new Socket(InetAddress.getLoopbackAddress(), CLUSTER.get().node(node).respPort());
+        Socket socket = new Socket(
+                InetAddress.getLoopbackAddress(), CLUSTER.get().node(node).respPort());
         RespClient connected = new RespClient(socket);
         socket.setSoTimeout(REPLY_TIMEOUT_MILLIS);
         return connected;
@@ -76,7 +77,8 @@ class RespLargeTransactionsTest {
                 assertThat(client.receive()).isEqualTo("QUEUED");
             }
         }
-        assertThat(client.run("EXEC")).isEqualTo(Collections.nCopies(KEYS, VALUE.length()).toString());
+        assertThat(client.run("EXEC"))
+                .isEqualTo(Collections.nCopies(KEYS, VALUE.length()).toString());
         assertThat(client.run("DBSIZE")).isEqualTo(String.valueOf(KEYS));
     }
 
@@ -86,7 +88,8 @@ class RespLargeTransactionsTest {
         for (int index = 0; index < 20_000; index++) {
             client.run("PING");
         }
-        assertThat(client.run("EXEC")).isEqualTo(Collections.nCopies(20_000, "PONG").toString());
+        assertThat(client.run("EXEC"))
+                .isEqualTo(Collections.nCopies(20_000, "PONG").toString());
     }
 
     @Test
@@ -99,8 +102,10 @@ class RespLargeTransactionsTest {
 
     @Test
     void scriptWrites64MiBToOneList() throws Exception {
-        String script = "for i = 1, 1024 do redis.call('RPUSH', KEYS[1], ARGV[1]) end return redis.call('LLEN', KEYS[1])";
-        assertThat(client.execute("EVAL", script, "1", "list", "x".repeat(64 << 10))).isEqualTo("1024");
+        String script =
+                "for i = 1, 1024 do redis.call('RPUSH', KEYS[1], ARGV[1]) end return redis.call('LLEN', KEYS[1])";
+        assertThat(client.execute("EVAL", script, "1", "list", "x".repeat(64 << 10)))
+                .isEqualTo("1024");
         assertThat(client.run("LINDEX list 500")).hasSize((64 << 10) + 2);
     }
 
@@ -128,7 +133,11 @@ class RespLargeTransactionsTest {
     /** Follows BullMQ's {@code removeOnComplete}, which deletes six keys for each old job. */
     @Test
     void scriptRemovesManyOldJobs() throws Exception {
-        client.execute("EVAL", "for i = 1, 2000 do redis.call('HSET', 'job:' .. i, 'data', i) redis.call('ZADD', KEYS[1], i, i) end", "1", "completed");
+        client.execute(
+                "EVAL",
+                "for i = 1, 2000 do redis.call('HSET', 'job:' .. i, 'data', i) redis.call('ZADD', KEYS[1], i, i) end",
+                "1",
+                "completed");
         String remove = """
                 for _, id in ipairs(redis.call('ZREVRANGEBYSCORE', KEYS[1], 1999, '-inf')) do
                   local job = 'job:' .. id

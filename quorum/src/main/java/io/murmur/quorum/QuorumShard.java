@@ -192,8 +192,14 @@ public final class QuorumShard {
 
     /** Stores a cell of this shard for a replica that has missed it. */
     public void storeHint(NodeId target, Key key, Cell cell) {
-        environment.hints().store(target, key, cell, isStored -> context.counters()
-                .increment(isStored ? QuorumCounter.HINTS_STORED : QuorumCounter.HINTS_REJECTED));
+        environment
+                .hints()
+                .store(
+                        target,
+                        key,
+                        cell,
+                        isStored -> context.counters()
+                                .increment(isStored ? QuorumCounter.HINTS_STORED : QuorumCounter.HINTS_REJECTED));
     }
 
     /** Notifies the storage that these keys are about to be read; see {@link Storage#prefetch}. */
@@ -245,7 +251,8 @@ public final class QuorumShard {
                 IdempotencyKey origin = it.origin();
                 // A request with an id may start late, because the replicas detect a retry.
                 long sinceNanos = origin == null ? it.sinceNanos() : context.now();
-                long deadlineNanos = origin == null ? it.deadlineNanos() : context.times().deadline(it.deadlineNanos(), origin);
+                long deadlineNanos =
+                        origin == null ? it.deadlineNanos() : context.times().deadline(it.deadlineNanos(), origin);
                 atomics.update(it.key(), it.level(), sinceNanos, deadlineNanos, it.function(), origin, callback);
             }
             case AtomicRequest.Transaction<R> it -> transactions.submit(it, callback);

@@ -366,7 +366,9 @@ final class RingChangeSimulation {
      */
     private void runTransaction(Node node, byte[] value, @Nullable Version before, long deadline) {
         List<Key> keys = isPlanned || random.nextInt(3) > 0 ? OTHERS : List.of(ShardTestBench.KEY, OTHERS.get(1));
-        Function<TransactionView, List<Optional<Cell.Live>>> change = view -> keys.stream().map(key -> Optional.ofNullable(Transactions.put(view, key, value))).toList();
+        Function<TransactionView, List<Optional<Cell.Live>>> change = view -> keys.stream()
+                .map(key -> Optional.ofNullable(Transactions.put(view, key, value)))
+                .toList();
         node.shard.submit(Transactions.of(keys, time.nanos(), deadline, change), outcome -> {
             pending--;
             switch (outcome) {

@@ -72,8 +72,12 @@ class StalledCoordinatorTest {
                 List.of(Key.of(ShardTestBench.KEY.cache(), "{t}a"), Key.of(ShardTestBench.KEY.cache(), "{t}b"));
         bench.freeze(Duration.ofSeconds(15));
 
-        UpdateFunction<Boolean> put = (current, now) -> new UpdateFunction.Update.Put<>(TypedValue.string(new byte[1]), Cell.NEVER, true);
-        bench.shard.submit(new AtomicRequest.OneKey<>(ShardTestBench.KEY, Consistency.SERIAL, arrivedNanos, deadlineNanos, null, put), outcomes::add);
+        UpdateFunction<Boolean> put =
+                (current, now) -> new UpdateFunction.Update.Put<>(TypedValue.string(new byte[1]), Cell.NEVER, true);
+        bench.shard.submit(
+                new AtomicRequest.OneKey<>(
+                        ShardTestBench.KEY, Consistency.SERIAL, arrivedNanos, deadlineNanos, null, put),
+                outcomes::add);
         bench.shard.submit(Transactions.of(keys, arrivedNanos, deadlineNanos, view -> true), outcomes::add);
         bench.advance(Duration.ofMillis(1));
 

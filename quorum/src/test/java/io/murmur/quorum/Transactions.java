@@ -18,8 +18,14 @@ public final class Transactions {
     private Transactions() {}
 
     /** Returns a SERIAL request whose function completes synchronously. */
-    public static <R> AtomicRequest<R> of(List<Key> keys, long sinceNanos, long deadlineNanos, Function<TransactionView, R> function) {
-        return new AtomicRequest.Transaction<>(keys, Consistency.SERIAL, sinceNanos, deadlineNanos, view -> CompletableFuture.completedFuture(function.apply(view)));
+    public static <R> AtomicRequest<R> of(
+            List<Key> keys, long sinceNanos, long deadlineNanos, Function<TransactionView, R> function) {
+        return new AtomicRequest.Transaction<>(
+                keys,
+                Consistency.SERIAL,
+                sinceNanos,
+                deadlineNanos,
+                view -> CompletableFuture.completedFuture(function.apply(view)));
     }
 
     /** Stores a string in a key, and returns the previous value, or null if the key was absent. */

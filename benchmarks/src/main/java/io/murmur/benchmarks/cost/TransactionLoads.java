@@ -87,7 +87,8 @@ final class TransactionLoads {
                 1,
                 List.of(server.port()),
                 (log, redis) -> log.pipeline(
-                        redis, Stream.generate(() -> write(command, 0)).limit(100).toList()));
+                        redis,
+                        Stream.generate(() -> write(command, 0)).limit(100).toList()));
     }
 
     private Sample repeat(int connections, List<Integer> ports, ToIntBiFunction<WriteLog, Jedis> operation)

@@ -467,7 +467,8 @@ final class CasProposer implements PendingOperation {
 
     /** Pauses until an abandoned intent has been resolved. The step that resolves it ends the pause. */
     private void awaitResolution(TransactionLock lock) {
-        boolean needsOtherRegion = round.plan().staysInRegion(level) && !context.plans().localRegion().equals(lock.region());
+        boolean needsOtherRegion = round.plan().staysInRegion(level)
+                && !context.plans().localRegion().equals(lock.region());
         pause(needsOtherRegion ? REMOTE_LOCK_BACKOFF_NANOS : LOCK_BACKOFF_NANOS, this::start);
         blockingLock = lock;
         shared.resolveLock().accept(key, lock);

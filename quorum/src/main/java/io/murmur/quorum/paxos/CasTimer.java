@@ -30,7 +30,6 @@ final class CasTimer {
     /** A backoff lasts at most the remaining time divided by this number. */
     private static final int BACKOFF_DIVISOR = 8;
 
-
     private final CallContext context;
     private final CasFairness fairness;
     private final Key key;

@@ -3,7 +3,6 @@ package io.murmur.quorum.replica;
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Timers;
-import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;

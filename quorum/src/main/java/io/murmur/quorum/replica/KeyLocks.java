@@ -55,7 +55,7 @@ final class KeyLocks {
     private final Server server;
     private final Map<Key, Lock> locks = new HashMap<>();
     private final Map<Version, Owner> owners = new LinkedHashMap<>();
-    
+
     /** Attempts that need no further locks, oldest first. A request for a lock can arrive after its release. */
     private final SequencedSet<Version> pastLocking = new LinkedHashSet<>();
 
@@ -102,7 +102,9 @@ final class KeyLocks {
         }
 
         boolean hasWaitingWrite() {
-            return queue.stream().skip(1).anyMatch(entry -> entry.request instanceof PeerRequest.Write write && write.origin() != null);
+            return queue.stream()
+                    .skip(1)
+                    .anyMatch(entry -> entry.request instanceof PeerRequest.Write write && write.origin() != null);
         }
 
         void observe(Version ballot) {
@@ -358,7 +360,8 @@ final class KeyLocks {
         Contention contention = Contention.NONE;
         for (Entry held : owner.entries) {
             if (held.lock.queue.size() > 1 && held.lock.isHeldBy(held)) {
-                if (held.lock.queue.stream().anyMatch(other -> other.owner != null && held.isYoungerThan(other.owner))) {
+                if (held.lock.queue.stream()
+                        .anyMatch(other -> other.owner != null && held.isYoungerThan(other.owner))) {
                     return Contention.WOUNDED;
                 }
                 contention = Contention.BLOCKING;

@@ -386,7 +386,9 @@ public final class Replica {
      * task. Returns false if the key is locked, or the promise would not be durable yet, is preempted, or is for a duplicate operation.
      */
     public boolean tryPromise(Key key, PeerReply.ProposalRecord proposal, long requestId) {
-        return !locks.isLocked(key) && promiseBound.covers(proposal.version()) && promise(key, proposal, requestId) == null;
+        return !locks.isLocked(key)
+                && promiseBound.covers(proposal.version())
+                && promise(key, proposal, requestId) == null;
     }
 
     /** Promises a proposal's ballot in memory. Returns the conflicting version, or null on success. */

@@ -38,7 +38,9 @@ final class TransactionReplies implements Consumer<PeerReply> {
     @Override
     public void accept(PeerReply reply) {
         replies.add(reply);
-        bytes += reply instanceof PeerReply.Promised it && it.cell() != null ? it.cell().weightBytes() : 0;
+        bytes += reply instanceof PeerReply.Promised it && it.cell() != null
+                ? it.cell().weightBytes()
+                : 0;
         if (--outstanding == 0 || bytes >= TransactionMessage.FULL_BYTES) {
             flush();
         } else if (flushTimer == null) {
@@ -52,7 +54,9 @@ final class TransactionReplies implements Consumer<PeerReply> {
             flushTimer = null;
         }
         long epoch = environment.ring().current().epoch();
-        environment.network().send(coordinator, new TransactionMessage.Replies(requests.id(), epoch, replies, contention));
+        environment
+                .network()
+                .send(coordinator, new TransactionMessage.Replies(requests.id(), epoch, replies, contention));
         replies = new ArrayList<>();
         bytes = 0;
     }

@@ -56,7 +56,8 @@ final class CommitPhase {
         this.coordinator = transaction.coordinator();
         this.context = coordinator.context();
         this.changes = changes;
-        usedKeys.forEach(key -> used.add(Objects.requireNonNull(transaction.keys().get(key))));
+        usedKeys.forEach(
+                key -> used.add(Objects.requireNonNull(transaction.keys().get(key))));
         this.record = changes.isEmpty() ? null : coordinator.decisions().acquire(mostSharedKey(), transaction.level());
     }
 
@@ -80,7 +81,9 @@ final class CommitPhase {
 
     void start() {
         long wallMillis = context.wallMillis();
-        String region = transaction.level().equals(Consistency.LOCAL_SERIAL) ? context.plans().localRegion() : null;
+        String region = transaction.level().equals(Consistency.LOCAL_SERIAL)
+                ? context.plans().localRegion()
+                : null;
         List<KeyState> proposing = new ArrayList<>();
         for (KeyState key : used) {
             Cell found = key.found();
@@ -96,7 +99,8 @@ final class CommitPhase {
                 intents.put(key, intent);
                 key.propose(new Cell.Live(key.ballot(), Cell.NEVER, intent.value(), lastChange));
                 proposing.add(key);
-            } else if (found != null && (!key.isSettled() || context.limits().expiredWithinClockSkew(found, wallMillis))) {
+            } else if (found != null
+                    && (!key.isSettled() || context.limits().expiredWithinClockSkew(found, wallMillis))) {
                 key.propose(
                         found instanceof Cell.Live live && isKept(live, wallMillis)
                                 ? new Cell.Live(key.ballot(), live.expiresAtMillis(), live.value(), lastChange)
@@ -104,7 +108,8 @@ final class CommitPhase {
                 proposing.add(key);
             }
         }
-        transaction.exchange(proposing, new Accept(transaction, accepted::add, () -> transaction.exchange(used, new Validate())));
+        transaction.exchange(
+                proposing, new Accept(transaction, accepted::add, () -> transaction.exchange(used, new Validate())));
     }
 
     /** Returns whether a rewrite keeps a value. A tombstone in place of an evicted value would report a deletion. */
@@ -212,7 +217,8 @@ final class CommitPhase {
         if (record == null) {
             transaction.unlock(LockAction.UNLOCK_ALL);
         } else {
-            transaction.release(new ReleasePhase(transaction, intents, Sets.difference(intents.keySet(), accepted), record, false));
+            transaction.release(
+                    new ReleasePhase(transaction, intents, Sets.difference(intents.keySet(), accepted), record, false));
         }
     }
 }

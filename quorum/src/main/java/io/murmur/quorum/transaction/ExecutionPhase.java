@@ -104,7 +104,8 @@ final class ExecutionPhase {
             long now = context.now();
             if (!calls.get(runs.size()).isPending()) {
                 calls.remove(runs.size());
-            } else if (writtenBytes > TransactionFunction.MAX_WRITTEN_BYTES || guesses.size() > TransactionFunction.MAX_KEYS) {
+            } else if (writtenBytes > TransactionFunction.MAX_WRITTEN_BYTES
+                    || guesses.size() > TransactionFunction.MAX_KEYS) {
                 deferRemaining();
             } else if (now - sliceEndNanos > 0) {
                 context.timers().after(Duration.ZERO, this::runRemaining);
@@ -119,7 +120,8 @@ final class ExecutionPhase {
     }
 
     private void deferRemaining() {
-        List<TransactionCall<?>> remaining = transaction.calls().subList(runs.size(), transaction.calls().size());
+        List<TransactionCall<?>> remaining =
+                transaction.calls().subList(runs.size(), transaction.calls().size());
         transaction.resubmit(List.copyOf(remaining), Duration.ZERO);
         remaining.clear();
     }
@@ -127,7 +129,8 @@ final class ExecutionPhase {
     private void checkGuesses() {
         int firstWrong = runs.size();
         for (Map.Entry<Key, Guess> guess : guesses.entrySet()) {
-            Cell found = Objects.requireNonNull(transaction.keys().get(guess.getKey())).found();
+            Cell found = Objects.requireNonNull(transaction.keys().get(guess.getKey()))
+                    .found();
             if (!isSameValue(guess.getValue().cell(), found)) {
                 firstWrong = Math.min(firstWrong, guess.getValue().run());
             }

@@ -101,7 +101,8 @@ final class LockPhase {
 
         @Override
         public PeerRequest request(KeyState key, long id, long deadlineNanos) {
-            return new PeerRequest.Prepare(id, key.plan().epoch(), deadlineNanos, key.key(), key.ballot(), key.ballot());
+            return new PeerRequest.Prepare(
+                    id, key.plan().epoch(), deadlineNanos, key.key(), key.ballot(), key.ballot());
         }
 
         @Override
@@ -156,7 +157,9 @@ final class LockPhase {
             transaction.split();
             return;
         }
-        transaction.calls().getFirst()
+        transaction
+                .calls()
+                .getFirst()
                 .fail(new Failure.BadRequest("transaction too large: its keys hold more than "
                         + TransactionFunction.MAX_READ_BYTES + " bytes; split it into smaller steps"));
         transaction.abort(Duration.ZERO);
@@ -181,7 +184,9 @@ final class LockPhase {
                 outstanding[0]++;
                 validateTags(key, replaced, onAnswer);
             } else {
-                byTransaction.computeIfAbsent(intent.transactionId(), id -> new ArrayList<>()).add(key);
+                byTransaction
+                        .computeIfAbsent(intent.transactionId(), id -> new ArrayList<>())
+                        .add(key);
             }
         }
         undetermined.clear();

@@ -64,7 +64,9 @@ public final class LockResolver {
                 return new Update.Keep<>(false);
             }
             Cell.Live value = intent.outcome(isCommitted);
-            return value == null ? new Update.Remove<>(true) : new Update.Put<>(value.value(), value.expiresAtMillis(), true);
+            return value == null
+                    ? new Update.Remove<>(true)
+                    : new Update.Put<>(value.value(), value.expiresAtMillis(), true);
         }
     }
 }

@@ -88,7 +88,9 @@ final class Participants {
             participant.unsent = new ArrayList<>();
             participant.unsentBytes = 0;
             long deadlineNanos = requests.getFirst().deadlineNanos();
-            send(participant, new TransactionMessage.Requests(callId, epoch(), deadlineNanos, owner, priority, requests));
+            send(
+                    participant,
+                    new TransactionMessage.Requests(callId, epoch(), deadlineNanos, owner, priority, requests));
         }
     }
 

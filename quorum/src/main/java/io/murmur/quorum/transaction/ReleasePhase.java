@@ -92,7 +92,9 @@ final class ReleasePhase implements Round.Exchange {
         int learners = recipients(key) & ~key.acceptors();
         if (learners != 0) {
             PeerRequest write = new PeerRequest.Write(id, key.plan().epoch(), deadlineNanos, key.key(), cell);
-            transaction.participants().send(key.plan(), learners & context.plans().alive(key.plan()), write);
+            transaction
+                    .participants()
+                    .send(key.plan(), learners & context.plans().alive(key.plan()), write);
         }
         return key.accept(id, deadlineNanos, cell, key.ballot(), null);
     }
@@ -137,7 +139,9 @@ final class ReleasePhase implements Round.Exchange {
     }
 
     void tick() {
-        if (hasMajorities ? ++lateTicks >= Transaction.MAX_IDLE_TICKS : round.idleTicks() >= Transaction.MAX_IDLE_TICKS) {
+        if (hasMajorities
+                ? ++lateTicks >= Transaction.MAX_IDLE_TICKS
+                : round.idleTicks() >= Transaction.MAX_IDLE_TICKS) {
             end();
         } else {
             endIfConfirmed();
@@ -172,7 +176,8 @@ final class ReleasePhase implements Round.Exchange {
         transaction.close();
         for (int index = 0; index < keys.size(); index++) {
             KeyState key = keys.get(index);
-            storeHints(key, recipients(key) & ~round.succeeded(index) & ~key.plan().localMask());
+            storeHints(
+                    key, recipients(key) & ~round.succeeded(index) & ~key.plan().localMask());
         }
     }
 

@@ -75,7 +75,10 @@ final class Transaction implements PeerCalls.ReplyHandler {
         this.level = calls.getFirst().level();
         this.calls = calls;
         this.callId = context.calls().open(this);
-        this.priority = calls.stream().map(TransactionCall::priority).min(Version::compareTo).orElseThrow();
+        this.priority = calls.stream()
+                .map(TransactionCall::priority)
+                .min(Version::compareTo)
+                .orElseThrow();
         this.participants = new Participants(context, callId, coordinator.stamp(), priority);
         this.locks = new LockPhase(this);
         this.execution = new ExecutionPhase(this, locks);
@@ -138,7 +141,8 @@ final class Transaction implements PeerCalls.ReplyHandler {
         Contention contention = replies.contention();
         isBlocking |= contention == Contention.BLOCKING || contention == Contention.WOUNDED;
         if (round != null) {
-            round.receive(from, replies, contention == Contention.WAITED ? coordinator.contendedKeys()::add : key -> {});
+            round.receive(
+                    from, replies, contention == Contention.WAITED ? coordinator.contendedKeys()::add : key -> {});
         }
         if (release != null) {
             release.endIfConfirmed();
@@ -231,7 +235,8 @@ final class Transaction implements PeerCalls.ReplyHandler {
 
     private void abortWithout(Key key, Consumer<TransactionCall<?>> action) {
         if (!isOver) {
-            List<TransactionCall<?>> users = calls.stream().filter(call -> call.keys().contains(key)).toList();
+            List<TransactionCall<?>> users =
+                    calls.stream().filter(call -> call.keys().contains(key)).toList();
             calls.removeAll(users);
             abort(Duration.ZERO);
             users.forEach(call -> call.whenIdle(() -> action.accept(call)));
@@ -250,7 +255,10 @@ final class Transaction implements PeerCalls.ReplyHandler {
     void retry() {
         if (!isOver) {
             context.counters().increment(QuorumCounter.TRANSACTION_CONFLICTS);
-            int failures = calls.stream().mapToInt(TransactionCall::countFailedAttempt).max().orElse(1);
+            int failures = calls.stream()
+                    .mapToInt(TransactionCall::countFailedAttempt)
+                    .max()
+                    .orElse(1);
             abort(BACKOFF_STEP.multipliedBy(failures - 1));
         }
     }

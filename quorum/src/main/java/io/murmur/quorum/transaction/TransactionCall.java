@@ -85,7 +85,8 @@ final class TransactionCall<R> {
         this.callback = callback;
         this.declaredKeys = new LinkedHashSet<>(request.keys());
         long sinceNanos = request.sinceNanos();
-        this.deadlineNanos = sinceNanos + Math.min(request.deadlineNanos() - sinceNanos, CallTimes.MAX_START_DELAY_NANOS);
+        this.deadlineNanos =
+                sinceNanos + Math.min(request.deadlineNanos() - sinceNanos, CallTimes.MAX_START_DELAY_NANOS);
         this.deadline = scheduleDeadline();
         context.requestStarted();
     }
@@ -140,7 +141,9 @@ final class TransactionCall<R> {
         CompletableFuture<R> future = start(view);
         Runnable end = () -> {
             result = future.state() == Future.State.SUCCESS ? future.resultNow() : null;
-            rejection = result == null ? new Failure.BadRequest("internal error in a transaction; see the node's log") : null;
+            rejection = result == null
+                    ? new Failure.BadRequest("internal error in a transaction; see the node's log")
+                    : null;
             if (future.state() == Future.State.FAILED
                     && !(future.exceptionNow() instanceof TransactionView.TooManyKeysException)
                     && !(future.exceptionNow() instanceof CancellationException)) {

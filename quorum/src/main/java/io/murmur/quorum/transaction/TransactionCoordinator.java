@@ -124,8 +124,7 @@ public final class TransactionCoordinator {
                 return false;
             }
             ReplicaPlan plan = plan(key);
-            if (isAwaiting(plan)
-                    || !context.plans().isAvailable(plan, plan.paxosLevel(call.level()))) {
+            if (isAwaiting(plan) || !context.plans().isAvailable(plan, plan.paxosLevel(call.level()))) {
                 awaitPartition(key, call);
                 return false;
             }
@@ -136,7 +135,8 @@ public final class TransactionCoordinator {
     /** Returns why no transaction may use a key, or null if one may. */
     @Nullable
     Failure rejection(Key key, Consistency level) {
-        Failure rejection = context.limits().rejection(key, context.settings().caches().get(key.cache()), 0);
+        Failure rejection =
+                context.limits().rejection(key, context.settings().caches().get(key.cache()), 0);
         if (rejection != null) {
             return rejection;
         }
@@ -172,7 +172,8 @@ public final class TransactionCoordinator {
         update(key, call.level(), probe, outcome -> {
             awaitingPartition.remove(partition);
             for (TransactionCall<?> each : waiting) {
-                if (outcome instanceof CasOutcome.Failed<Boolean> failed && each.level().equals(call.level())) {
+                if (outcome instanceof CasOutcome.Failed<Boolean> failed
+                        && each.level().equals(call.level())) {
                     each.fail(failed.failure());
                 } else {
                     // Deferred, because the probe can complete at once.

@@ -28,19 +28,22 @@ final class BackupValueResolverTest {
     }
 
     private static Cell.Live decision(long transactionId, boolean isCommit) {
-        UpdateFunction.Update<Boolean> stored = new Decide(new Version(transactionId, COORDINATOR), isCommit).apply(null, 0);
+        UpdateFunction.Update<Boolean> stored =
+                new Decide(new Version(transactionId, COORDINATOR), isCommit).apply(null, 0);
         return cell(transactionId + 1, ((UpdateFunction.Update.Put<Boolean>) stored).value());
     }
 
     /** Resolves an intent of transaction 5. */
-    private static Cell.@Nullable Live saved(Cell.@Nullable Live previous, Cell.@Nullable Live next, @Nullable Cell decision) throws IOException {
+    private static Cell.@Nullable Live saved(
+            Cell.@Nullable Live previous, Cell.@Nullable Live next, @Nullable Cell decision) throws IOException {
         Cell intent = cell(5, new TransactionLock(new Version(5, COORDINATOR), RECORD, previous, next, "east").value());
         return BackupValueResolver.of(intent, key -> key.equals(RECORD) ? decision : null);
     }
 
     @Test
     void committedTransactionYieldsNewValue() throws Exception {
-        assertThat(saved(cell(1, (byte) 1), cell(5, (byte) 2), decision(5, true))).isEqualTo(cell(5, (byte) 2));
+        assertThat(saved(cell(1, (byte) 1), cell(5, (byte) 2), decision(5, true)))
+                .isEqualTo(cell(5, (byte) 2));
         assertThat(saved(cell(1, (byte) 1), null, decision(5, true))).isNull();
     }
 

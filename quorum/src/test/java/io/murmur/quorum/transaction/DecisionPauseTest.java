@@ -72,7 +72,11 @@ class DecisionPauseTest {
                 KEYS.forEach(key -> Transactions.put(view, key, next));
                 return true;
             };
-            randomNode().shard.submit(Transactions.of(KEYS, time.nanos(), time.nanos() + 1_000_000_000L, grow), outcome -> changing--);
+            randomNode()
+                    .shard
+                    .submit(
+                            Transactions.of(KEYS, time.nanos(), time.nanos() + 1_000_000_000L, grow),
+                            outcome -> changing--);
         }
 
         private void planBackup() {
@@ -88,7 +92,8 @@ class DecisionPauseTest {
             // The first key is saved earlier, as if it belonged to other nodes or shards.
             for (boolean isFirst : List.of(true, false)) {
                 for (Node node : participants) {
-                    steps.add(() -> Maps.filterKeys(node.storage.held(), key -> key.equals(KEYS.getFirst()) == isFirst).forEach((key, cell) -> saved.merge(key, cell, Cell::mergePresent)));
+                    steps.add(() -> Maps.filterKeys(node.storage.held(), key -> key.equals(KEYS.getFirst()) == isFirst)
+                            .forEach((key, cell) -> saved.merge(key, cell, Cell::mergePresent)));
                 }
             }
             steps.add(() -> {
@@ -165,12 +170,10 @@ class DecisionPauseTest {
                 return true;
             };
             long started = time.nanos();
-            randomNode()
-                    .shard
-                    .submit(Transactions.of(KEYS, started, started + 1_000_000_000L, change), result -> {
-                                outcome = result;
-                                elapsedNanos = time.nanos() - started;
-                            });
+            randomNode().shard.submit(Transactions.of(KEYS, started, started + 1_000_000_000L, change), result -> {
+                outcome = result;
+                elapsedNanos = time.nanos() - started;
+            });
             quiesce();
         }
 

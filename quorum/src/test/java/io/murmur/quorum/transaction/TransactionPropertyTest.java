@@ -106,7 +106,9 @@ class TransactionPropertyTest {
         @Override
         public void start() {
             long deadline = time.nanos() + 1_000_000_000L;
-            Function<TransactionView, List<Boolean>> change = view -> KEYS.stream().map(key -> Transactions.put(view, key, ShardTestBench.bytes("changed")) != null).toList();
+            Function<TransactionView, List<Boolean>> change = view -> KEYS.stream()
+                    .map(key -> Transactions.put(view, key, ShardTestBench.bytes("changed")) != null)
+                    .toList();
             randomNode().shard.submit(Transactions.of(KEYS, time.nanos(), deadline, change), outcome -> {
                 if (outcome instanceof CasOutcome.Done<List<Boolean>> done) {
                     foundByChange = done.result();

@@ -384,7 +384,11 @@ public final class RespPort implements RespServer.Host {
 
     @Override
     public boolean hasOneRegion() {
-        return backend.data().ring().members().stream().map(Member::region).distinct().count() == 1;
+        return backend.data().ring().members().stream()
+                        .map(Member::region)
+                        .distinct()
+                        .count()
+                == 1;
     }
 
     @Override

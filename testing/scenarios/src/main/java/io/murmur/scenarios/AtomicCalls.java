@@ -103,7 +103,8 @@ final class AtomicCalls {
                 request(new ClientRequest.Clear(0, 0, deadlineNanos, key.cache(), origin, plainLevel), callback);
             default -> {
                 long now = environment.clock().monotonicNanos();
-                AtomicRequest<Optional<String>> request = new AtomicRequest.OneKey<>(key, serialLevel, now, deadlineNanos, origin, new ActionFunction(action));
+                AtomicRequest<Optional<String>> request = new AtomicRequest.OneKey<>(
+                        key, serialLevel, now, deadlineNanos, origin, new ActionFunction(action));
                 engine.shardOf(key).submit(request, environment.shard(), outcome -> callback.accept(result(outcome)));
             }
         }

@@ -52,10 +52,21 @@ record InterceptedAtomicBackend(AtomicBackend cluster, Mutant mutant, BiConsumer
     @Override
     public <R> void submit(AtomicRequest<R> request, Executor callerLoop, Consumer<CasOutcome<R>> callback) {
         AtomicRequest<R> mutated = switch (request) {
-            case AtomicRequest.OneKey<R> it -> new AtomicRequest.OneKey<>(
-                    it.key(), it.level(), it.sinceNanos(), it.deadlineNanos(), it.origin(), mutant.mutatePagedChange(it.function()));
-            case AtomicRequest.Transaction<R> it -> new AtomicRequest.Transaction<>(
-                    it.keys(), it.level(), it.sinceNanos(), it.deadlineNanos(), mutant.mutateTransaction(it.function()));
+            case AtomicRequest.OneKey<R> it ->
+                new AtomicRequest.OneKey<>(
+                        it.key(),
+                        it.level(),
+                        it.sinceNanos(),
+                        it.deadlineNanos(),
+                        it.origin(),
+                        mutant.mutatePagedChange(it.function()));
+            case AtomicRequest.Transaction<R> it ->
+                new AtomicRequest.Transaction<>(
+                        it.keys(),
+                        it.level(),
+                        it.sinceNanos(),
+                        it.deadlineNanos(),
+                        mutant.mutateTransaction(it.function()));
         };
         cluster.submit(mutated, callerLoop, callback);
     }

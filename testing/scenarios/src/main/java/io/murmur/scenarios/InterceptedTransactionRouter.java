@@ -18,7 +18,11 @@ record InterceptedTransactionRouter(TransactionRouter router, Mutant mutant) imp
         if (request instanceof AtomicRequest.OneKey<R> it) {
             Key target = mutant.mutateStepKey(key, it.function());
             UpdateFunction<R> step = (UpdateFunction<R>) mutant.mutateStep(it.function());
-            router.submit(target, new AtomicRequest.OneKey<>(target, it.level(), it.sinceNanos(), it.deadlineNanos(), it.origin(), step), callback);
+            router.submit(
+                    target,
+                    new AtomicRequest.OneKey<>(
+                            target, it.level(), it.sinceNanos(), it.deadlineNanos(), it.origin(), step),
+                    callback);
         } else {
             router.submit(key, request, callback);
         }

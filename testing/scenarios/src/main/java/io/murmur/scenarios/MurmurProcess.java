@@ -192,7 +192,8 @@ final class MurmurProcess implements SimulatedProcess {
                         || (isRegional && environment.random().nextBoolean()),
                 isRegional);
         this.transactionInbox = profile == SimulationProfile.LOST_LOCKS && this.mutant == Mutant.NONE
-                ? new TransactionInbox.LosingLocks(engine, environment, environment.random().nextDouble())
+                ? new TransactionInbox.LosingLocks(
+                        engine, environment, environment.random().nextDouble())
                 : this.mutant.newInbox(engine, environment);
         this.clientCache = new SimulatedClientCache(engine, environment);
         engine.start(member -> new EndpointAttributes(
@@ -668,9 +669,11 @@ final class MurmurProcess implements SimulatedProcess {
         } else {
             long now = monotonicNanos();
             EngineShard shard = keys.isEmpty() ? engine.shards().getFirst() : engine.shardOf(keys.getFirst());
-            shard.submit(new AtomicRequest.Transaction<>(keys, Consistency.SERIAL, now, now + timeout.toNanos(), mutant.mutateTransaction(function)),
-                            environment.shard(),
-                            callback);
+            shard.submit(
+                    new AtomicRequest.Transaction<>(
+                            keys, Consistency.SERIAL, now, now + timeout.toNanos(), mutant.mutateTransaction(function)),
+                    environment.shard(),
+                    callback);
         }
     }
 
@@ -811,8 +814,15 @@ final class MurmurProcess implements SimulatedProcess {
                 }
             }
             case StoreWrites batch when engine.ring() != null -> serve(from, batch);
-            case TransactionMessage.Requests all when engine.ring() != null -> transactionInbox.receive(from, TransactionInbox.withRequests(all,
-                    all.requests().stream().map(request -> mutant.mutatePeerRequest(request, new Rings())).toList()));
+            case TransactionMessage.Requests all
+            when engine.ring() != null ->
+                transactionInbox.receive(
+                        from,
+                        TransactionInbox.withRequests(
+                                all,
+                                all.requests().stream()
+                                        .map(request -> mutant.mutatePeerRequest(request, new Rings()))
+                                        .toList()));
             case TransactionMessage other -> transactionInbox.receive(from, other);
             case SyncRequest request -> {
                 SyncRequest served =

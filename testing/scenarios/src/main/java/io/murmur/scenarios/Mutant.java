@@ -1039,7 +1039,9 @@ enum Mutant {
                 @Override
                 @Nullable
                 PeerReply answer(Version owner, PeerRequest request) {
-                    return TransactionStage.of(request) == TransactionStage.REWRITE ? new PeerReply.Accepted(request.id(), request.epoch()) : null;
+                    return TransactionStage.of(request) == TransactionStage.REWRITE
+                            ? new PeerReply.Accepted(request.id(), request.epoch())
+                            : null;
                 }
             };
         }
@@ -1053,7 +1055,9 @@ enum Mutant {
                 @Override
                 void change(NodeId from, ChangeLocks it) {
                     LockAction action = it.action() == LockAction.RENEW ? it.action() : LockAction.UNLOCK_UNCHANGED;
-                    super.change(from, new ChangeLocks(it.id(), it.epoch(), it.deadlineNanos(), it.owner(), action, it.slots()));
+                    super.change(
+                            from,
+                            new ChangeLocks(it.id(), it.epoch(), it.deadlineNanos(), it.owner(), action, it.slots()));
                 }
             };
         }
@@ -1072,8 +1076,11 @@ enum Mutant {
         @Override
         <R> TransactionFunction<R> mutateTransaction(TransactionFunction<R> function) {
             Map<Key, Cell> guesses = new HashMap<>();
-            return view -> function.run(Reflection.newProxy(TransactionView.class, (proxy, method, arguments) ->
-                    method.getName().equals("get") && arguments[0] instanceof Key key && (!view.isLocked(key) || guesses.containsKey(key))
+            return view -> function.run(Reflection.newProxy(
+                    TransactionView.class,
+                    (proxy, method, arguments) -> method.getName().equals("get")
+                                    && arguments[0] instanceof Key key
+                                    && (!view.isLocked(key) || guesses.containsKey(key))
                             ? guesses.computeIfAbsent(key, view::get)
                             : method.invoke(view, arguments)));
         }
@@ -1107,7 +1114,9 @@ enum Mutant {
     DECIDE_IN_CLEARED_CACHE("TransactionSafetyTest#commitSurvivesItsCoordinatorAndAClearOfAnotherCache") {
         @Override
         Key mutateStepKey(Key key, UpdateFunction<?> step) {
-            return key.kind() == KeyKind.DECISION ? new Key(ClusterScenario.SMALL.name(), key.kind(), key.bytes()) : key;
+            return key.kind() == KeyKind.DECISION
+                    ? new Key(ClusterScenario.SMALL.name(), key.kind(), key.bytes())
+                    : key;
         }
     },
 
@@ -1132,7 +1141,9 @@ enum Mutant {
         @Override
         Timers mutateTimers(Timers timers) {
             return (delay, task) -> {
-                boolean isReservation = StackWalker.getInstance().walk(frames -> frames.limit(3).anyMatch(frame -> frame.getMethodName().equals("reserve")));
+                boolean isReservation = StackWalker.getInstance()
+                        .walk(frames -> frames.limit(3)
+                                .anyMatch(frame -> frame.getMethodName().equals("reserve")));
                 return timers.after(isReservation ? Duration.ZERO : delay, task);
             };
         }
@@ -1145,8 +1156,13 @@ enum Mutant {
             return new TransactionInbox(engine, environment) {
                 @Override
                 void serve(NodeId from, TransactionMessage.Requests it) {
-                    Version reversed = new Version(Long.MAX_VALUE - it.priority().timestamp(), it.priority().node());
-                    super.serve(from, new TransactionMessage.Requests(it.id(), it.epoch(), it.deadlineNanos(), it.owner(), reversed, it.requests()));
+                    Version reversed = new Version(
+                            Long.MAX_VALUE - it.priority().timestamp(),
+                            it.priority().node());
+                    super.serve(
+                            from,
+                            new TransactionMessage.Requests(
+                                    it.id(), it.epoch(), it.deadlineNanos(), it.owner(), reversed, it.requests()));
                 }
             };
         }
@@ -1186,7 +1202,9 @@ enum Mutant {
                 @Override
                 void change(NodeId from, ChangeLocks it) {
                     Version owner = it.action() == LockAction.RENEW ? Version.ZERO : it.owner();
-                    super.change(from, new ChangeLocks(it.id(), it.epoch(), it.deadlineNanos(), owner, it.action(), it.slots()));
+                    super.change(
+                            from,
+                            new ChangeLocks(it.id(), it.epoch(), it.deadlineNanos(), owner, it.action(), it.slots()));
                 }
             };
         }
@@ -1402,7 +1420,9 @@ enum Mutant {
             }
             TransactionLock lock = TransactionLock.of(it.cell());
             if (lock != null) {
-                TypedValue value = new TransactionLock(lock.transactionId(), lock.decisionKey(), lock.previous(), lock.next(), null).value();
+                TypedValue value = new TransactionLock(
+                                lock.transactionId(), lock.decisionKey(), lock.previous(), lock.next(), null)
+                        .value();
                 Cell cell = new Cell.Live(it.cell().version(), Cell.NEVER, value);
                 return new PeerRequest.Accept(
                         it.id(), it.epoch(), it.deadlineNanos(), it.key(), cell, it.links(), it.next(), it.basis());

@@ -49,7 +49,10 @@ enum Scenario {
     ATOMIC_CHANGES("--atomic --changes", seed -> new Setup(AtomicWorkload::new, bySeed(seed), Nodes.CHANGING)),
     BOUNDED("--bounded", seed -> new Setup(PlainWorkload::new, evicting(seed), changingIn(5, seed))),
     ATOMIC_BOUNDED("--atomic --bounded", Scenario::atomicBounded),
-    TRANSACTIONS("--transactions", seed -> new Setup(TransactionWorkload::new, seed % 7 < 3 ? SimulationProfile.LOST_LOCKS : bySeed(seed), mixed(seed))),
+    TRANSACTIONS(
+            "--transactions",
+            seed -> new Setup(
+                    TransactionWorkload::new, seed % 7 < 3 ? SimulationProfile.LOST_LOCKS : bySeed(seed), mixed(seed))),
     COLLECTIONS(
             "--collections",
             seed -> new Setup(CollectionWorkload::new, seed % 3 == 0 ? PAGED_BYTES : PAGED, mixed(seed))),

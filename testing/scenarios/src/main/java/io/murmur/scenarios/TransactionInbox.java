@@ -45,7 +45,8 @@ class TransactionInbox {
         switch (message) {
             case Requests requests -> serve(from, requests);
             case ChangeLocks change -> change(from, change);
-            case Replies it -> engine.receive(from, new Replies(it.id(), it.epoch(), it.replies(), contention(it.contention())));
+            case Replies it ->
+                engine.receive(from, new Replies(it.id(), it.epoch(), it.replies(), contention(it.contention())));
         }
     }
 
@@ -56,7 +57,9 @@ class TransactionInbox {
             if (reply == null) {
                 served.add(request);
             } else {
-                environment.network().send(from, new Replies(message.id(), message.epoch(), List.of(reply), Contention.NONE));
+                environment
+                        .network()
+                        .send(from, new Replies(message.id(), message.epoch(), List.of(reply), Contention.NONE));
             }
         }
         if (!served.isEmpty()) {
@@ -81,8 +84,10 @@ class TransactionInbox {
 
     /** Applies an action to the locks on the keys of a message, although the coordinator has not asked for it. */
     final void changeLocks(NodeId from, Requests message, LockAction action) {
-        List<Integer> slots = message.requests().stream().map(request -> request.key().slot()).toList();
-        engine.receive(from, new ChangeLocks(message.id(), message.epoch(), Long.MAX_VALUE, message.owner(), action, slots));
+        List<Integer> slots =
+                message.requests().stream().map(request -> request.key().slot()).toList();
+        engine.receive(
+                from, new ChangeLocks(message.id(), message.epoch(), Long.MAX_VALUE, message.owner(), action, slots));
     }
 
     static Requests withRequests(Requests it, List<PeerRequest> requests) {
@@ -158,7 +163,9 @@ class TransactionInbox {
                 digests.remove(owner, request.key());
             } else if (stage == TransactionStage.VALIDATE) {
                 Optional<Digest> early = digests.get(owner, request.key());
-                return early == null ? null : new PeerReply.DigestReply(request.id(), request.epoch(), early.orElse(null));
+                return early == null
+                        ? null
+                        : new PeerReply.DigestReply(request.id(), request.epoch(), early.orElse(null));
             }
             return null;
         }
@@ -195,7 +202,10 @@ class TransactionInbox {
             if (message.action() == LockAction.UNLOCK_ALL) {
                 for (PeerRequest.Accept accept : intents.removeAll(message.owner())) {
                     Cell previous = Objects.requireNonNull(TransactionLock.of(accept.cell()))
-                            .resolve(false, Objects.requireNonNull(accept.next()), accept.cell().lastChange());
+                            .resolve(
+                                    false,
+                                    Objects.requireNonNull(accept.next()),
+                                    accept.cell().lastChange());
                     storage.write(accept.key(), previous, Durability.FSYNC, outcome -> {});
                 }
             }

@@ -100,7 +100,8 @@ class IsolatedCoordinatorTest {
         private IdempotencyKey newOrigin(long aheadMillis) {
             long timestamp =
                     Version.before(client.clock().wallMillis() + aheadMillis).timestamp();
-            return new IdempotencyKey(new Version(timestamp, CLIENT), client.clock().monotonicNanos(), false);
+            return new IdempotencyKey(
+                    new Version(timestamp, CLIENT), client.clock().monotonicNanos(), false);
         }
 
         private void put(NodeId node, String text, IdempotencyKey origin) {
@@ -119,7 +120,8 @@ class IsolatedCoordinatorTest {
         }
 
         private ClientReply.Result lastResult() {
-            assertThat(world.runUntil(() -> results.containsKey(lastId), TIMEOUT)).isTrue();
+            assertThat(world.runUntil(() -> results.containsKey(lastId), TIMEOUT))
+                    .isTrue();
             return Objects.requireNonNull(results.get(lastId));
         }
 

@@ -78,7 +78,8 @@ class LockedKeyListingTest {
         for (Key key : List.of(ABSENT, PRESENT)) {
             Cell.Live previous =
                     key.equals(ABSENT) ? null : new Cell.Live(ballot, Cell.NEVER, TypedValue.string(new byte[] {1}));
-            Cell lock = new Cell.Live(ballot, Cell.NEVER, new TransactionLock(ballot, decisionKey, previous, null, null).value());
+            Cell lock = new Cell.Live(
+                    ballot, Cell.NEVER, new TransactionLock(ballot, decisionKey, previous, null, null).value());
             List<PeerReply.ProposalRecord> ancestry = List.of(new PeerReply.ProposalRecord(ballot, null, List.of()));
             coordinator
                     .network()

@@ -219,13 +219,8 @@ final class PagedCluster {
         };
         return await(
                 node,
-                (operation, deadline, callback) -> operation.transact(
-                        keys,
-                        level,
-                        deadline - TIMEOUT.toNanos(),
-                        deadline,
-                        task,
-                        callback));
+                (operation, deadline, callback) ->
+                        operation.transact(keys, level, deadline - TIMEOUT.toNanos(), deadline, task, callback));
     }
 
     void swap(NodeId node, Key one, Key other) {

@@ -236,7 +236,7 @@ class RegionRulesTest {
     void otherRegionFinishesACommittedTransactionWhoseLockItFinds() {
         assertThat(withAbandonedLocks(Consistency.LOCAL_SERIAL, Mutant.NONE).increment(WEST, KEY))
                 .isEqualTo("3");
-        }
+    }
 
     @ParameterizedTest
     @EnumSource(names = {"NONE", "OMIT_REGION_FROM_LOCKS"})
@@ -285,7 +285,9 @@ class RegionRulesTest {
             long startNanos = cluster.world.nowNanos();
             cluster.delete(EAST_2, KEY, Consistency.LOCAL_SERIAL);
 
-            assertThat(Duration.ofNanos(cluster.world.nowNanos() - startNanos)).as("after %d ms", millis).isLessThan(Duration.ofMillis(900));
+            assertThat(Duration.ofNanos(cluster.world.nowNanos() - startNanos))
+                    .as("after %d ms", millis)
+                    .isLessThan(Duration.ofMillis(900));
             cluster.isLost = (from, to) -> false;
             cluster.world.run(Duration.ofSeconds(6));
             assertThat(outcomes).singleElement().matches(outcome -> isCut || outcome instanceof CasOutcome.Done);
@@ -461,7 +463,10 @@ class RegionRulesTest {
                 long now = node.monotonicNanos();
                 node.engine()
                         .shardOf(keys.getFirst())
-                        .submit(new AtomicRequest.Transaction<>(keys, level, now, now + TIMEOUT.toNanos(), function), Runnable::run, outcomes::add);
+                        .submit(
+                                new AtomicRequest.Transaction<>(keys, level, now, now + TIMEOUT.toNanos(), function),
+                                Runnable::run,
+                                outcomes::add);
             });
             return outcomes;
         }

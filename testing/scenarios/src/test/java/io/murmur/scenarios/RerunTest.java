@@ -90,7 +90,9 @@ class RerunTest {
             AtomicExecutor operation = process.newPageOperation();
             long now = process.monotonicNanos();
             UpdateFunction<Boolean> append = (cell, wallMillis) -> new Update.Put<>(
-                    cluster.encode(cell, operation.pages(A), it -> it.insert(it.size(), elements(5))), Cell.NEVER, true);
+                    cluster.encode(cell, operation.pages(A), it -> it.insert(it.size(), elements(5))),
+                    Cell.NEVER,
+                    true);
             operation.update(A, Consistency.SERIAL, now, now + TIMEOUT.toNanos(), null, append, outcome -> {
                 produced += outcome instanceof CasOutcome.Done ? 5 : 0;
                 if (isProducing) {
@@ -136,7 +138,9 @@ class RerunTest {
         start(node, List.of(), Duration.ZERO, operation -> largeInsertion(operation, false), outcomes::add);
         cluster.run(25);
 
-        assertThat(outcomes).singleElement().isInstanceOf(given == Mutant.NONE ? CasOutcome.Failed.class : CasOutcome.Done.class);
+        assertThat(outcomes)
+                .singleElement()
+                .isInstanceOf(given == Mutant.NONE ? CasOutcome.Failed.class : CasOutcome.Done.class);
     }
 
     @Test
@@ -189,7 +193,8 @@ class RerunTest {
     @Test
     void failedRunCommitsNothing() {
         CasOutcome<Boolean> outcome = transact(List.of(A, B), Duration.ZERO, operation -> run -> {
-            IntStream.rangeClosed(0, TransactionFunction.MAX_KEYS).forEach(index -> run.put(key("k" + index), text("")));
+            IntStream.rangeClosed(0, TransactionFunction.MAX_KEYS)
+                    .forEach(index -> run.put(key("k" + index), text("")));
             return new RunResult.Commit<>(true);
         });
 

@@ -29,11 +29,15 @@ class TransactionBalanceTest {
     void independentQueuesSpreadOverNodesAndShards(int nodes) {
         TransactionCluster cluster = new TransactionCluster(Mutant.NONE, nodes, 256, 1);
         Map<NodeId, long[]> served = new LinkedHashMap<>();
-        cluster.world.nodes().forEach(node -> served.put(node, new long[cluster.engine(node).shards().size()]));
+        cluster.world
+                .nodes()
+                .forEach(node ->
+                        served.put(node, new long[cluster.engine(node).shards().size()]));
         cluster.observe(sent -> {
             PeerRequest request = sent.request();
             if (request != null) {
-                served.get(sent.to())[cluster.engine(sent.to()).shardOf(request.key()).index()]++;
+                served.get(sent.to())[
+                        cluster.engine(sent.to()).shardOf(request.key()).index()]++;
             }
         });
         for (int client = 0; client < 2 * QUEUES; client++) {
@@ -44,9 +48,11 @@ class TransactionBalanceTest {
         cluster.world.run(Duration.ofMillis(60));
         cluster.finish();
 
-        Map<NodeId, long[]> coordinated = Maps.toMap(cluster.world.nodes(), node -> cluster.engine(node).shards().stream()
-                .mapToLong(shard -> shard.quorum().statistics().get(QuorumCounter.TRANSACTION_COMMITS))
-                .toArray());
+        Map<NodeId, long[]> coordinated = Maps.toMap(
+                cluster.world.nodes(),
+                node -> cluster.engine(node).shards().stream()
+                        .mapToLong(shard -> shard.quorum().statistics().get(QuorumCounter.TRANSACTION_COMMITS))
+                        .toArray());
         assertBalanced("commits coordinated", coordinated);
         assertBalanced("replica requests", served);
     }
@@ -59,12 +65,14 @@ class TransactionBalanceTest {
             String shares = LongStream.of(shards)
                     .mapToObj(count -> String.format(Locale.ROOT, "%.1f", 100 * count / total))
                     .collect(Collectors.joining(", "));
-            System.out.printf(Locale.ROOT, "  %.1f (%s)%n", 100 * LongStream.of(shards).sum() / total, shares);
+            System.out.printf(
+                    Locale.ROOT, "  %.1f (%s)%n", 100 * LongStream.of(shards).sum() / total, shares);
         }
         for (long[] shards : byShard.values()) {
             double ofNode = LongStream.of(shards).sum();
             assertThat(ofNode * byShard.size() / total).isBetween(0.5, 2.0);
-            LongStream.of(shards).forEach(count -> assertThat(count * shards.length / ofNode).isBetween(0.5, 2.0));
+            LongStream.of(shards)
+                    .forEach(count -> assertThat(count * shards.length / ofNode).isBetween(0.5, 2.0));
         }
     }
 }

@@ -121,7 +121,8 @@ final class TransactionCluster {
     }
 
     static Cell.Live counter(int count, Version version) {
-        return new Cell.Live(version, Cell.NEVER, TypedValue.string(Integer.toString(count).getBytes(UTF_8)));
+        return new Cell.Live(
+                version, Cell.NEVER, TypedValue.string(Integer.toString(count).getBytes(UTF_8)));
     }
 
     /** Increments the written keys, and returns the previous counts of the read ones. */
@@ -179,7 +180,8 @@ final class TransactionCluster {
         }
 
         boolean hasReply(Class<? extends PeerReply> type) {
-            return message instanceof TransactionMessage.Replies it && it.replies().stream().anyMatch(type::isInstance);
+            return message instanceof TransactionMessage.Replies it
+                    && it.replies().stream().anyMatch(type::isInstance);
         }
     }
 
@@ -210,7 +212,8 @@ final class TransactionCluster {
         /** Delivers the messages held so far, and lets further ones pass. */
         void release() {
             drop();
-            held.forEach(sent -> Objects.requireNonNull(networks.get(sent.from())).send(sent.to(), sent.message()));
+            held.forEach(
+                    sent -> Objects.requireNonNull(networks.get(sent.from())).send(sent.to(), sent.message()));
         }
     }
 
@@ -362,10 +365,25 @@ final class TransactionCluster {
     /** Starts an operation on one key. Every failure is reported as a timeout with the same effect. */
     Pending<Integer> change(NodeId node, Key key, RegisterAction action) {
         Pending<Integer> pending = new Pending<>(node);
-        world.runInProcess(node, process -> process.change(key, action, TIMEOUT, null, result -> pending.end(
-                result instanceof RegisterOperation.Done done
-                        ? new CasOutcome.Done<>(Integer.valueOf(Objects.requireNonNullElse(done.returnValue(), "0")), null, 0)
-                        : new CasOutcome.Failed<>(new Failure.Timeout(0, 1, result instanceof RegisterOperation.NotDone ? Failure.Effect.NONE : Failure.Effect.UNKNOWN)))));
+        world.runInProcess(
+                node,
+                process -> process.change(
+                        key,
+                        action,
+                        TIMEOUT,
+                        null,
+                        result -> pending.end(
+                                result instanceof RegisterOperation.Done done
+                                        ? new CasOutcome.Done<>(
+                                                Integer.valueOf(Objects.requireNonNullElse(done.returnValue(), "0")),
+                                                null,
+                                                0)
+                                        : new CasOutcome.Failed<>(new Failure.Timeout(
+                                                0,
+                                                1,
+                                                result instanceof RegisterOperation.NotDone
+                                                        ? Failure.Effect.NONE
+                                                        : Failure.Effect.UNKNOWN)))));
         return pending;
     }
 
@@ -377,9 +395,10 @@ final class TransactionCluster {
             ClientRequest get = new ClientRequest.Get(0, 0, now + TIMEOUT.toNanos(), key, Consistency.QUORUM);
             engine(node).call(get, now, Runnable::run, reply -> {
                 ClientReply.Result result = ((ClientReply.One) reply).result();
-                pending.end(result instanceof ClientReply.Value value
-                        ? new CasOutcome.Done<>(count(value.cell()), null, 0)
-                        : new CasOutcome.Failed<>(((ClientReply.Failed) result).failure()));
+                pending.end(
+                        result instanceof ClientReply.Value value
+                                ? new CasOutcome.Done<>(count(value.cell()), null, 0)
+                                : new CasOutcome.Failed<>(((ClientReply.Failed) result).failure()));
             });
         });
         return pending;
@@ -434,7 +453,9 @@ final class TransactionCluster {
     }
 
     void await(BooleanSupplier condition) {
-        assertThat(world.runUntil(condition, TIMEOUT.multipliedBy(6))).as("%s", world.violations()).isTrue();
+        assertThat(world.runUntil(condition, TIMEOUT.multipliedBy(6)))
+                .as("%s", world.violations())
+                .isTrue();
     }
 
     /** Ends a node for good, with the requests that it coordinates. */
@@ -454,7 +475,8 @@ final class TransactionCluster {
                 .allMatch(shard -> shard.quorum().pendingCalls() == 0));
         // A transaction sends renewals for as long as it has a timer and a reply handler.
         world.run(Duration.ofSeconds(2));
-        assertThat(Duration.ofNanos(world.nowNanos() - lastTransactionMessageNanos)).isGreaterThan(LEASE);
+        assertThat(Duration.ofNanos(world.nowNanos() - lastTransactionMessageNanos))
+                .isGreaterThan(LEASE);
         assertThat(world.violations()).isEmpty();
     }
 }

@@ -153,7 +153,9 @@ class TransactionFailureTest {
         cluster.world.run(Duration.ofMillis(1000));
         cluster.finish();
 
-        assertThat(TransactionCluster.slowest(survivors.stream().flatMap(List::stream).toList())).isLessThan(MAX_RECOVERY);
+        assertThat(TransactionCluster.slowest(
+                        survivors.stream().flatMap(List::stream).toList()))
+                .isLessThan(MAX_RECOVERY);
     }
 
     /** Loses each message of a transaction in turn, while the third replica is down so that each one matters. */
@@ -169,14 +171,17 @@ class TransactionFailureTest {
             int[] before = {round};
             Hold lost = cluster.hold(sent -> isOfTransaction(sent) && before[0]-- == 0);
 
-            Pending<List<Integer>> transaction = cluster.transact(FIRST, List.of(A), view -> increment(view, all, BOTH));
+            Pending<List<Integer>> transaction =
+                    cluster.transact(FIRST, List.of(A), view -> increment(view, all, BOTH));
 
             assertThat(transaction.result()).containsExactly(round, round, 0);
             assertThat(transaction.latency()).as("without message %d", round).isLessThan(MAX_RECOVERY);
             cluster.world.run(Duration.ofMillis(20));
             lost.drop();
             wasLost = lost.size() > 0;
-            assertThat(cluster.transact(SECOND, all, view -> increment(view, all, List.of())).latency()).isLessThan(MAX_RECOVERY);
+            assertThat(cluster.transact(SECOND, all, view -> increment(view, all, List.of()))
+                            .latency())
+                    .isLessThan(MAX_RECOVERY);
             cluster.world.run(Duration.ofMillis(20));
         }
         assertThat(round).isGreaterThan(25);
@@ -190,7 +195,8 @@ class TransactionFailureTest {
     @Test
     void restartsIfItsResentIntentWasReplaced() {
         TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
-        Hold replies = cluster.hold(sent -> sent.hasReply(PeerReply.Accepted.class) && sent.to().equals(FIRST));
+        Hold replies = cluster.hold(
+                sent -> sent.hasReply(PeerReply.Accepted.class) && sent.to().equals(FIRST));
         Pending<List<Integer>> transaction = cluster.increment(FIRST, BOTH);
         replies.await();
         cluster.world.run(Duration.ofMillis(30));
@@ -227,7 +233,8 @@ class TransactionFailureTest {
         cluster.finish();
 
         clients.forEach(client -> client.forEach(Pending::result));
-        assertThat(cluster.read(BOTH)).containsOnly(clients.stream().mapToInt(List::size).sum());
+        assertThat(cluster.read(BOTH))
+                .containsOnly(clients.stream().mapToInt(List::size).sum());
     }
 
     /** Whichever two of six nodes are down, keys whose own partitions have a majority stay usable. */
@@ -261,7 +268,8 @@ class TransactionFailureTest {
         List<Pending<List<Integer>>> others = new ArrayList<>();
 
         for (int client = 0; client < 10; client++) {
-            failing.add(cluster.transact(FIRST, doomed.subList(0, isDeclared ? 2 : 1), view -> increment(view, doomed, doomed)));
+            failing.add(cluster.transact(
+                    FIRST, doomed.subList(0, isDeclared ? 2 : 1), view -> increment(view, doomed, doomed)));
             others.add(cluster.increment(FIRST, healthy));
             cluster.world.run(Duration.ofMillis(100));
         }
@@ -324,10 +332,16 @@ class TransactionFailureTest {
     }
 
     private static List<NodeId> twoReplicasOfB(TransactionCluster cluster) {
-        return cluster.replicasOf(B).stream().filter(node -> !node.equals(FIRST)).limit(2).toList();
+        return cluster.replicasOf(B).stream()
+                .filter(node -> !node.equals(FIRST))
+                .limit(2)
+                .toList();
     }
 
     private static List<Key> healthyKeys(TransactionCluster cluster, List<NodeId> down, int count) {
-        return keys(200).stream().filter(key -> !cluster.replicasOf(key).containsAll(down)).limit(count).toList();
+        return keys(200).stream()
+                .filter(key -> !cluster.replicasOf(key).containsAll(down))
+                .limit(count)
+                .toList();
     }
 }

@@ -73,7 +73,8 @@ class TransactionProgressTest {
 
     static Stream<Arguments> competitors() {
         return Stream.of(Competitor.values())
-                .flatMap(competitor -> Stream.of(Placement.values()).map(placement -> Arguments.of(competitor, placement)));
+                .flatMap(competitor ->
+                        Stream.of(Placement.values()).map(placement -> Arguments.of(competitor, placement)));
     }
 
     @ParameterizedTest
@@ -83,11 +84,7 @@ class TransactionProgressTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "IGNORE_TRANSACTION_LOCKS, PLAIN_WRITE",
-        
-        "SKIP_RESERVATION, SINGLE_KEY_OPERATION"
-    })
+    @CsvSource({"IGNORE_TRANSACTION_LOCKS, PLAIN_WRITE", "SKIP_RESERVATION, SINGLE_KEY_OPERATION"})
     void mutantStarvesOneSide(Mutant mutant, Competitor competitor) {
         assertThat(slowestOfBoth(mutant, competitor, Placement.OTHER_REPLICA)).isGreaterThan(MAX_TURN);
     }
@@ -104,7 +101,8 @@ class TransactionProgressTest {
             cluster.world.conditions(new NetworkConditions(0, 0, 400, 400, 0, 400));
         }
         NodeId other = nodes.get(placement == Placement.SAME_NODE ? 0 : 1);
-        cluster.world.skew(other, placement == Placement.CLOCK_BEHIND ? -200 : placement == Placement.CLOCK_AHEAD ? 200 : 0);
+        cluster.world.skew(
+                other, placement == Placement.CLOCK_BEHIND ? -200 : placement == Placement.CLOCK_AHEAD ? 200 : 0);
         List<List<? extends Pending<?>>> clients = new ArrayList<>();
         for (int client = 0; client < 2; client++) {
             clients.add(cluster.repeat(() -> cluster.increment(nodes.getFirst(), BOTH)));
@@ -112,7 +110,10 @@ class TransactionProgressTest {
         }
         cluster.world.run(Duration.ofSeconds(1));
         cluster.finish();
-        return clients.stream().map(TransactionCluster::slowest).max(Duration::compareTo).orElseThrow();
+        return clients.stream()
+                .map(TransactionCluster::slowest)
+                .max(Duration::compareTo)
+                .orElseThrow();
     }
 
     @Test
@@ -130,8 +131,10 @@ class TransactionProgressTest {
         }
         cluster.finish();
 
-        assertThat(clients.stream().map(TransactionCluster::slowest)).allMatch(latency -> latency.compareTo(MAX_LATENCY) < 0);
-        assertThat(sum(cluster.read(keys))).isEqualTo(250 + clients.stream().mapToInt(List::size).sum());
+        assertThat(clients.stream().map(TransactionCluster::slowest))
+                .allMatch(latency -> latency.compareTo(MAX_LATENCY) < 0);
+        assertThat(sum(cluster.read(keys)))
+                .isEqualTo(250 + clients.stream().mapToInt(List::size).sum());
     }
 
     /** The large transaction needs many round trips, because it learns of its keys one by one. */
@@ -143,7 +146,8 @@ class TransactionProgressTest {
         RandomGenerator random = cluster.world.newRandom();
         for (int client = 0; client < 8; client++) {
             NodeId node = client % 2 == 0 ? SECOND : THIRD;
-            cluster.repeat(() -> cluster.increment(node, List.of(keys.get(random.nextInt(6)), keys.get(random.nextInt(6, 12)))));
+            cluster.repeat(() ->
+                    cluster.increment(node, List.of(keys.get(random.nextInt(6)), keys.get(random.nextInt(6, 12)))));
         }
         cluster.world.run(Duration.ofMillis(50));
 
@@ -158,7 +162,8 @@ class TransactionProgressTest {
         cluster.world.runUntil(large::hasEnded, MAX_LATENCY);
         assertThat(large.hasEnded()).isEqualTo(mutant == Mutant.NONE);
         cluster.finish();
-        assertThat(sum(large.result().subList(0, 6))).isEqualTo(sum(large.result().subList(6, 12)));
+        assertThat(sum(large.result().subList(0, 6)))
+                .isEqualTo(sum(large.result().subList(6, 12)));
     }
 
     @ParameterizedTest
@@ -166,8 +171,10 @@ class TransactionProgressTest {
     void transactionsThatLockInOppositeOrderDoNotDeadlock(Mutant mutant) {
         TransactionCluster cluster = new TransactionCluster(mutant);
         Duration work = Duration.ofMillis(10);
-        Pending<List<Integer>> forward = cluster.submit(FIRST, List.of(A), Duration.ofSeconds(1), cluster.slowly(work, BOTH, BOTH));
-        Pending<List<Integer>> backward = cluster.submit(SECOND, List.of(B), Duration.ofSeconds(1), cluster.slowly(work, BOTH, BOTH));
+        Pending<List<Integer>> forward =
+                cluster.submit(FIRST, List.of(A), Duration.ofSeconds(1), cluster.slowly(work, BOTH, BOTH));
+        Pending<List<Integer>> backward =
+                cluster.submit(SECOND, List.of(B), Duration.ofSeconds(1), cluster.slowly(work, BOTH, BOTH));
 
         cluster.world.run(MAX_LATENCY);
 
@@ -185,15 +192,21 @@ class TransactionProgressTest {
         for (int client = 0; client < 18; client++) {
             NodeId node = cluster.world.nodes().get(client % 3);
             clients.add(cluster.repeat(() -> {
-                List<Key> used = random.ints(0, keys.size()).distinct().limit(3).mapToObj(keys::get).toList();
+                List<Key> used = random.ints(0, keys.size())
+                        .distinct()
+                        .limit(3)
+                        .mapToObj(keys::get)
+                        .toList();
                 return cluster.transact(node, used.subList(0, random.nextInt(4)), view -> increment(view, used, used));
             }));
         }
         cluster.world.run(Duration.ofSeconds(1));
         cluster.finish();
 
-        assertThat(clients.stream().map(TransactionCluster::slowest)).allMatch(latency -> latency.compareTo(MAX_LATENCY) < 0);
-        assertThat(sum(cluster.read(keys))).isEqualTo(3 * clients.stream().mapToInt(List::size).sum());
+        assertThat(clients.stream().map(TransactionCluster::slowest))
+                .allMatch(latency -> latency.compareTo(MAX_LATENCY) < 0);
+        assertThat(sum(cluster.read(keys)))
+                .isEqualTo(3 * clients.stream().mapToInt(List::size).sum());
     }
 
     /** Each request takes the next id, creates the job with that id, and reads the previous job. */
@@ -213,9 +226,12 @@ class TransactionProgressTest {
         cluster.world.run(Duration.ofMillis(500));
         cluster.finish();
 
-        List<List<Integer>> results = clients.stream().flatMap(List::stream).map(Pending::result).toList();
-        assertThat(results).containsExactlyInAnyOrderElementsOf(
-                IntStream.range(0, results.size()).mapToObj(id -> List.of(id, 0, Math.min(id, 1))).toList());
+        List<List<Integer>> results =
+                clients.stream().flatMap(List::stream).map(Pending::result).toList();
+        assertThat(results)
+                .containsExactlyInAnyOrderElementsOf(IntStream.range(0, results.size())
+                        .mapToObj(id -> List.of(id, 0, Math.min(id, 1)))
+                        .toList());
         assertThat(cluster.total(QuorumCounter.TRANSACTION_COMMITS)).isLessThan(results.size() / 6);
     }
 
@@ -223,7 +239,8 @@ class TransactionProgressTest {
     @EnumSource(names = {"NONE", "IGNORE_LOCK_RENEWALS"})
     void functionKeepsItsLocksForLongerThanTheLease(Mutant mutant) {
         TransactionCluster cluster = new TransactionCluster(mutant);
-        Pending<List<Integer>> slow = cluster.transactAsync(FIRST, BOTH, cluster.slowly(Duration.ofSeconds(3), BOTH, BOTH));
+        Pending<List<Integer>> slow =
+                cluster.transactAsync(FIRST, BOTH, cluster.slowly(Duration.ofSeconds(3), BOTH, BOTH));
         cluster.world.run(Duration.ofMillis(50));
 
         int count = cluster.increment(SECOND, List.of(A)).result().getFirst();
@@ -236,7 +253,8 @@ class TransactionProgressTest {
     @Test
     void singleKeyOperationsAndLongTransactionsTakeTurns() {
         TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
-        List<Pending<List<Integer>>> slow = cluster.repeat(() -> cluster.transactAsync(FIRST, BOTH, cluster.slowly(Duration.ofMillis(600), BOTH, BOTH)));
+        List<Pending<List<Integer>>> slow = cluster.repeat(
+                () -> cluster.transactAsync(FIRST, BOTH, cluster.slowly(Duration.ofMillis(600), BOTH, BOTH)));
         List<Pending<Integer>> single = cluster.repeat(() -> cluster.incrementOne(SECOND, A));
         cluster.world.run(Duration.ofSeconds(5));
         cluster.finish();
@@ -288,7 +306,8 @@ class TransactionProgressTest {
         cluster.finish();
 
         clients.forEach(client -> client.forEach(Pending::result));
-        assertThat(cluster.read(BOTH)).containsOnly(clients.stream().mapToInt(List::size).sum());
+        assertThat(cluster.read(BOTH))
+                .containsOnly(clients.stream().mapToInt(List::size).sum());
     }
 
     /** A replica normally keeps at most 65,536 Paxos promises per shard. */
@@ -296,11 +315,14 @@ class TransactionProgressTest {
     @Tag("soak")
     void changesAHundredThousandKeysOfOneShardWhileOthersAreServed() {
         TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
-        List<Key> keys = IntStream.range(0, 100_000).mapToObj(index -> key("{large}" + index)).toList();
+        List<Key> keys = IntStream.range(0, 100_000)
+                .mapToObj(index -> key("{large}" + index))
+                .toList();
 
         Pending<List<Integer>> large = cluster.increment(FIRST, keys);
         while (!large.hasEnded()) {
-            assertThat(cluster.increment(SECOND, List.of(key("{large}a"), B)).latency()).isLessThan(Duration.ofSeconds(1));
+            assertThat(cluster.increment(SECOND, List.of(key("{large}a"), B)).latency())
+                    .isLessThan(Duration.ofSeconds(1));
             cluster.world.run(Duration.ofMillis(100));
         }
 

@@ -51,7 +51,8 @@ class TransactionSafetyTest {
     void rerunsIfKeyChangesWhileFunctionRuns(Mutant mutant, int expected) {
         TransactionCluster cluster = new TransactionCluster(mutant);
         Hold renewals = cluster.dropRenewals();
-        Pending<List<Integer>> transaction = cluster.transactAsync(FIRST, BOTH, cluster.slowly(Duration.ofMillis(700), BOTH, List.of(B)));
+        Pending<List<Integer>> transaction =
+                cluster.transactAsync(FIRST, BOTH, cluster.slowly(Duration.ofMillis(700), BOTH, List.of(B)));
         cluster.world.run(LEASE);
 
         cluster.put(SECOND, A, 7).result();
@@ -70,7 +71,8 @@ class TransactionSafetyTest {
         Hold renewals = cluster.dropRenewals();
         Hold lastIntent = cluster.hold(sent -> sent.is(INTENT) && sent.isFor(B));
         List<Key> written = writesA ? List.of(C, A, B) : List.of(C, B);
-        Pending<List<Integer>> transaction = cluster.transact(FIRST, List.of(A, B, C), view -> increment(view, BOTH, written));
+        Pending<List<Integer>> transaction =
+                cluster.transact(FIRST, List.of(A, B, C), view -> increment(view, BOTH, written));
         lastIntent.await();
         cluster.world.run(LEASE);
 
@@ -88,7 +90,8 @@ class TransactionSafetyTest {
     void readOnlyTransactionSeesAllOrNothingOfAnother(Mutant mutant) {
         TransactionCluster cluster = new TransactionCluster(mutant);
         Hold renewals = cluster.dropRenewals();
-        Hold secondLock = cluster.hold(sent -> sent.is(LOCK) && sent.isFor(B) && sent.from().equals(FIRST));
+        Hold secondLock = cluster.hold(
+                sent -> sent.is(LOCK) && sent.isFor(B) && sent.from().equals(FIRST));
         Pending<List<Integer>> reader = cluster.transact(FIRST, List.of(A), view -> increment(view, BOTH, List.of()));
         secondLock.await();
         cluster.world.run(LEASE);
@@ -119,8 +122,12 @@ class TransactionSafetyTest {
     void abortKeepsThePromiseOfAnIncompleteRewrite(Mutant mutant) {
         TransactionCluster cluster = withValueOnFirstReplica(mutant);
         Hold rewrites = cluster.hold(sent -> sent.is(REWRITE) && !sent.to().equals(FIRST));
-        Pending<List<Integer>> reader = cluster.submit(FIRST, BOTH, Duration.ofMillis(150), cluster.slowly(Duration.ZERO, BOTH, List.of()));
-        Version rewritten = ((PeerRequest.Accept) Objects.requireNonNull(rewrites.await().request())).cell().version();
+        Pending<List<Integer>> reader =
+                cluster.submit(FIRST, BOTH, Duration.ofMillis(150), cluster.slowly(Duration.ZERO, BOTH, List.of()));
+        Version rewritten = ((PeerRequest.Accept)
+                        Objects.requireNonNull(rewrites.await().request()))
+                .cell()
+                .version();
         assertThat(reader.failure().effect()).isEqualTo(Failure.Effect.NONE);
 
         boolean isAcknowledged = cluster.store(SECOND, A, counter(8, rewritten.later(-1)));
@@ -146,9 +153,13 @@ class TransactionSafetyTest {
     void rollbackOfMinorityIntentLosesNoWrite(Mutant mutant) {
         TransactionCluster cluster = new TransactionCluster(mutant);
         Hold renewals = cluster.dropRenewals();
-        Hold intents = cluster.hold(sent -> sent.is(INTENT) && sent.isFor(A) && !sent.to().equals(FIRST));
+        Hold intents = cluster.hold(
+                sent -> sent.is(INTENT) && sent.isFor(A) && !sent.to().equals(FIRST));
         Pending<List<Integer>> transaction = cluster.increment(FIRST, BOTH);
-        Version intent = ((PeerRequest.Accept) Objects.requireNonNull(intents.await().request())).cell().version();
+        Version intent = ((PeerRequest.Accept)
+                        Objects.requireNonNull(intents.await().request()))
+                .cell()
+                .version();
         Cell write = counter(7, new Version(intent.timestamp(), NodeId.GREATEST));
         assertThat(cluster.store(SECOND, A, write)).isTrue();
         assertThat(cluster.store(THIRD, A, write)).isTrue();
@@ -218,7 +229,7 @@ class TransactionSafetyTest {
     void decisionStaysUntilTheLastIntentIsReplaced(Mutant mutant) {
         TransactionCluster cluster = new TransactionCluster(mutant);
         cluster.hold(sent -> sent.message() instanceof StoreWrites
- || (sent.isFor(B) && (sent.is(RELEASE) || sent.message() instanceof PeerRequest)));
+                || (sent.isFor(B) && (sent.is(RELEASE) || sent.message() instanceof PeerRequest)));
         cluster.increment(FIRST, BOTH).result();
         cluster.world.run(Duration.ofSeconds(2));
 
@@ -248,7 +259,8 @@ class TransactionSafetyTest {
         TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
         Hold validations = cluster.hold(sent -> sent.hasReply(PeerReply.DigestReply.class));
         Pending<List<Integer>> patient = cluster.increment(FIRST, BOTH);
-        Pending<List<Integer>> impatient = cluster.submit(FIRST, BOTH, Duration.ofMillis(50), cluster.slowly(Duration.ZERO, BOTH, BOTH));
+        Pending<List<Integer>> impatient =
+                cluster.submit(FIRST, BOTH, Duration.ofMillis(50), cluster.slowly(Duration.ZERO, BOTH, BOTH));
 
         assertThat(impatient.failure().effect()).isEqualTo(Failure.Effect.NONE);
         validations.release();
@@ -279,7 +291,8 @@ class TransactionSafetyTest {
         cluster.world.run(Duration.ofMillis(100));
         Cell before = cluster.stored(SECOND, B);
 
-        cluster.transact(FIRST, List.of(A, B, C), view -> increment(view, List.of(B, C), List.of(A))).result();
+        cluster.transact(FIRST, List.of(A, B, C), view -> increment(view, List.of(B, C), List.of(A)))
+                .result();
         cluster.finish();
 
         assertThat(count(cluster.stored(SECOND, A))).isOne();
@@ -293,11 +306,13 @@ class TransactionSafetyTest {
         List<Key> keys = keys(TransactionFunction.MAX_KEYS + 1);
         Pending<List<Integer>> declared = cluster.increment(FIRST, keys);
         cluster.hold(sent -> sent.isFor(keys.get(10_000)));
-        Pending<List<Integer>> undeclared = cluster.transact(FIRST, List.of(key("declared")), view -> increment(view, keys, keys));
+        Pending<List<Integer>> undeclared =
+                cluster.transact(FIRST, List.of(key("declared")), view -> increment(view, keys, keys));
 
         assertThat(List.of(declared.failure(), undeclared.failure()))
-                .allSatisfy(failure -> assertThat(failure.toString()).contains("at most " + TransactionFunction.MAX_KEYS + " keys"));
-        
+                .allSatisfy(failure ->
+                        assertThat(failure.toString()).contains("at most " + TransactionFunction.MAX_KEYS + " keys"));
+
         cluster.finish();
     }
 }

@@ -211,7 +211,10 @@ public final class TransactionWorkload extends AbstractWorkload {
             boolean findsKeys = request.shape() != Shape.BLIND && random.nextInt(3) == 0;
             int declared = findsKeys ? random.nextInt(names.size() + 1) : names.size();
             List<String> candidates = findsKeys ? List.of(generator.key(0), generator.key(4)) : List.of();
-            List<Key> keys = names.stream().limit(declared).map(TransactionWorkload.this::keyOf).toList();
+            List<Key> keys = names.stream()
+                    .limit(declared)
+                    .map(TransactionWorkload.this::keyOf)
+                    .toList();
             TransactionFunction<List<ListOperation>> function =
                     view -> CompletableFuture.completedFuture(apply(view, request.operations(), candidates));
             world.runInProcess(node, process -> process.transact(keys, TIMEOUT, function, this::end));

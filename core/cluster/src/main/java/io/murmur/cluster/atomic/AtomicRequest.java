@@ -1,8 +1,8 @@
 package io.murmur.cluster.atomic;
 
 import io.murmur.model.Consistency;
-import io.murmur.protocol.IdempotencyKey;
 import io.murmur.model.Key;
+import io.murmur.protocol.IdempotencyKey;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -201,7 +201,8 @@ final class PeerCodec {
                         FieldCodec.readList(in, PeerRequest.MAX_OPERATIONS, CellCodec::readVersion),
                         readHistory(in));
             case ACCEPTED -> new PeerReply.Accepted(id, epoch);
-            case BALLOT_REJECTED -> new PeerReply.BallotRejected(id, epoch, CellCodec.readVersion(in), in.readBoolean());
+            case BALLOT_REJECTED ->
+                new PeerReply.BallotRejected(id, epoch, CellCodec.readVersion(in), in.readBoolean());
             case HINT_STORED -> new PeerReply.HintStored(id, epoch);
             case DUPLICATE_WRITE -> new PeerReply.DuplicateWrite(id, epoch, FieldCodec.readOptionalVersion(in));
             case REFUSED -> new PeerReply.Refused(id, epoch, FailureCodec.read(in));

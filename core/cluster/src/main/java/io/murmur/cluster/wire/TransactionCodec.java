@@ -87,7 +87,8 @@ final class TransactionCodec {
     }
 
     private static PeerRequest readRequest(WireReader in, HeaderCodec header) {
-        return PeerCodec.readRequest(in.readByte(), in.readLong(), in.readVarint(), header.readDeadline(in), in, header);
+        return PeerCodec.readRequest(
+                in.readByte(), in.readLong(), in.readVarint(), header.readDeadline(in), in, header);
     }
 
     private static PeerReply readReply(WireReader in) {

@@ -557,20 +557,40 @@ final class Messages {
     private static void transactionMessages(Map<Class<? extends Message>, Arbitrary<? extends Message>> kinds) {
         kinds.put(
                 TransactionMessage.Requests.class,
-                Combinators.combine(longs(), longs(), deadlines(), versions(), versions(), listsOf(PeerRequest.class, kinds))
+                Combinators.combine(
+                                longs(),
+                                longs(),
+                                deadlines(),
+                                versions(),
+                                versions(),
+                                listsOf(PeerRequest.class, kinds))
                         .as(TransactionMessage.Requests::new));
         kinds.put(
                 TransactionMessage.ChangeLocks.class,
-                Combinators.combine(longs(), longs(), deadlines(), versions(), Arbitraries.of(TransactionMessage.LockAction.class), Arbitraries.integers().between(0, Slots.COUNT - 1).list().ofMaxSize(3))
+                Combinators.combine(
+                                longs(),
+                                longs(),
+                                deadlines(),
+                                versions(),
+                                Arbitraries.of(TransactionMessage.LockAction.class),
+                                Arbitraries.integers()
+                                        .between(0, Slots.COUNT - 1)
+                                        .list()
+                                        .ofMaxSize(3))
                         .as(TransactionMessage.ChangeLocks::new));
         kinds.put(
                 TransactionMessage.Replies.class,
-                Combinators.combine(longs(), longs(), listsOf(PeerReply.class, kinds), Arbitraries.of(TransactionMessage.Contention.class))
+                Combinators.combine(
+                                longs(),
+                                longs(),
+                                listsOf(PeerReply.class, kinds),
+                                Arbitraries.of(TransactionMessage.Contention.class))
                         .as(TransactionMessage.Replies::new));
     }
 
     /** Returns short lists of the messages of a type that have been added so far. */
-    private static <T> Arbitrary<List<T>> listsOf(Class<T> type, Map<Class<? extends Message>, Arbitrary<? extends Message>> kinds) {
+    private static <T> Arbitrary<List<T>> listsOf(
+            Class<T> type, Map<Class<? extends Message>, Arbitrary<? extends Message>> kinds) {
         List<Arbitrary<? extends T>> matching = new ArrayList<>();
         kinds.forEach((kind, messages) -> {
             if (type.isAssignableFrom(kind)) {

@@ -58,7 +58,10 @@ class LargeRootsTest {
         Cell.Live root = cell(new TypedValue(
                 TypedValue.Kind.PAGED_LIST,
                 ByteBuffer.allocate(64).putLong(COLLECTION_BYTES).array()));
-        for (Cell cell : List.of(root, cell(new TransactionLock(Version.ZERO, Key.of("default", "decision"), root, null, null).value()), root)) {
+        for (Cell cell : List.of(
+                root,
+                cell(new TransactionLock(Version.ZERO, Key.of("default", "decision"), root, null, null).value()),
+                root)) {
             store(QUEUE, cell);
             assertThat(nextEstimate()).isBetween(COLLECTION_BYTES, COLLECTION_BYTES + MAX_OTHER_BYTES);
         }

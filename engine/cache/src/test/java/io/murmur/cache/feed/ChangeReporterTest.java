@@ -93,8 +93,9 @@ class ChangeReporterTest {
 
     @Test
     void omitsLargeValuesAndLocks() {
-        for (TypedValue value :
-                List.of(TypedValue.string(new byte[5_000]), new TransactionLock(CELL.version(), Key.of("default", "decision"), null, null, null).value())) {
+        for (TypedValue value : List.of(
+                TypedValue.string(new byte[5_000]),
+                new TransactionLock(CELL.version(), Key.of("default", "decision"), null, null, null).value())) {
             Cell cell = new Cell.Live(CELL.version(), Cell.NEVER, value);
             assertThat(reportOf(() -> reporter.changed(KEY, null, cell)).changes())
                     .containsExactly(VERSION_ONLY);

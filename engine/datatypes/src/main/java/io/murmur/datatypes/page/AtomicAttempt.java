@@ -213,7 +213,8 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>> {
                 RootAdmission.Change change = admission().newChange(false);
                 TypedValue value = change.admit(key, put.value(), current);
                 if (change.isReady()) {
-                    return new Update.Put<>(value, put.expiresAtMillis(), new WithPages(put.result(), change.unflushed()));
+                    return new Update.Put<>(
+                            value, put.expiresAtMillis(), new WithPages(put.result(), change.unflushed()));
                 }
                 result = new RunResult.Restart<>(change::prepare);
             } catch (RuntimeException e) {
@@ -368,7 +369,9 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>> {
             List<Key> written = run.writtenKeys();
             Map<Key, Cell> admitted = Map.of();
             Object committed = result;
-            if (written.stream().anyMatch(key -> run.written(key) instanceof Cell.Live live && live.value().isPaged())) {
+            if (written.stream()
+                    .anyMatch(key -> run.written(key) instanceof Cell.Live live
+                            && live.value().isPaged())) {
                 RootAdmission.Change change = admission().newChange(true);
                 admitted = change.admitAll(run);
                 if (!change.isReady()) {

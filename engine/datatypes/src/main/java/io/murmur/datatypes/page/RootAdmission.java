@@ -115,7 +115,8 @@ final class RootAdmission {
                 }
                 StoredRoot root = StoredRoot.of(live.value());
                 Placed previous = before.get(root.id());
-                if (!ids.add(root.id()) || (previous != null && !previous.key.cache().equals(key.cache()))) {
+                if (!ids.add(root.id())
+                        || (previous != null && !previous.key.cache().equals(key.cache()))) {
                     throw new PageException(new Failure.BadRequest("the collection '" + key
                             + "' cannot share its pages with another key or cache; copy its elements instead"));
                 }
@@ -159,25 +160,32 @@ final class RootAdmission {
             if (inline.isEmpty()) {
                 return next.root.value();
             }
-            List<Page> pending = inline.stream().filter(page -> !isDurable(page.name())).toList();
+            List<Page> pending =
+                    inline.stream().filter(page -> !isDurable(page.name())).toList();
             long firstNew = previous == null ? 0 : previous.root.nextPageNumber();
-            List<Page> backlog = pending.stream().filter(page -> page.name().number() < firstNew).toList();
+            List<Page> backlog = pending.stream()
+                    .filter(page -> page.name().number() < firstNew)
+                    .toList();
             long addedBytes = bytesOf(pending) - bytesOf(backlog);
             requireWithinLimits(next.key, pending, addedBytes);
             // A change that has waited gets a higher limit, or newer changes could keep overtaking it.
             long maxBacklogBytes = store.settings().maxBacklogBytes() * (written.isEmpty() ? 1L : 8L);
             // Storing pages ahead again would not help if they depend on the time, or on a root that keeps changing.
-            boolean staysInline = leased.containsKey(id) && bytesOf(pending) <= store.settings().maxRerunInlineBytes();
+            boolean staysInline = leased.containsKey(id)
+                    && bytesOf(pending) <= store.settings().maxRerunInlineBytes();
             if (previous != null && addedBytes > 0 && bytesOf(backlog) > maxBacklogBytes) {
                 work.add(isInTransaction ? writeWhileLocked(previous, backlog) : () -> flush(previous, backlog));
             } else if (addedBytes > store.settings().maxInlineBytes() && !staysInline) {
                 operation.pinned().reserveForWrite(addedBytes);
-                work.add(isInTransaction && previous != null
-                        ? writeWhileLocked(previous, pending)
-                        : () -> writeAhead(previous == null ? next : previous, pending));
+                work.add(
+                        isInTransaction && previous != null
+                                ? writeWhileLocked(previous, pending)
+                                : () -> writeAhead(previous == null ? next : previous, pending));
             }
             unflushed.put(next.key, pending);
-            return pending.size() == inline.size() ? next.root.value() : next.root.without(RootAdmission.this::isDurable);
+            return pending.size() == inline.size()
+                    ? next.root.value()
+                    : next.root.without(RootAdmission.this::isDurable);
         }
     }
 
@@ -207,7 +215,9 @@ final class RootAdmission {
     }
 
     private CompletableFuture<Void> flush(Placed committed, List<Page> pages) {
-        return store.flusher().flush(committed.key, level, pages).thenRunAsync(() -> markWritten(pages), operation.loop());
+        return store.flusher()
+                .flush(committed.key, level, pages)
+                .thenRunAsync(() -> markWritten(pages), operation.loop());
     }
 
     /** Writes the pages of an uncommitted root. The next run produces them again, unless its input has changed. */
@@ -250,7 +260,8 @@ final class RootAdmission {
     /** Returns the duration of a lease that starts now, and covers the rest of the request. */
     private Duration newLease() {
         Duration remaining = requests.get().remainingTime();
-        Duration lease = operation.mayOutliveDeadline() ? remaining.plus(store.settings().grace()) : remaining;
+        Duration lease =
+                operation.mayOutliveDeadline() ? remaining.plus(store.settings().grace()) : remaining;
         if (leaseEndNanos.isEmpty()) {
             leaseEndNanos = OptionalLong.of(operation.nowNanos() + lease.toNanos());
         }

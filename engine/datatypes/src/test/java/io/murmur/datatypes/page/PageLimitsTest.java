@@ -230,13 +230,17 @@ class PageLimitsTest {
         public <R> void submit(AtomicRequest<R> request, Executor callerLoop, Consumer<CasOutcome<R>> callback) {
             Cell absent = new Cell.Tombstone(Version.ZERO);
             if (request instanceof AtomicRequest.Transaction<R> transaction) {
-                TransactionView view = Reflection.newProxy(TransactionView.class, (proxy, method, arguments) -> switch (method.getName()) {
-                    case "get" -> absent;
-                    case "wallMillis" -> 0L;
-                    case "wrongRuns" -> 0;
-                    default -> writes.add(method);
-                });
-                var unused = transaction.function().run(view).thenAccept(result -> callback.accept(new CasOutcome.Done<>(result, null, 0)));
+                TransactionView view = Reflection.newProxy(
+                        TransactionView.class, (proxy, method, arguments) -> switch (method.getName()) {
+                            case "get" -> absent;
+                            case "wallMillis" -> 0L;
+                            case "wrongRuns" -> 0;
+                            default -> writes.add(method);
+                        });
+                var unused = transaction
+                        .function()
+                        .run(view)
+                        .thenAccept(result -> callback.accept(new CasOutcome.Done<>(result, null, 0)));
                 return;
             }
             Update<R> step = ((AtomicRequest.OneKey<R>) request).function().applyToCell(absent, 0);

@@ -284,8 +284,7 @@ final class Metrics implements HttpEndpointGroup {
     }
 
     private static void quorum(Scrape scrape, List<Sample> samples) {
-        Counters<QuorumCounter> sums =
-                Counters.sum(QuorumCounter.class, Lists.transform(samples, Sample::quorum));
+        Counters<QuorumCounter> sums = Counters.sum(QuorumCounter.class, Lists.transform(samples, Sample::quorum));
         Series<QuorumCounter> series = new Series<>(scrape, sums);
         series.counter("murmur_reads_total", "Keys read.", QuorumCounter.READS);
         series.counter("murmur_writes_total", "Keys written.", QuorumCounter.WRITES);

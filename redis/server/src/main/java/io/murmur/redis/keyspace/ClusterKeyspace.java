@@ -198,7 +198,8 @@ public final class ClusterKeyspace implements Keyspace {
 
     /** Waits on a worker thread for a reply. A node that is shutting down may never send it. */
     <T> T await(CompletableFuture<T> reply) {
-        return CommandWorkerPool.await(reply.orTimeout(MIN_BULK_TIMEOUT_NANOS + readTimeoutNanos, TimeUnit.NANOSECONDS));
+        return CommandWorkerPool.await(
+                reply.orTimeout(MIN_BULK_TIMEOUT_NANOS + readTimeoutNanos, TimeUnit.NANOSECONDS));
     }
 
     @Override
@@ -576,7 +577,8 @@ public final class ClusterKeyspace implements Keyspace {
                         outcome -> call.runStep(() -> onTransactionEnd(call, outcome, callback)));
     }
 
-    private <R> void onTransactionEnd(CommandCall call, CasOutcome<StagedCall.Outcome<R>> outcome, Consumer<R> callback) {
+    private <R> void onTransactionEnd(
+            CommandCall call, CasOutcome<StagedCall.Outcome<R>> outcome, Consumer<R> callback) {
         if (outcome instanceof CasOutcome.Done<StagedCall.Outcome<R>> done) {
             StagedCall.Outcome<R> last = done.result();
             for (Key key : last.written()) {

@@ -138,7 +138,8 @@ final class StagedCall<R> implements TransactionRun.Task<StagedCall.Outcome<R>>,
     public <T> T await(CommandCall inner, BiConsumer<CommandCall, Consumer<T>> request) {
         CompletableFuture<T> result = new CompletableFuture<>();
         // A serial read of a locked key would wait for this transaction.
-        Consistency read = Objects.requireNonNullElse(inner.levels().read(), inner.cache().readLevel());
+        Consistency read =
+                Objects.requireNonNullElse(inner.levels().read(), inner.cache().readLevel());
         Consistency level = read.equals(Consistency.SERIAL)
                 ? Consistency.QUORUM
                 : read.equals(Consistency.LOCAL_SERIAL) ? Consistency.LOCAL_QUORUM : read;

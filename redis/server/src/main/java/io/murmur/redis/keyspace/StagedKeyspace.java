@@ -95,7 +95,8 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
      * @param seed the seed of {@link #random}
      * @param notifier publishes keyspace notifications after the commit
      */
-    StagedKeyspace(TransactionRun run, Environment environment, long startMillis, long seed, KeyspaceNotifier notifier) {
+    StagedKeyspace(
+            TransactionRun run, Environment environment, long startMillis, long seed, KeyspaceNotifier notifier) {
         this.run = run;
         this.environment = environment;
         this.notifier = notifier;
@@ -305,8 +306,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
             case UpdateFunction.Update.Put<R> put
             when put.value().isPaged() && !isEnding -> {
                 countAccesses(PAGED_CHANGE_ACCESSES);
-                stageWrite(
-                        key, detached.detach(put.value(), pages(key).shape()), put.expiresAtMillis());
+                stageWrite(key, detached.detach(put.value(), pages(key).shape()), put.expiresAtMillis());
             }
             case UpdateFunction.Update.Put<R> put -> stageWrite(key, put.value(), put.expiresAtMillis());
             case UpdateFunction.Update.Remove<R> ignored -> remove(key);

@@ -43,10 +43,12 @@ final class StagedListings {
 
     /** Implements {@link Keyspace#count(CommandCall, int, int, Consumer)}. */
     void count(CommandCall call, int firstSlot, int lastSlot, Consumer<OptionalLong> callback) {
-        runInOrder(() -> callback.accept(writtenKeys(call, firstSlot, lastSlot, null).findAny().isPresent()
-                ? OptionalLong.empty()
-                : environment.await(
-                        call, (part, onCount) -> environment.cluster().count(part, firstSlot, lastSlot, onCount))));
+        runInOrder(() -> callback.accept(
+                writtenKeys(call, firstSlot, lastSlot, null).findAny().isPresent()
+                        ? OptionalLong.empty()
+                        : environment.await(
+                                call,
+                                (part, onCount) -> environment.cluster().count(part, firstSlot, lastSlot, onCount))));
     }
 
     /** Implements {@link Keyspace#list}. */
@@ -61,7 +63,8 @@ final class StagedListings {
         runInOrder(() -> {
             KeyspacePage stored = environment.await(
                     call,
-                    (part, onPage) -> environment.cluster().list(part, firstSlot, lastSlot, after, limit, pattern, onPage));
+                    (part, onPage) ->
+                            environment.cluster().list(part, firstSlot, lastSlot, after, limit, pattern, onPage));
             Key last = stored.last();
             Glob glob = pattern == null ? null : new Glob(pattern);
             NavigableSet<Key> keys = new TreeSet<>(stored.keys());

@@ -187,7 +187,8 @@ final class CommandBatch {
         private Reply run(Member member, StagedKeyspace staged) {
             long writesBefore = staged.writeCount();
             try {
-                return member.call().runStaged(staged, member.command().command().handler());
+                return member.call()
+                        .runStaged(staged, member.command().command().handler());
             } catch (CommandException e) {
                 if (staged.writeCount() != writesBefore) {
                     // Alone, the command would have no effect.

@@ -67,8 +67,7 @@ class CommandBatcherTest {
     private final Deque<Operation> inFlight = new ArrayDeque<>();
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final Keyspace keyspace = new CallKeyspace(
-            Reflection.newProxy(Keyspace.class, (proxy, method, arguments) -> hold(method, arguments)),
-            databases());
+            Reflection.newProxy(Keyspace.class, (proxy, method, arguments) -> hold(method, arguments)), databases());
     private final Commands commands = new Commands(ImmutableListMultimap.<CommandFamily, CommandGroup>builder()
             .put(CommandFamily.TRANSACTION, new TransactionCommands(keyspace))
             .put(CommandFamily.SCRIPT, ScriptCommands.withoutLibraryCache(keyspace))
@@ -108,7 +107,8 @@ class CommandBatcherTest {
         return List.of(
                 Command.keyless("ping", 1, "", "", call -> call.reply(Reply.OK)),
                 Command.writing("slow", 2, KeyPositions.ONE, "", "", slow),
-                Command.writing("halfway", 2, KeyPositions.ONE, "", "", writeAndFail).wrappedBy(keyspace::atomically));
+                Command.writing("halfway", 2, KeyPositions.ONE, "", "", writeAndFail)
+                        .wrappedBy(keyspace::atomically));
     }
 
     private @Nullable Object hold(Method method, Object @Nullable [] arguments) {

@@ -7,7 +7,8 @@ import java.util.function.Consumer;
 /** Lets tests queue commands between {@code MULTI} and {@code EXEC} as a real connection does. */
 public final class QueuedCommands {
 
-    private static final QueuedTransaction.QueueBudget UNLIMITED_BUDGET = new QueuedTransaction.QueueBudget(Long.MAX_VALUE);
+    private static final QueuedTransaction.QueueBudget UNLIMITED_BUDGET =
+            new QueuedTransaction.QueueBudget(Long.MAX_VALUE);
 
     private QueuedCommands() {}
 

@@ -175,7 +175,8 @@ final class VersionOrder {
             if (access.isWrite()
                     && !observed.contains(access)
                     && access.transaction().startNanos() > lastOverwriteNanos
-                    && access.transaction().latestNanos() < lastRead.transaction().startNanos()) {
+                    && access.transaction().latestNanos()
+                            < lastRead.transaction().startNanos()) {
                 return reject(Kind.LOST_APPEND, "no read has an acknowledged append to " + key + ":", access, lastRead);
             }
         }
@@ -263,7 +264,11 @@ final class VersionOrder {
         ListTransaction earliest = Collections.min(all, Comparator.comparingLong(ListTransaction::latestNanos));
         ListTransaction latest = Collections.max(all, Comparator.comparingLong(ListTransaction::startNanos));
         Chain chain = new Chain(
-                first, graph.newWitness(latest), graph.newWitness(earliest), earliest.latestNanos(), latest.startNanos());
+                first,
+                graph.newWitness(latest),
+                graph.newWitness(earliest),
+                earliest.latestNanos(),
+                latest.startNanos());
         members.forEach(member -> chains.put(member, chain));
         chain.start.precede(first.node());
         last.node().precede(chain.end, last.isWrite() ? Dependency.WRITE_WRITE : Dependency.READ_WRITE, key);

@@ -23,7 +23,9 @@ class RandomizedListAppendTest {
     @Test
     void acceptsValidHistories() {
         for (int seed = 0; seed < 1_000; seed++) {
-            assertThat(ListAppendCheck.check(history(seed, 80, 0))).as("seed " + seed).isEmpty();
+            assertThat(ListAppendCheck.check(history(seed, 80, 0)))
+                    .as("seed " + seed)
+                    .isEmpty();
         }
     }
 
@@ -35,7 +37,8 @@ class RandomizedListAppendTest {
 
     @Test
     void findsReadsThatAreNotAtomicWithTheirWrites() {
-        assertThat(IntStream.range(0, 50)).allMatch(seed -> !ListAppendCheck.check(history(seed, 400, 10)).isEmpty());
+        assertThat(IntStream.range(0, 50))
+                .allMatch(seed -> !ListAppendCheck.check(history(seed, 400, 10)).isEmpty());
     }
 
     /** A time at which the transaction with this index in the history reads or writes. */
@@ -54,14 +57,19 @@ class RandomizedListAppendTest {
             long time = start;
             List<Request> pipeline = random.nextInt(3) == 0
                     ? generator.nextOnOneKey(random.nextInt(1, 4))
-                    : Stream.generate(generator::next).limit(random.nextInt(1, 3)).toList();
+                    : Stream.generate(generator::next)
+                            .limit(random.nextInt(1, 3))
+                            .toList();
             for (Request request : pipeline) {
-                Outcome outcome = random.nextInt(8) > 0 ? Outcome.COMMITTED : random.nextBoolean() ? Outcome.ABORTED : Outcome.UNKNOWN;
+                Outcome outcome = random.nextInt(8) > 0
+                        ? Outcome.COMMITTED
+                        : random.nextBoolean() ? Outcome.ABORTED : Outcome.UNKNOWN;
                 boolean isPlain = request.shape() == Shape.PLAIN_WRITE
                         || (request.shape() == Shape.SINGLE
                                 && request.operations().getFirst() instanceof ListOperation.Delete
                                 && random.nextBoolean());
-                boolean hasEffect = outcome == Outcome.COMMITTED || (outcome == Outcome.UNKNOWN && random.nextBoolean());
+                boolean hasEffect =
+                        outcome == Outcome.COMMITTED || (outcome == Outcome.UNKNOWN && random.nextBoolean());
                 for (int count = !hasEffect ? 0 : isPlain ? random.nextInt(1, 4) : 1; count > 0; count--) {
                     time += random.nextInt(10);
                     long at = outcome == Outcome.UNKNOWN ? time + random.nextInt(100) : time;
@@ -95,13 +103,16 @@ class RandomizedListAppendTest {
                 String key = operation.key();
                 List<Long> list = changed.getOrDefault(key, lists.getOrDefault(key, List.of()));
                 results.add(operation instanceof ListOperation.Read ? new ListOperation.Read(key, list) : operation);
-                changed.put(key, switch (operation) {
-                    case ListOperation.Read ignored -> list;
-                    case ListOperation.Append append ->
-                        Stream.concat(list.stream(), Stream.of(append.element())).toList();
-                    case ListOperation.Replace replace -> List.of(replace.element());
-                    case ListOperation.Delete ignored -> List.of();
-                });
+                changed.put(
+                        key,
+                        switch (operation) {
+                            case ListOperation.Read ignored -> list;
+                            case ListOperation.Append append ->
+                                Stream.concat(list.stream(), Stream.of(append.element()))
+                                        .toList();
+                            case ListOperation.Replace replace -> List.of(replace.element());
+                            case ListOperation.Delete ignored -> List.of();
+                        });
             }
             if (!effect.isRead()) {
                 lists.putAll(changed);

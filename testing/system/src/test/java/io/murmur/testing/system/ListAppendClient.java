@@ -142,14 +142,19 @@ final class ListAppendClient implements AutoCloseable {
         List<String> lines = request.operations().stream()
                 .map(operation -> commandOf(operation, request.shape() == Shape.SINGLE))
                 .toList();
-        return new Call(request, form, switch (form) {
-            case COMMAND -> split(lines.stream());
-            case MSET -> split(Stream.of(merge("MSET", lines)));
-            case MGET -> split(Stream.of(merge("MGET", lines)));
-            case MULTI -> split(Stream.of(List.of("MULTI"), lines, List.of("EXEC")).flatMap(List::stream));
-            case EVAL -> eval(SCRIPT, request.keys(), lines);
-            case EVAL_WITHOUT_KEYS -> eval(SCRIPT_WITHOUT_KEYS, List.of(), lines);
-        });
+        return new Call(
+                request,
+                form,
+                switch (form) {
+                    case COMMAND -> split(lines.stream());
+                    case MSET -> split(Stream.of(merge("MSET", lines)));
+                    case MGET -> split(Stream.of(merge("MGET", lines)));
+                    case MULTI ->
+                        split(Stream.of(List.of("MULTI"), lines, List.of("EXEC"))
+                                .flatMap(List::stream));
+                    case EVAL -> eval(SCRIPT, request.keys(), lines);
+                    case EVAL_WITHOUT_KEYS -> eval(SCRIPT_WITHOUT_KEYS, List.of(), lines);
+                });
     }
 
     private static String commandOf(ListOperation operation, boolean isAtomic) {
@@ -166,7 +171,9 @@ final class ListAppendClient implements AutoCloseable {
 
     /** Returns one command with the arguments of all the given commands. */
     private static String merge(String command, List<String> lines) {
-        return lines.stream().map(line -> line.substring(line.indexOf(' '))).collect(Collectors.joining("", command, ""));
+        return lines.stream()
+                .map(line -> line.substring(line.indexOf(' ')))
+                .collect(Collectors.joining("", command, ""));
     }
 
     private static List<String[]> split(Stream<String> lines) {

@@ -110,8 +110,7 @@ final class OpenCollectionsTest {
                 (selected, key) -> selected);
         CollectionAccessor<ElementList> lists =
                 new CollectionAccessor<>(new CallKeyspace(line.keyspace, databases), ElementList::of);
-        ClientSession session = new ClientSession(
-                1, new EmbeddedChannel().eventLoop(), cache, new StubConnection());
+        ClientSession session = new ClientSession(1, new EmbeddedChannel().eventLoop(), cache, new StubConnection());
         CommandCall call = new CommandCall(
                 new CommandRequest(CommandLine.words("STUB l").toArray(new byte[0][])),
                 session,
