@@ -383,7 +383,8 @@ public final class Replica {
 
     /**
      * Promises the ballot of this shard's own proposal, which must be based on a {@link #readFromMemory} in the same
-     * task. Returns false if the key is locked, or the promise would not be durable yet, is preempted, or is for a duplicate operation.
+     * task. Returns false if the key is locked, or the promise would not be durable yet, is preempted, or is for a
+     * duplicate operation.
      */
     public boolean tryPromise(Key key, PeerReply.ProposalRecord proposal, long requestId) {
         return !locks.isLocked(key)
