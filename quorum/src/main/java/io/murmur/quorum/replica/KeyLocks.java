@@ -204,7 +204,7 @@ final class KeyLocks {
             case PeerRequest.Hint ignored -> false;
             case PeerRequest.Read ignored -> lock.hasWaitingWrite();
             case PeerRequest.ReadDigest ignored -> lock.hasWaitingWrite();
-            // A preempted proposal is better rejected at once than left in doubt.
+            // A preempted proposal is better rejected now than left in doubt.
             case PeerRequest.Accept accept -> accept.cell().version().isAfter(lock.highest);
             case PeerRequest.Write ignored -> true;
             case PeerRequest.Prepare ignored -> true;
@@ -285,7 +285,7 @@ final class KeyLocks {
         return owner;
     }
 
-    /** Returns true if the owner holds the lock. Otherwise queues the request, in place of any earlier one. */
+    /** Returns true if the owner holds the lock. Otherwise queues the request, instead of any earlier one. */
     private boolean acquire(Owner owner, PeerRequest.Prepare prepare, long arrivedNanos, Consumer<PeerReply> reply) {
         Lock lock = locks.computeIfAbsent(prepare.key(), Lock::new);
         Entry entry = lock.entryOf(owner);

@@ -177,8 +177,8 @@ final class CommitPhase {
     }
 
     /**
-     * Replies at once, unless the release takes several round trips. The client's next command would then use up its
-     * own deadline while it waits for these keys.
+     * Replies immediately, unless the release takes several round trips. The client's next command would then use up
+     * its own deadline while it waits for these keys.
      */
     private void onCommitted(DecisionRecords.Lease lease, int holders) {
         context.counters().increment(QuorumCounter.TRANSACTION_COMMITS);

@@ -321,7 +321,7 @@ final class ExecutionPhase {
             CompletableFuture<Void> locked = new CompletableFuture<>();
             coordinator.router().execute(() -> {
                 awaitedLock = locked;
-                // Lets a failure find this request, and a restart lock all these keys at once.
+                // Lets a failure find this request, and a restart lock all these keys together.
                 call.setDiscoveredKeys(used);
                 Failure rejection = coordinator.rejection(key, transaction.level());
                 if (transaction.isOver()) {

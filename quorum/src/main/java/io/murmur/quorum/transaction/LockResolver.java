@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Replaces the intents that a transaction has left behind, one key at a time.
  *
  * <p>A running transaction holds the locks of its keys on a majority of their replicas, where prepare requests wait.
- * An intent that a prepare phase finds is therefore abandoned, and its transaction is aborted at once unless it has
+ * An intent that a prepare phase finds is therefore abandoned, and its transaction is aborted immediately unless it has
  * committed.
  */
 public final class LockResolver {

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to commit a batch of requests. Each key is a CASPaxos register, and each phase handles all keys at once:
+ * One attempt to commit a batch of requests. Each key is a CASPaxos register, and each phase handles all keys together:
  *
  * <ol>
  *   <li>{@link LockPhase}: lock the keys, have a ballot promised, and read them.

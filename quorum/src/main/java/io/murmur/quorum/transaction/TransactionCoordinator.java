@@ -176,7 +176,7 @@ public final class TransactionCoordinator {
                         && each.level().equals(call.level())) {
                     each.fail(failed.failure());
                 } else {
-                    // Deferred, because the probe can complete at once.
+                    // Deferred, because the probe can complete synchronously.
                     context.timers().after(Duration.ZERO, () -> submit(List.of(each), true));
                 }
             }

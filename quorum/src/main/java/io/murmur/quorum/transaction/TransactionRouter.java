@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 /** Connects a shard's transactions to the other threads of its node. */
 public interface TransactionRouter {
 
-    /** Runs a request on the shard of {@code key}. Calls {@code callback} once on this shard, possibly at once. */
+    /** Runs a request on the shard of {@code key}. Calls back once on this shard, possibly synchronously. */
     <R> void submit(Key key, AtomicRequest<R> request, Consumer<CasOutcome<R>> callback);
 
     /** Stores a hint on the shard of its key. */

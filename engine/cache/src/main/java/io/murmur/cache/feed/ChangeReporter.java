@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  * describe the stored cell, which saves a read ({@link ReportedReads}).
  *
  * <p>A {@linkplain Cell#isRewrite rewrite} is reported only if it may contain a change that this replica has missed. A
- * transaction's intent is such a rewrite, but may hide a committed value. It is therefore reported to near caches, which
- * must prove that nothing has changed, and to the other subscribers if it seems to be abandoned.
+ * transaction's intent is such a rewrite, but may hide a committed value. It is therefore reported to near caches,
+ * which must prove that nothing has changed, and to the other subscribers if it seems to be abandoned.
  *
  * <p>Confined to the shard's thread.
  */

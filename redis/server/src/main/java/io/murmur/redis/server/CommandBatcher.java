@@ -12,8 +12,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Groups pipelined commands that must run in order into {@linkplain CommandBatch batches}. Otherwise each would wait for
- * the commit of the previous one.
+ * Groups pipelined commands that must run in order into {@linkplain CommandBatch batches}. Otherwise each would wait
+ * for the commit of the previous one.
  *
  * <p>A batch collects commands until no running command conflicts with it. Commands on unrelated keys get separate
  * batches, which run concurrently. A script with undeclared keys conflicts with every command. Waiting batches never
