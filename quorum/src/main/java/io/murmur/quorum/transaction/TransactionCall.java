@@ -52,6 +52,7 @@ final class TransactionCall<R> {
 
     private final CallContext context;
     private final AtomicRequest.Transaction<R> request;
+    private final Consistency level;
     private final Version priority;
     private final Consumer<CasOutcome<R>> callback;
     private final Set<Key> declaredKeys;
@@ -77,10 +78,12 @@ final class TransactionCall<R> {
     TransactionCall(
             CallContext context,
             AtomicRequest.Transaction<R> request,
+            Consistency level,
             Version priority,
             Consumer<CasOutcome<R>> callback) {
         this.context = context;
         this.request = request;
+        this.level = level;
         this.priority = priority;
         this.callback = callback;
         this.declaredKeys = new LinkedHashSet<>(request.keys());
@@ -101,7 +104,7 @@ final class TransactionCall<R> {
     }
 
     Consistency level() {
-        return request.level();
+        return level;
     }
 
     /** Returns the arrival time on the hybrid clock. */

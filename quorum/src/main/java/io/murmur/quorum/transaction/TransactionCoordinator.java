@@ -90,8 +90,12 @@ public final class TransactionCoordinator {
             callback.accept(new CasOutcome.Failed<>(rejection));
             return;
         }
+        // An operation on one key can arrive with the level of a plain write.
+        Consistency level = request.level().isSerial()
+                ? request.level()
+                : plan(request.keys().getFirst()).paxosLevel(request.level());
         sendBatches.run();
-        submit(List.of(new TransactionCall<>(context, request, stamp(), callback)), true);
+        submit(List.of(new TransactionCall<>(context, request, level, stamp(), callback)), true);
     }
 
     /**

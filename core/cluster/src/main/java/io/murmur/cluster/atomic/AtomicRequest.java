@@ -39,7 +39,8 @@ public sealed interface AtomicRequest<R> {
     /**
      * A transaction on any keys of any caches.
      *
-     * @param keys the keys to lock before the function runs, in any order; may be empty or contain duplicates
+     * @param keys the keys to lock before the function runs, in any order; may contain duplicates, and may be
+     *     empty at a serial level
      */
     record Transaction<R>(
             List<Key> keys, Consistency level, long sinceNanos, long deadlineNanos, TransactionFunction<R> function)

@@ -13,6 +13,7 @@ import io.murmur.model.TagGeneration;
 import io.murmur.model.TypedValue;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,8 +29,9 @@ import org.jspecify.annotations.Nullable;
  * determines the next step.
  *
  * <p>A request on one key starts as a Paxos operation, which holds no lock, so each rerun is a new submission. It
- * becomes a transaction if it needs another key or a worker, or keeps being postponed. A transaction fetches pages,
- * writes pages and moves to a worker within one submission, while its keys stay locked, so no writer can starve it.
+ * becomes a transaction if it needs another key or a worker, keeps being postponed, or times out. A transaction fetches
+ * pages, writes pages and moves to a worker within one submission, while its keys stay locked, so no writer can starve
+ * it.
  *
  * <p>The cluster receives a {@link RunResult} as the function's result, except that a commit without new pages is just
  * the caller's result. An operation on a small value thus allocates nothing.
@@ -87,9 +89,14 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>> {
             committed.unflushed.forEach(
                     (key, pages) -> operation.store().flusher().start(key, level, pages));
             complete(new CasOutcome.Done<>((R) committed.result, done.version(), done.holders()));
-        } else {
+        } else if (!(outcome instanceof CasOutcome.Failed<Object> failed && tryWaitForLock(failed.failure()))) {
             complete((CasOutcome<R>) outcome);
         }
+    }
+
+    /** Continues a failed request in a form that can wait for a long transaction, and returns whether it did. */
+    boolean tryWaitForLock(Failure failure) {
+        return false;
     }
 
     /** Starts the work that must precede the next run. Call it on the caller's event loop. */
@@ -154,6 +161,9 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>> {
         /** Enough to fetch one path through a deep tree. */
         private static final int MAX_SUBMISSIONS = 6;
 
+        /** Enough for a transaction to notice silent replicas. It extends its deadline if they reply. */
+        private static final long LOCK_CHECK_NANOS = Duration.ofMillis(500).toNanos();
+
         /** Higher than for a transaction, because leaving the event loop also costs the rounds of a transaction. */
         private static final int MAX_ELEMENTS_ON_LOOP = 10 * AtomicExecutor.MAX_ELEMENTS_ON_LOOP;
 
@@ -187,9 +197,31 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>> {
             if (result instanceof RunResult.NeedKey<?> need) {
                 return new Transaction<>(this, List.of(key, need.key()), task(), false);
             }
-            // A transaction has no idempotency key, and sees no tags.
-            boolean isStarving = submissions >= MAX_SUBMISSIONS && origin == null && !usesStoredForm();
+            boolean isStarving = submissions >= MAX_SUBMISSIONS && canBecomeTransaction();
             return isSlow || isStarving ? new Transaction<>(this, List.of(key), task(), isSlow) : this;
+        }
+
+        /** Paxos cannot distinguish a locked key from silent replicas. A transaction can, and waits only for a lock. */
+        @Override
+        boolean tryWaitForLock(Failure failure) {
+            // A deletion within one region must write a tombstone even for an absent key, which a transaction omits.
+            boolean mayBeRegional = isDeletion() && !level.equals(Consistency.SERIAL) && !level.equals(Consistency.QUORUM);
+            if (!(failure instanceof Failure.Timeout)
+                    || failure.effect() != Failure.Effect.NONE
+                    || !canBecomeTransaction()
+                    || mayBeRegional
+                    || !isClientWaiting()) {
+                return false;
+            }
+            sinceNanos = operation.nowNanos();
+            deadlineNanos = sinceNanos + LOCK_CHECK_NANOS;
+            new Transaction<>(this, List.of(key), task(), false).submit();
+            return true;
+        }
+
+        /** A transaction has no idempotency key, and sees no tags. */
+        private boolean canBecomeTransaction() {
+            return origin == null && !usesStoredForm();
         }
 
         private TransactionRun.Task<R> task() {

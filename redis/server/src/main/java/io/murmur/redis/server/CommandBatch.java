@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntConsumer;
+import java.util.function.LongSupplier;
 
 /**
  * Commands of one connection that run in order, and share a transaction as far as its time limit allows. Each gets its
@@ -49,6 +50,7 @@ final class CommandBatch {
     private final Keyspace keyspace;
     private final ClientSession session;
     private final CommandPipeline pipeline;
+    private final LongSupplier nanoTime;
 
     /** The commands that have no reply yet. */
     private final Deque<Member> members = new ArrayDeque<>(2);
@@ -60,7 +62,8 @@ final class CommandBatch {
     /** The number of commands at the front that were part of a failed transaction. */
     private int unbatched;
 
-    CommandBatch(Keyspace keyspace, ClientSession session, CommandPipeline pipeline) {
+    CommandBatch(Keyspace keyspace, ClientSession session, CommandPipeline pipeline, LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
         this.keyspace = keyspace;
         this.session = session;
         this.pipeline = pipeline;
@@ -171,11 +174,11 @@ final class CommandBatch {
 
         @Override
         public List<Reply> run(StagedKeyspace staged) {
-            long startNanos = session.loop().ticker().nanoTime();
+            long startNanos = nanoTime.getAsLong();
             List<Reply> replies = new ArrayList<>();
             for (Member member : candidates.subList(0, size)) {
                 replies.add(run(member, staged));
-                if (session.loop().ticker().nanoTime() - startNanos > limitNanos) {
+                if (nanoTime.getAsLong() - startNanos > limitNanos) {
                     break;
                 }
             }

@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,7 @@ final class CommandBatcher {
     private final RespServer.Host host;
     private final ClientSession session;
     private final CommandPipeline pipeline;
+    private final LongSupplier nanoTime;
 
     /** The batches that have not started, oldest first. An exclusive one is always alone. */
     private final Deque<CommandBatch> waiting = new ArrayDeque<>();
@@ -42,7 +44,8 @@ final class CommandBatcher {
     private final Map<Integer, CommandBatch> waitingByKeyHash = new HashMap<>();
     private boolean isStartScheduled;
 
-    CommandBatcher(RespServer.Host host, ClientSession session, CommandPipeline pipeline) {
+    CommandBatcher(RespServer.Host host, ClientSession session, CommandPipeline pipeline, LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
         this.host = host;
         this.session = session;
         this.pipeline = pipeline;
@@ -131,7 +134,7 @@ final class CommandBatcher {
     void add(ResolvedCommand command, PendingCommand pending) {
         CommandBatch batch = conflictingBatch(command);
         if (batch == null) {
-            batch = new CommandBatch(host.keyspace(), session, pipeline);
+            batch = new CommandBatch(host.keyspace(), session, pipeline, nanoTime);
             waiting.add(batch);
         }
         batch.add(command, pending);

@@ -127,7 +127,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         this.pipeline = new CommandPipeline(server.maxUnreadReplyBytes());
         this.auth = new ConnectionAuth(server, session, channel);
         this.resolver = new CommandResolver(server, session, routing);
-        this.batcher = new CommandBatcher(server.host(), session, pipeline);
+        this.batcher = new CommandBatcher(server.host(), session, pipeline, nanoTime);
         this.commandTimer = new CommandTimer(server.statistics(), session);
         this.replies = new ReplyStream(server, channel);
         this.buffers = server.buffers().register(channel, requests::backlogBytes);
