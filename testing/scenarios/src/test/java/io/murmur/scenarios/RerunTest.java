@@ -117,6 +117,27 @@ class RerunTest {
         assertThat(resultOf(cluster.read(other, A))).isGreaterThanOrEqualTo(1030 + produced);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void operationOnOneKeyOutlastsALongTransactionIfItsClientWaits(boolean isClientWaiting) {
+        TransactionRun.Task<Boolean> holder =
+                run -> run.isOnWorker() ? new RunResult.Commit<>(true) : new RunResult.NeedWorker<>();
+        start(other, List.of(A, B), TIMEOUT.multipliedBy(2), operation -> holder, outcome -> {});
+        cluster.run(1);
+        UpdateFunction<Boolean> put =
+                (cell, wallMillis) -> new Update.Put<>(TypedValue.string(new byte[1]), Cell.NEVER, true);
+
+        CasOutcome<Boolean> outcome = cluster.inProcess(node, (process, callback) -> {
+            long now = process.monotonicNanos();
+            process.newPageOperation(Duration.ZERO, () -> isClientWaiting)
+                    .update(A, Consistency.SERIAL, now, now + TIMEOUT.toNanos(), null, put, callback);
+        });
+        cluster.run(5);
+
+        assertThat(outcome).isInstanceOf(isClientWaiting ? CasOutcome.Done.class : CasOutcome.Failed.class);
+        assertThat(cluster.snapshot(node).containsKey(A)).isEqualTo(isClientWaiting);
+    }
+
     @Test
     void slowTransactionOutlivesItsDeadline() {
         resultOf(transact(List.of(A, B), TIMEOUT.plusSeconds(2), operation -> largeInsertion(operation, true)));

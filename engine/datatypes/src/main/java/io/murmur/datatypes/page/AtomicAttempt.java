@@ -205,7 +205,8 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>> {
         @Override
         boolean tryWaitForLock(Failure failure) {
             // A deletion within one region must write a tombstone even for an absent key, which a transaction omits.
-            boolean mayBeRegional = isDeletion() && !level.equals(Consistency.SERIAL) && !level.equals(Consistency.QUORUM);
+            boolean mayBeRegional =
+                    isDeletion() && !level.equals(Consistency.SERIAL) && !level.equals(Consistency.QUORUM);
             if (!(failure instanceof Failure.Timeout)
                     || failure.effect() != Failure.Effect.NONE
                     || !canBecomeTransaction()

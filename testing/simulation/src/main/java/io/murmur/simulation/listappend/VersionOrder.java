@@ -246,7 +246,12 @@ final class VersionOrder {
         version.node().precede(access.node(), Dependency.WRITE_WRITE, key);
         KeyAccess rival = successors.put(version, access);
         return rival == null
-                || reject(Kind.INCOMPATIBLE_ORDER, "two writes follow the same version of " + key + ":", version, rival, access);
+                || reject(
+                        Kind.INCOMPATIBLE_ORDER,
+                        "two writes follow the same version of " + key + ":",
+                        version,
+                        rival,
+                        access);
     }
 
     private Chain chainFrom(KeyAccess first) {

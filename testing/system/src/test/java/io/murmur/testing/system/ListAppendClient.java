@@ -219,7 +219,8 @@ final class ListAppendClient implements AutoCloseable {
         List<ListOperation> all = results == null ? call.request().operations() : results;
         long endNanos = now();
         // MSET of one key is a SET.
-        boolean isPlainWrite = call.request().shape() == Shape.PLAIN_WRITE || (call.form() == Form.MSET && all.size() == 1);
+        boolean isPlainWrite =
+                call.request().shape() == Shape.PLAIN_WRITE || (call.form() == Form.MSET && all.size() == 1);
         for (List<ListOperation> operations :
                 call.form() == Form.MGET ? all.stream().map(List::of).toList() : List.of(all)) {
             // A new connection can keep the name: it starts after the committed requests of the old one have ended.
