@@ -30,8 +30,7 @@ class TransactionLoadsTest {
     private static RedisProcesses server;
     private static Jedis redis;
 
-    private final TransactionLoads loads =
-            new TransactionLoads(Server.of("Redis", server), BULL_MQ, Duration.ofMillis(1));
+    private TransactionLoads loads;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
@@ -52,6 +51,7 @@ class TransactionLoadsTest {
 
     @BeforeEach
     void reset() {
+        loads = new TransactionLoads(Server.of("Redis", server), BULL_MQ, Duration.ofMillis(1));
         redis.aclSetUser("default", "+@all");
         redis.flushAll();
     }

@@ -171,7 +171,8 @@ class TransactionInbox {
         }
 
         private void recordDigest(Version owner, Key key) {
-            if (storage.readFromMemory(key) instanceof Storage.ReadOutcome.Found found) {
+            Storage.ReadOutcome.Found found = storage.readFromMemory(key);
+            if (found != null) {
                 digests.put(owner, key, Optional.ofNullable(found.cell()).map(Digest::of));
             }
         }

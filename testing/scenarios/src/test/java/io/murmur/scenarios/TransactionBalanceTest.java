@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +37,7 @@ class TransactionBalanceTest {
         cluster.observe(sent -> {
             PeerRequest request = sent.request();
             if (request != null) {
-                served.get(sent.to())[
+                Objects.requireNonNull(served.get(sent.to()))[
                         cluster.engine(sent.to()).shardOf(request.key()).index()]++;
             }
         });

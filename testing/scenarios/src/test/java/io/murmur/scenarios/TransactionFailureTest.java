@@ -150,7 +150,7 @@ class TransactionFailureTest {
         } else {
             cluster.world.stall(FIRST, Duration.ofMillis(1200));
         }
-        cluster.world.run(Duration.ofMillis(1000));
+        cluster.world.run(Duration.ofSeconds(1));
         cluster.finish();
 
         assertThat(TransactionCluster.slowest(
