@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -92,20 +93,21 @@ final class ListAppendClient implements AutoCloseable {
     /** Sends requests as one pipeline on the open connection, and returns how many have committed. */
     int run(List<Request> requests) {
         List<Call> calls = requests.stream().map(ListAppendClient::callOf).toList();
+        RespClient client = Objects.requireNonNull(connection);
         long startNanos = now();
         int answered = 0;
         int committed = 0;
         try {
             for (Call call : calls) {
                 for (String[] command : call.commands()) {
-                    connection.send(command);
+                    client.send(command);
                 }
             }
             for (Call call : calls) {
                 for (int queued = 1; queued < call.commands().size(); queued++) {
-                    assertThat(connection.receive()).isIn("OK", "QUEUED");
+                    assertThat(client.receive()).isIn("OK", "QUEUED");
                 }
-                String reply = connection.receive();
+                String reply = client.receive();
                 Outcome outcome = outcomeOf(reply);
                 record(call, startNanos, outcome, outcome == Outcome.COMMITTED ? results(call, reply) : null);
                 answered++;
