@@ -112,7 +112,7 @@ final class CommitPhase {
                 proposing, new Accept(transaction, accepted::add, () -> transaction.exchange(used, new Validate())));
     }
 
-    /** Returns whether a rewrite keeps a value. A tombstone in place of an evicted value would report a deletion. */
+    /** Returns whether a rewrite keeps a value. Replacing an evicted value with a tombstone reports a deletion. */
     private boolean isKept(Cell.Live live, long wallMillis) {
         return Cell.visible(live, wallMillis) != null || Cell.isEvictionTombstone(live);
     }
@@ -145,7 +145,7 @@ final class CommitPhase {
             } else if (transaction.calls().stream().allMatch(TransactionCall::isPending)) {
                 decide(record);
             } else {
-                // A request has been told that it had no effect.
+                // A request has already failed without effect, so its changes must not commit.
                 transaction.abort(Duration.ZERO);
             }
         }

@@ -70,7 +70,7 @@ class RerunTest {
         });
     }
 
-    /** Returns a task that inserts so many elements into the list at {@link #A} that it must write pages ahead. */
+    /** Returns a task that inserts 1,000 elements into the list at {@link #A}, and must first write their pages. */
     private TransactionRun.Task<Boolean> largeInsertion(AtomicExecutor operation, boolean isSlow) {
         return run -> {
             if (isSlow && !run.isOnWorker()) {

@@ -342,7 +342,7 @@ final class TransactionCluster {
         return pending;
     }
 
-    /** Returns a function that increments keys at once, but ends only after a delay. */
+    /** Returns a function that increments keys immediately, but ends only after a delay. */
     TransactionFunction<List<Integer>> slowly(Duration delay, List<Key> read, List<Key> written) {
         return view -> {
             List<Integer> counts = increment(view, read, written);
@@ -458,7 +458,7 @@ final class TransactionCluster {
                 .isTrue();
     }
 
-    /** Ends a node for good, with the requests that it coordinates. */
+    /** Stops a node permanently, and abandons the requests that it coordinates. */
     void lose(NodeId node) {
         world.lose(node);
         processes.remove(node);

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
  * thread-safe.
  *
  * <p>A function may use keys that its request did not declare. The view then guesses their values, so that one run can
- * discover many keys. Afterwards the coordinator locks them all at once, and repeats the run if a guess was wrong.
+ * discover many keys. Afterwards the coordinator locks them together, and repeats the run if a guess was wrong.
  */
 public interface TransactionView {
 

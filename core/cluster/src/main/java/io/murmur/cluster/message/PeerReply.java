@@ -132,7 +132,7 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
      *
      * @param version the higher ballot, the newer cell's version, or {@link Version#ZERO} if a later request overtook
      *     a conditional proposal
-     * @param isReserved whether the replica holds transactions back for the proposer, which should retry at once
+     * @param isReserved whether the replica holds transactions back for the proposer, which should not back off
      */
     record BallotRejected(long id, long epoch, Version version, boolean isReserved) implements PeerReply {
 

@@ -45,7 +45,7 @@ public sealed interface TransactionMessage extends PeerMessage {
     record Replies(long id, long epoch, List<PeerReply> replies, Contention contention)
             implements TransactionMessage, Message.Reply {}
 
-    /** What to do with the locks of an attempt. The ordinal is the wire code, so only append constants. */
+    /** An operation on the locks of an attempt. The ordinal is the wire code, so only append constants. */
     enum LockAction {
         /** Extends the lease. */
         RENEW,

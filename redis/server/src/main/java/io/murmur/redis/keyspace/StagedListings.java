@@ -28,7 +28,7 @@ final class StagedListings {
     private final StagedKeyspace.Environment environment;
     private final NavigableMap<Integer, NavigableSet<Key>> writtenBySlot = new TreeMap<>();
 
-    /** The requests that callbacks have made. Running them at once would use stack space for each page. */
+    /** The requests that callbacks have made. Running them immediately would use stack space for each page. */
     private final Queue<Runnable> pending = new ArrayDeque<>();
 
     StagedListings(TransactionRun run, StagedKeyspace.Environment environment) {

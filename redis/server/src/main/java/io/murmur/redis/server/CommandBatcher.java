@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommandBatcher {
 
-    /** What a connection does with its next command. */
+    /** The action that a connection takes for its next command. */
     enum Action {
         RUN,
         /** Pass the command to {@link #add}. */

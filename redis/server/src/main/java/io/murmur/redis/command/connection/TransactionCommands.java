@@ -213,7 +213,7 @@ public final class TransactionCommands implements CommandGroup {
             this.replies = new Reply[commands.size()];
         }
 
-        /** Runs the next part. Loops over parts that complete at once, because recursion would overflow the stack. */
+        /** Runs the next part. Loops over synchronous parts, because recursion would overflow the stack. */
         void next() {
             if (requestedSteps++ == 0) {
                 do {
