@@ -3,7 +3,8 @@ package io.murmur.benchmarks.cost;
 import static io.murmur.benchmarks.cost.TurnOptions.alternate;
 
 import com.google.common.collect.Iterables;
-import com.google.common.collect.Maps;
+import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.ListMultimap;
 import io.murmur.benchmarks.common.ClusterOptions;
 import io.murmur.benchmarks.common.RedisProcesses;
 import io.murmur.benchmarks.common.RedisProcesses.Appending;
@@ -12,7 +13,6 @@ import io.murmur.benchmarks.common.Results;
 import io.murmur.cli.common.Subcommand;
 import io.murmur.cli.demo.LocalCluster;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,11 +38,7 @@ import picocli.CommandLine.Option;
 public final class CostCommand extends Subcommand {
     private static final int MAX_LONG_TURNS = 2;
 
-    @Option(
-            names = "--rows",
-            paramLabel = "ROW",
-            split = ",",
-            description = "rows to measure: ${COMPLETION-CANDIDATES} (default: all)")
+    @Option(names = "--rows", paramLabel = "ROW", split = ",", description = TurnOptions.ROWS)
     private Set<Row> rows = EnumSet.allOf(Row.class);
 
     @Option(names = "--clients", defaultValue = "64", description = "number of connections (default: ${DEFAULT-VALUE})")
@@ -104,17 +100,16 @@ public final class CostCommand extends Subcommand {
     }
 
     private void measureColdStarts(CostReport report) throws IOException, InterruptedException {
-        Map<String, List<Sample>> samples = new LinkedHashMap<>();
+        ListMultimap<String, Sample> samples = LinkedListMultimap.create();
         for (String build : alternate(List.of(CostReport.CURRENT, CostReport.BASELINE), longTurns())) {
             try (LocalCluster nodes =
                     build.equals(CostReport.CURRENT) ? cluster.start() : options.startBaseline(cluster)) {
                 if (nodes != null) {
-                    samples.computeIfAbsent(build, ignored -> new ArrayList<>())
-                            .add(loads(Server.of(build, nodes)).measure(Row.COLD));
+                    samples.put(build, loads(Server.of(build, nodes)).measure(Row.COLD));
                 }
             }
         }
-        report.add(Row.COLD, Maps.transformValues(samples, Sample::median));
+        report.add(Row.COLD, Sample.medians(samples));
     }
 
     private void measureWarmServers(CostReport report) throws IOException, InterruptedException {
@@ -122,12 +117,8 @@ public final class CostCommand extends Subcommand {
                 LocalCluster before = options.startBaseline(cluster);
                 RedisProcesses synced = options.startPeer(cluster, Appending.ALWAYS);
                 RedisProcesses memory = options.startPeer(cluster, Appending.NO)) {
-            List<RedisLoads> builds = new ArrayList<>(List.of(loads(Server.of(CostReport.CURRENT, nodes))));
-            if (before != null) {
-                builds.add(loads(Server.of(CostReport.BASELINE, before)));
-            }
             measureRows(
-                    builds,
+                    Server.ofBuilds(nodes, before).stream().map(this::loads).toList(),
                     List.of(
                             loads(Server.of(CostReport.SYNCED_PEER, synced)),
                             loads(Server.of("peer, in memory", memory))),
@@ -178,13 +169,12 @@ public final class CostCommand extends Subcommand {
             throws IOException, InterruptedException {
         // A bulk load would add keys, and runs the same code as pipelined SETs.
         warmUp(row == Row.BULK ? Row.SET_PIPELINED : row, builds.reversed());
-        Map<String, List<Sample>> samples = new LinkedHashMap<>();
+        ListMultimap<String, Sample> samples = LinkedListMultimap.create();
         for (RedisLoads loads : Iterables.concat(alternate(builds, buildTurns), alternate(peers, longTurns()))) {
             loads.prepare(row);
-            samples.computeIfAbsent(loads.server().name(), ignored -> new ArrayList<>())
-                    .add(loads.measure(row));
+            samples.put(loads.server().name(), loads.measure(row));
         }
-        return Maps.transformValues(samples, Sample::median);
+        return Sample.medians(samples);
     }
 
     private int longTurns() {

@@ -1,7 +1,5 @@
 package io.murmur.benchmarks.cost;
 
-import java.util.Locale;
-
 /** The rows of the result, in the order in which they are measured. */
 enum Row {
     COLD("first 40,000 SETs"),
@@ -34,9 +32,8 @@ enum Row {
         return title;
     }
 
-    /** Returns the row's name for {@code --rows}. */
     @Override
     public String toString() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return TurnOptions.rowName(this);
     }
 }

@@ -1,8 +1,12 @@
 package io.murmur.benchmarks.cost;
 
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Multimaps;
 import com.google.common.math.Quantiles;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -36,6 +40,11 @@ record Sample(double callsPerSecond, double p99Millis, double cpuMicros, List<St
                 median(turns, Sample::p99Millis),
                 median(turns, Sample::cpuMicros),
                 turns.stream().flatMap(turn -> turn.errors().stream()).toList());
+    }
+
+    /** Returns the median of each server's turns, by server name. */
+    static Map<String, Sample> medians(ListMultimap<String, Sample> turns) {
+        return Maps.transformValues(Multimaps.asMap(turns), Sample::median);
     }
 
     private static double median(List<Sample> turns, ToDoubleFunction<Sample> metric) {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The Redis ports and the processes of a cluster or a single server. */
 record Server(String name, List<Integer> ports, List<ProcessHandle> processes) {
@@ -21,6 +22,12 @@ record Server(String name, List<Integer> ports, List<ProcessHandle> processes) {
 
     static Server of(String name, RedisProcesses redis) {
         return new Server(name, List.of(redis.port()), redis.handles());
+    }
+
+    /** Returns the current build, followed by the baseline if there is one. */
+    static List<Server> ofBuilds(LocalCluster current, @Nullable LocalCluster baseline) {
+        Server first = of(CostReport.CURRENT, current);
+        return baseline == null ? List.of(first) : List.of(first, of(CostReport.BASELINE, baseline));
     }
 
     /** Returns the port of the first node. */

@@ -1,7 +1,5 @@
 package io.murmur.benchmarks.cost;
 
-import java.util.Locale;
-
 /** The rows of {@code bench transactions}. {@link TransactionLoads} defines their loads. */
 enum TransactionRow {
     INCR("INCR of one key, 100 in a pipeline"),
@@ -26,9 +24,8 @@ enum TransactionRow {
         return title;
     }
 
-    /** Returns the row's name for {@code --rows}. */
     @Override
     public String toString() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return TurnOptions.rowName(this);
     }
 }

@@ -3,7 +3,8 @@ package io.murmur.benchmarks.cost;
 import static io.murmur.benchmarks.cost.TurnOptions.alternate;
 
 import com.google.common.base.VerifyException;
-import com.google.common.collect.Maps;
+import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.ListMultimap;
 import io.murmur.benchmarks.common.ClusterOptions;
 import io.murmur.benchmarks.common.RedisProcesses;
 import io.murmur.benchmarks.common.RedisProcesses.Appending;
@@ -14,7 +15,6 @@ import io.murmur.cli.demo.LocalCluster;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -36,11 +36,7 @@ import picocli.CommandLine.Option;
         footer = {"", "Example: ./murmur bench transactions --baseline ../murmur-before"})
 public final class TransactionsCommand extends Subcommand {
 
-    @Option(
-            names = "--rows",
-            paramLabel = "ROW",
-            split = ",",
-            description = "rows to measure: ${COMPLETION-CANDIDATES} (default: all)")
+    @Option(names = "--rows", paramLabel = "ROW", split = ",", description = TurnOptions.ROWS)
     private Set<TransactionRow> rows = EnumSet.allOf(TransactionRow.class);
 
     @Mixin
@@ -70,9 +66,8 @@ public final class TransactionsCommand extends Subcommand {
                 RedisProcesses peer = hasNoPeer ? null : options.startPeer(cluster, Appending.ALWAYS);
                 BullMq bullMq = new BullMq()) {
             List<TransactionLoads> servers = new ArrayList<>();
-            servers.add(new TransactionLoads(Server.of(CostReport.CURRENT, nodes), bullMq, options.time()));
-            if (before != null) {
-                servers.add(new TransactionLoads(Server.of(CostReport.BASELINE, before), bullMq, options.time()));
+            for (Server build : Server.ofBuilds(nodes, before)) {
+                servers.add(new TransactionLoads(build, bullMq, options.time()));
             }
             // Cycles through the loads, because each one deoptimizes code that was compiled for the others.
             for (int turn = 0; turn < options.warmupTurns(); turn++) {
@@ -99,16 +94,16 @@ public final class TransactionsCommand extends Subcommand {
     /** Gives each element of the list one turn, and returns the medians by server name. */
     private static Map<String, Sample> measure(TransactionRow row, List<TransactionLoads> order)
             throws IOException, InterruptedException {
-        Map<String, List<Sample>> samples = new LinkedHashMap<>();
+        ListMultimap<String, Sample> samples = LinkedListMultimap.create();
         for (TransactionLoads loads : order) {
             String server = loads.server().name();
             try {
-                samples.computeIfAbsent(server, ignored -> new ArrayList<>()).add(loads.measure(row));
+                samples.put(server, loads.measure(row));
             } catch (VerifyException e) {
                 throw new VerifyException(
                         "the row " + row + " left wrong data on " + server + ": " + e.getMessage(), e);
             }
         }
-        return Maps.transformValues(samples, Sample::median);
+        return Sample.medians(samples);
     }
 }

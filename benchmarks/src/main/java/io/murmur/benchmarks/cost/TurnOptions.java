@@ -9,11 +9,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Command-line options that choose the servers to compare with, and the number and length of their turns. */
 final class TurnOptions {
+    /** The description of {@code --rows}, which each command declares with its own enum. */
+    static final String ROWS = "rows to measure: ${COMPLETION-CANDIDATES} (default: all)";
+
     private static final int BASELINE_OFFSET = 100;
     private static final int PEER_OFFSET = 4000;
 
@@ -78,6 +82,11 @@ final class TurnOptions {
 
     String peerVersion() throws IOException, InterruptedException {
         return RedisProcesses.output(List.of(program, "--version")).strip().replaceAll(" sha=.*", "");
+    }
+
+    /** Returns the name of a row in {@code --rows}. */
+    static String rowName(Enum<?> row) {
+        return row.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /** Lists the servers once per turn, reversing their order each time so that none benefits from its position. */
