@@ -1,14 +1,13 @@
 package io.murmur.scenarios;
 
+import static io.murmur.scenarios.ThreeNodes.MEMBERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
-import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
-import io.murmur.model.ring.RingPlanner;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Changed;
@@ -16,34 +15,24 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.ViewOperation;
-import io.murmur.simulation.ClientEnvironment;
 import io.murmur.simulation.ClusterScenario;
-import io.murmur.simulation.Transcript;
-import io.murmur.simulation.World;
-import io.murmur.simulation.WorldSettings;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Accesses one key of a new simulated cluster, through a different coordinator for each request. */
 final class SingleKeyClient {
 
-    private static final List<Member> MEMBERS = IntStream.rangeClosed(1, 3)
-            .mapToObj(n -> new Member(new NodeId(n, n), "node" + n, "host" + n, 7000, "region", "zone", 1))
-            .toList();
     private static final Key KEY = Key.of(ClusterScenario.CACHE.name(), "session");
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    private static final NodeId ID = new NodeId(9, 9);
 
     private final Queue<Message> replies = new ArrayDeque<>();
     private final List<NodeId> coordinators =
             new ArrayList<>(MEMBERS.stream().map(Member::id).toList());
-    private final World world;
-    private final ClientEnvironment environment;
+    private final ThreeNodes nodes;
     private int lastId;
 
     SingleKeyClient(Mutant mutant) {
@@ -51,18 +40,11 @@ final class SingleKeyClient {
     }
 
     SingleKeyClient(Mutant mutant, SimulationProfile profile) {
-        world = new World(1, WorldSettings.DEFAULT, MurmurProcess.with(mutant, profile), Transcript.NONE);
-        MEMBERS.forEach(member -> world.addNode(member.id(), member.name()));
-        world.publish(RingPlanner.first(16, 3, MEMBERS));
-        environment = world.addClient(ID, "client", (from, reply) -> replies.add(reply));
-        world.startAll();
-        world.run(Duration.ofSeconds(3));
+        nodes = ThreeNodes.start(mutant, profile, replies::add);
     }
 
     IdempotencyKey newOrigin() {
-        Version id =
-                new Version(Version.before(environment.clock().wallMillis()).timestamp(), ID);
-        return new IdempotencyKey(id, environment.clock().monotonicNanos(), false);
+        return nodes.newOrigin(0);
     }
 
     Changed apply(AtomicOperation operation, @Nullable IdempotencyKey origin) {
@@ -81,7 +63,7 @@ final class SingleKeyClient {
 
     /** Sends an operation to the first node, without waiting for its {@linkplain #nextResult result}. */
     void begin(ViewOperation operation) {
-        environment.network().send(coordinators.getFirst(), view(operation, null));
+        nodes.send(coordinators.getFirst(), view(operation, null));
     }
 
     private ClientRequest view(ViewOperation operation, @Nullable IdempotencyKey origin) {
@@ -90,17 +72,17 @@ final class SingleKeyClient {
     }
 
     void advance(Duration duration) {
-        world.run(duration);
+        nodes.world().run(duration);
     }
 
     NodeId crashLastCoordinator() {
         NodeId node = coordinators.remove(lastId % coordinators.size());
-        world.crash(node);
+        nodes.world().crash(node);
         return node;
     }
 
     void start(NodeId node) {
-        world.start(node);
+        nodes.world().start(node);
         coordinators.add(node);
     }
 
@@ -108,7 +90,7 @@ final class SingleKeyClient {
     List<Long> tableBytes() {
         List<Long> sizes = new ArrayList<>();
         for (NodeId node : coordinators) {
-            world.runInProcess(
+            nodes.world().runInProcess(
                     node,
                     process -> sizes.add(((MurmurProcess) process)
                             .engine()
@@ -116,7 +98,7 @@ final class SingleKeyClient {
                             .counters()
                             .tableBytes()));
         }
-        assertThat(world.runUntil(() -> sizes.size() == coordinators.size(), TIMEOUT))
+        assertThat(nodes.world().runUntil(() -> sizes.size() == coordinators.size(), TIMEOUT))
                 .isTrue();
         return sizes;
     }
@@ -128,16 +110,16 @@ final class SingleKeyClient {
     }
 
     private long deadline() {
-        return environment.clock().monotonicNanos() + TIMEOUT.toNanos();
+        return nodes.deadline(TIMEOUT);
     }
 
     private ClientReply.Result send(ClientRequest request) {
-        environment.network().send(coordinators.get(lastId % coordinators.size()), request);
+        nodes.send(coordinators.get(lastId % coordinators.size()), request);
         return nextResult();
     }
 
     ClientReply.Result nextResult() {
-        assertThat(world.runUntil(() -> !replies.isEmpty(), TIMEOUT)).isTrue();
+        assertThat(nodes.world().runUntil(() -> !replies.isEmpty(), TIMEOUT)).isTrue();
         return ((ClientReply.One) replies.remove()).result();
     }
 }

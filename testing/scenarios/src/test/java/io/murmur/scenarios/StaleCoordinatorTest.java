@@ -1,34 +1,27 @@
 package io.murmur.scenarios;
 
+import static io.murmur.scenarios.ThreeNodes.MEMBERS;
+import static io.murmur.scenarios.ThreeNodes.RING;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
-import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
-import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
-import io.murmur.model.ring.Ring;
-import io.murmur.model.ring.RingPlanner;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
-import io.murmur.simulation.ClientEnvironment;
 import io.murmur.simulation.ClusterScenario;
-import io.murmur.simulation.Transcript;
-import io.murmur.simulation.World;
-import io.murmur.simulation.WorldSettings;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,11 +31,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Verifies atomic operations whose coordinator's replica has missed a write or an operation. */
 class StaleCoordinatorTest {
 
-    private static final List<Member> MEMBERS = IntStream.rangeClosed(1, 3)
-            .mapToObj(n -> new Member(new NodeId(n, n), "node" + n, "host" + n, 7000, "region", "zone", 1))
-            .toList();
-    private static final Ring RING = RingPlanner.first(16, 3, MEMBERS);
-    private static final NodeId CLIENT = new NodeId(9, 9);
     private static final Key LOCK = Key.of(ClusterScenario.CACHE.name(), "lock");
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final AtomicOperation ACQUIRE =
@@ -115,21 +103,11 @@ class StaleCoordinatorTest {
     /** Three replicas without anti-entropy. The first one coordinates by default. */
     private static final class Cluster {
         private final Queue<Message> replies = new ArrayDeque<>();
-        private final World world;
-        private final ClientEnvironment client;
+        private final ThreeNodes nodes;
         private long lastId;
 
         Cluster(Mutant mutant) {
-            world = new World(
-                    1,
-                    WorldSettings.DEFAULT,
-                    MurmurProcess.with(mutant, SimulationProfile.HINTS_ALONE),
-                    Transcript.NONE);
-            MEMBERS.forEach(member -> world.addNode(member.id(), member.name()));
-            world.publish(RING);
-            client = world.addClient(CLIENT, "client", (from, reply) -> replies.add(reply));
-            world.startAll();
-            world.run(Duration.ofSeconds(3));
+            nodes = ThreeNodes.start(mutant, SimulationProfile.HINTS_ALONE, replies::add);
         }
 
         void storeLock(List<Member> replicas) {
@@ -146,7 +124,7 @@ class StaleCoordinatorTest {
         }
 
         void withoutCoordinator(Runnable action) {
-            Runnable heal = world.cut(
+            Runnable heal = nodes.world().cut(
                     Set.of(MEMBERS.getLast().id()), Set.of(MEMBERS.getFirst().id()));
             action.run();
             heal.run();
@@ -158,12 +136,11 @@ class StaleCoordinatorTest {
         }
 
         void awaitHints() {
-            world.run(TIMEOUT.multipliedBy(3));
+            nodes.world().run(TIMEOUT.multipliedBy(3));
         }
 
         IdempotencyKey newOrigin() {
-            Version id = new Version(Version.before(client.clock().wallMillis()).timestamp(), CLIENT);
-            return new IdempotencyKey(id, client.clock().monotonicNanos(), false);
+            return nodes.newOrigin(0);
         }
 
         boolean isApplied(Key key, AtomicOperation operation) {
@@ -183,12 +160,12 @@ class StaleCoordinatorTest {
         }
 
         private long deadline() {
-            return client.clock().monotonicNanos() + TIMEOUT.toNanos();
+            return nodes.deadline(TIMEOUT);
         }
 
         private Message send(Member node, Message request) {
-            client.network().send(node.id(), request);
-            assertThat(world.runUntil(() -> !replies.isEmpty(), TIMEOUT)).isTrue();
+            nodes.send(node.id(), request);
+            assertThat(nodes.world().runUntil(() -> !replies.isEmpty(), TIMEOUT)).isTrue();
             return replies.remove();
         }
     }
