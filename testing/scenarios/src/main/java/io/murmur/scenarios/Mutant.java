@@ -69,6 +69,7 @@ import io.murmur.protocol.AtomicOperation.TakePermits;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Invalidations;
 import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.ViewElement;
@@ -1226,6 +1227,46 @@ enum Mutant {
                     environment.timers().after(Duration.ofMillis(100), () -> renewForever(from, message));
                 }
             };
+        }
+    },
+
+    /** A transaction does not limit its keys in flight. */
+    SEND_ALL_KEYS_AT_ONCE("TransactionFlowControlTest#limitsKeysInFlight") {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return RoundMutator.UNCOUNTED_KEYS.applyTo(environment, process);
+        }
+    },
+
+    /** A transaction does not limit its bytes in flight. */
+    SEND_ALL_BYTES_AT_ONCE("TransactionFlowControlTest#limitsBytesInFlight") {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return RoundMutator.UNCOUNTED_BYTES.applyTo(environment, process);
+        }
+    },
+
+    /** A transaction resends large cells as soon as small ones, while the replicas are still storing them. */
+    RESEND_LARGE_CELLS_EARLY("TransactionFlowControlTest#waitsLongerBeforeItResendsLargeCells") {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return RoundMutator.UNSCALED_TICKS.applyTo(environment, process);
+        }
+    },
+
+    /** A large transaction fails as soon as its replicas are overloaded. */
+    FAIL_LARGE_ROUND_ON_OVERLOAD("TransactionFlowControlTest#largeTransactionOutlastsABriefOverload") {
+        @Override
+        TransactionInbox newInbox(Engine engine, NodeEnvironment environment) {
+            return new TransactionInbox.HidingOverload(engine, environment, new Failure.BadRequest("overloaded"));
+        }
+    },
+
+    /** A transaction of any size keeps resending its requests to overloaded replicas. */
+    RESEND_AFTER_EVERY_OVERLOAD("TransactionFlowControlTest#reportsAnOverloadThatItCannotWaitOut") {
+        @Override
+        TransactionInbox newInbox(Engine engine, NodeEnvironment environment) {
+            return new TransactionInbox.HidingOverload(engine, environment, null);
         }
     },
 

@@ -21,6 +21,7 @@ import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.protocol.Failure;
 import io.murmur.quorum.paxos.TransactionLock;
 import io.murmur.simulation.NodeEnvironment;
 import java.util.ArrayList;
@@ -46,7 +47,8 @@ class TransactionInbox {
             case Requests requests -> serve(from, requests);
             case ChangeLocks change -> change(from, change);
             case Replies it ->
-                engine.receive(from, new Replies(it.id(), it.epoch(), it.replies(), contention(it.contention())));
+                engine.receive(
+                        from, new Replies(it.id(), it.epoch(), replies(it.replies()), contention(it.contention())));
         }
     }
 
@@ -75,6 +77,11 @@ class TransactionInbox {
 
     void change(NodeId from, ChangeLocks message) {
         engine.receive(from, message);
+    }
+
+    /** Returns the replies that the coordinator receives. */
+    List<PeerReply> replies(List<PeerReply> sent) {
+        return sent;
     }
 
     /** Returns the contention that the coordinator learns of. */
@@ -113,6 +120,30 @@ class TransactionInbox {
             if (random.nextDouble() < fraction) {
                 changeLocks(from, message, LockAction.UNLOCK_ALL);
             }
+        }
+    }
+
+    /** Keeps the coordinator from learning that a replica is overloaded. */
+    static final class HidingOverload extends TransactionInbox {
+        private final @Nullable Failure substitute;
+
+        /** Creates an inbox that reports another failure instead, or drops the reply if that is null. */
+        HidingOverload(Engine engine, NodeEnvironment environment, @Nullable Failure substitute) {
+            super(engine, environment);
+            this.substitute = substitute;
+        }
+
+        @Override
+        List<PeerReply> replies(List<PeerReply> sent) {
+            List<PeerReply> received = new ArrayList<>();
+            for (PeerReply reply : sent) {
+                if (!(reply instanceof PeerReply.Refused it && it.failure() instanceof Failure.Overloaded)) {
+                    received.add(reply);
+                } else if (substitute != null) {
+                    received.add(new PeerReply.Refused(reply.id(), reply.epoch(), substitute));
+                }
+            }
+            return received;
         }
     }
 

@@ -209,6 +209,18 @@ final class TransactionCluster {
             holds.remove(this);
         }
 
+        /** Answers the requests of transactions held so far with a failure, and keeps holding further ones. */
+        void refuse(Failure failure) {
+            for (Sent sent : held) {
+                TransactionMessage.Requests it = (TransactionMessage.Requests) sent.message();
+                PeerReply refusal = new PeerReply.Refused(it.requests().getFirst().id(), it.epoch(), failure);
+                Message reply = new TransactionMessage.Replies(
+                        it.id(), it.epoch(), List.of(refusal), TransactionMessage.Contention.NONE);
+                Objects.requireNonNull(networks.get(sent.to())).send(sent.from(), reply);
+            }
+            held.clear();
+        }
+
         /** Delivers the messages held so far, and lets further ones pass. */
         void release() {
             drop();

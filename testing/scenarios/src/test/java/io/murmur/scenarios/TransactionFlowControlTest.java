@@ -1,0 +1,119 @@
+package io.murmur.scenarios;
+
+import static io.murmur.scenarios.TransactionCluster.FIRST;
+import static io.murmur.scenarios.TransactionCluster.keys;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
+import io.murmur.model.Version;
+import io.murmur.protocol.Failure;
+import io.murmur.scenarios.TransactionCluster.Hold;
+import io.murmur.scenarios.TransactionCluster.Pending;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Verifies that a large transaction does not flood its replicas, and that it waits for them if they are overloaded. */
+class TransactionFlowControlTest {
+
+    private static final int REPLICAS = 3;
+
+    /** Shorter than the time until the first resend. */
+    private static final Duration BRIEFLY = Duration.ofMillis(50);
+
+    private static final Failure OVERLOADED = new Failure.Overloaded("replica storage");
+
+    @ParameterizedTest
+    @CsvSource({"NONE, 512", "SEND_ALL_KEYS_AT_ONCE, 600"})
+    void limitsKeysInFlight(Mutant mutant, int expectedKeys) {
+        TransactionCluster cluster = new TransactionCluster(mutant);
+        Hold locks = cluster.hold(sent -> sent.is(TransactionStage.LOCK));
+        Pending<?> request = cluster.increment(FIRST, keys(600));
+        cluster.world.run(BRIEFLY);
+
+        assertThat(locks.size()).isEqualTo(REPLICAS * expectedKeys);
+        locks.release();
+        request.result();
+        cluster.finish();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NONE, 4", "SEND_ALL_BYTES_AT_ONCE, 6"})
+    void limitsBytesInFlight(Mutant mutant, int expectedMebibytes) {
+        TransactionCluster cluster = new TransactionCluster(mutant);
+        Hold intents = cluster.hold(sent -> sent.is(TransactionStage.INTENT));
+        Pending<?> request = writeMebibytes(cluster, 6);
+        intents.await();
+        cluster.world.run(BRIEFLY);
+
+        assertThat(intents.size()).isEqualTo(REPLICAS * expectedMebibytes);
+        intents.release();
+        request.result();
+        cluster.finish();
+    }
+
+    /** A small round resends after 200 and 400 ms. With 4 MiB in flight, it first resends after 600 ms. */
+    @ParameterizedTest
+    @CsvSource({"NONE, 1, 3", "NONE, 4, 1", "RESEND_LARGE_CELLS_EARLY, 4, 3"})
+    void waitsLongerBeforeItResendsLargeCells(Mutant mutant, int mebibytes, int expectedSends) {
+        TransactionCluster cluster = new TransactionCluster(mutant);
+        Hold intents = cluster.hold(sent -> sent.is(TransactionStage.INTENT));
+        Pending<?> request = writeMebibytes(cluster, mebibytes);
+        cluster.world.run(Duration.ofMillis(550));
+
+        assertThat(intents.size()).isEqualTo(REPLICAS * mebibytes * expectedSends);
+        intents.drop();
+        request.result();
+        cluster.finish();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NONE, true", "FAIL_LARGE_ROUND_ON_OVERLOAD, false"})
+    void largeTransactionOutlastsABriefOverload(Mutant mutant, boolean isCommitted) {
+        assertThat(outcomeOfOverload(mutant, 600, Duration.ofMillis(300)))
+                .isInstanceOf(isCommitted ? CasOutcome.Done.class : CasOutcome.Failed.class);
+    }
+
+    /** A small transaction has not caused the overload, and a large one does not wait indefinitely. */
+    @ParameterizedTest
+    @CsvSource({
+        "NONE, 2, 50, true",
+        "NONE, 600, 2000, true",
+        "RESEND_AFTER_EVERY_OVERLOAD, 2, 50, false",
+        "RESEND_AFTER_EVERY_OVERLOAD, 600, 2000, false"
+    })
+    void reportsAnOverloadThatItCannotWaitOut(Mutant mutant, int keys, int millis, boolean isReported) {
+        CasOutcome<?> outcome = outcomeOfOverload(mutant, keys, Duration.ofMillis(millis));
+
+        assertThat(outcome instanceof CasOutcome.Failed<?> it && it.failure().equals(OVERLOADED))
+                .as("%s", outcome)
+                .isEqualTo(isReported);
+    }
+
+    /** Runs a transaction whose lock requests all replicas reject for some time. */
+    private static CasOutcome<?> outcomeOfOverload(Mutant mutant, int keys, Duration duration) {
+        TransactionCluster cluster = new TransactionCluster(mutant);
+        Hold locks = cluster.hold(sent -> sent.is(TransactionStage.LOCK));
+        Pending<?> request = cluster.increment(FIRST, keys(keys));
+        for (long step = 0; step < duration.dividedBy(BRIEFLY); step++) {
+            cluster.world.run(BRIEFLY);
+            locks.refuse(OVERLOADED);
+        }
+        cluster.finish();
+        return request.outcome();
+    }
+
+    /** Starts a transaction that writes 1 MiB to each of some keys. */
+    private static Pending<?> writeMebibytes(TransactionCluster cluster, int count) {
+        List<Key> keys = keys(count);
+        Cell cell = new Cell.Live(Version.ZERO, Cell.NEVER, TypedValue.string(new byte[1 << 20]));
+        return cluster.transact(FIRST, keys, view -> {
+            keys.forEach(key -> view.put(key, cell));
+            return true;
+        });
+    }
+}
