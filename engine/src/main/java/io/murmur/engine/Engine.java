@@ -11,9 +11,6 @@ import io.murmur.cluster.Disk;
 import io.murmur.cluster.Fatal;
 import io.murmur.cluster.Loop;
 import io.murmur.cluster.RingSource;
-import io.murmur.cluster.atomic.AtomicRequest;
-import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.ClockMessage;
 import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.DigestsCompared;
@@ -40,7 +37,6 @@ import io.murmur.membership.PartitionSyncs;
 import io.murmur.membership.RingConsensus;
 import io.murmur.membership.RingRecovery;
 import io.murmur.model.Clock;
-import io.murmur.model.Consistency;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -642,22 +638,6 @@ public final class Engine implements Receiver {
     @Override
     public void prefetch(List<Key> keys) {
         router.prefetch(keys);
-    }
-
-    /** Changes a key atomically; see {@link QuorumShard#submit}. The callback runs on the caller's event loop. */
-    public <R> void update(
-            Key key,
-            Consistency level,
-            long sinceNanos,
-            long deadlineNanos,
-            UpdateFunction<R> change,
-            Executor callerLoop,
-            Consumer<CasOutcome<R>> callback) {
-        router.shardOf(key)
-                .submit(
-                        new AtomicRequest.OneKey<>(key, level, sinceNanos, deadlineNanos, null, change),
-                        callerLoop,
-                        callback);
     }
 
     /**

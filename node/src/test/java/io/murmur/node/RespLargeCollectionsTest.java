@@ -2,6 +2,7 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
@@ -233,17 +234,9 @@ class RespLargeCollectionsTest {
     private static void changeList(UpdateFunction<Boolean> change) throws Exception {
         CompletableFuture<CasOutcome<Boolean>> outcome = new CompletableFuture<>();
         long now = System.nanoTime();
-        CLUSTER.get()
-                .node("a")
-                .engine()
-                .update(
-                        LIST,
-                        Consistency.SERIAL,
-                        now,
-                        now + TimeUnit.SECONDS.toNanos(10),
-                        change,
-                        Runnable::run,
-                        outcome::complete);
+        AtomicRequest<Boolean> request = new AtomicRequest.OneKey<>(
+                LIST, Consistency.SERIAL, now, now + TimeUnit.SECONDS.toNanos(10), null, change);
+        CLUSTER.get().node("a").engine().shardOf(LIST).submit(request, Runnable::run, outcome::complete);
         assertThat(outcome.join()).isInstanceOf(CasOutcome.Done.class);
     }
 

@@ -3,6 +3,7 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.engine.EngineShard;
@@ -78,8 +79,9 @@ class SystemCacheLifecycleTest {
         UpdateFunction<Boolean> change = (current, wallMillis) ->
                 new UpdateFunction.Update.Put<>(TypedValue.string(VALUE), Cell.NEVER, current != null);
         long now = node.clock().monotonicNanos();
-        node.engine()
-                .update(KEY, Consistency.SERIAL, now, now + TIMEOUT_NANOS, change, Runnable::run, outcome::complete);
+        AtomicRequest<Boolean> request =
+                new AtomicRequest.OneKey<>(KEY, Consistency.SERIAL, now, now + TIMEOUT_NANOS, null, change);
+        node.engine().shardOf(KEY).submit(request, Runnable::run, outcome::complete);
         return ((CasOutcome.Done<Boolean>) outcome.join()).result();
     }
 }

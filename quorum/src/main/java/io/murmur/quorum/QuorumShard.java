@@ -48,10 +48,11 @@ import io.murmur.quorum.replica.WriteAcknowledgements;
 import io.murmur.quorum.transaction.TransactionCoordinator;
 import io.murmur.quorum.transaction.TransactionRouter;
 import io.murmur.quorum.write.WriteCoordinator;
-import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Assembles the replica and the coordinators of one shard. Call it only on the shard's thread; no method blocks. */
 public final class QuorumShard {
@@ -67,7 +68,7 @@ public final class QuorumShard {
     private final Coordinator coordinator;
     private final KeyScanner keyScanner;
     private RequestRouter router = (key, request, callback) -> coordinate(request, callback);
-    private TransactionRouter transactionRouter = new LocalRouter();
+    private @Nullable TransactionRouter transactionRouter;
     private int backgroundChanges;
 
     /**
@@ -94,7 +95,7 @@ public final class QuorumShard {
                 (key, request, callback) -> router.route(key, request, callback));
         this.clockGate = context.clockGate();
         this.atomics = new CasCoordinator(context, this::sendBatches, this::resolveLock);
-        this.transactions = new TransactionCoordinator(context, () -> transactionRouter, this::sendBatches);
+        this.transactions = new TransactionCoordinator(context, this::transactionRouter, this::sendBatches);
         ReadCoordinator reads = new ReadCoordinator(context, replica, atomics, this::sendWritesOf);
         this.writes = new WriteCoordinator(context, replica, atomics, reads::sendBatches);
         this.coordinator = new Coordinator(context, reads, writes, atomics);
@@ -106,33 +107,13 @@ public final class QuorumShard {
         this.router = router;
     }
 
-    /** Sets the route of transactions to other shards. A node with a single shard does not need one. */
+    /** Sets the route of transactions to the shards of this node. Call it before the first request. */
     public void setTransactionRouter(TransactionRouter router) {
         transactionRouter = router;
     }
 
-    /** The router of a node with one shard and one thread. */
-    private final class LocalRouter implements TransactionRouter {
-
-        @Override
-        public <R> void submit(Key key, AtomicRequest<R> request, Consumer<CasOutcome<R>> callback) {
-            run(request, callback);
-        }
-
-        @Override
-        public void storeHint(NodeId target, Key key, Cell cell) {
-            QuorumShard.this.storeHint(target, key, cell);
-        }
-
-        @Override
-        public void execute(Runnable task) {
-            environment.timers().after(Duration.ZERO, task);
-        }
-
-        @Override
-        public boolean isOnShardOf(Key key) {
-            return true;
-        }
+    private TransactionRouter transactionRouter() {
+        return Objects.requireNonNull(transactionRouter, "no transaction router is set");
     }
 
     private void sendBatches() {
@@ -236,7 +217,7 @@ public final class QuorumShard {
         if (contended == null) {
             run(request, callback);
         } else {
-            transactionRouter.submit(contended, request, callback);
+            transactionRouter().submit(contended, request, callback);
         }
     }
 

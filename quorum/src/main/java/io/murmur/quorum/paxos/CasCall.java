@@ -61,7 +61,7 @@ public final class CasCall<R> {
         return trace;
     }
 
-    /** Returns whether this is a transaction step, which is exempt from the size limits and the start delay limit. */
+    /** Returns whether this is a {@link TransactionStep}. */
     boolean isTransactionStep() {
         return change instanceof TransactionStep<?>;
     }
@@ -78,11 +78,6 @@ public final class CasCall<R> {
         return change.isFence();
     }
 
-    /** Returns whether other operations are blocked until this one completes. */
-    boolean isUrgent() {
-        return TransactionStep.isUrgent(change);
-    }
-
     /** Returns whether this shard will soon change the key again. */
     boolean expectsFollowUp() {
         return change.expectsFollowUp();
@@ -90,9 +85,7 @@ public final class CasCall<R> {
 
     /** Returns whether this operation may run while a transaction holds {@code lock}. */
     boolean canBypass(TransactionLock lock) {
-        return change instanceof RegionalDeletion<?> deletion
-                ? deletion.canBypass(lock)
-                : change instanceof TransactionStep<?> step && step.canBypass(lock);
+        return change instanceof RegionalDeletion<?> deletion ? deletion.canBypass(lock) : isTransactionStep();
     }
 
     @Nullable

@@ -71,9 +71,9 @@ public final class CasCoordinator {
             @Nullable IdempotencyKey origin,
             Consumer<CasOutcome<R>> callback) {
         CacheSettings cache = context.settings().caches().get(key.cache());
-        // Urgent transaction steps bypass the overload limit, because other operations wait for them.
+        // Transaction steps bypass the overload limit, because other operations wait for them.
         Failure rejection =
-                context.limits().rejection(key, cache, TransactionStep.isUrgent(change) ? 0 : context.pendingCalls());
+                context.limits().rejection(key, cache, change instanceof TransactionStep ? 0 : context.pendingCalls());
         if (rejection != null || cache == null) {
             callback.accept(
                     new CasOutcome.Failed<>(rejection == null ? QuorumFailures.unknownCache(key.cache()) : rejection));
@@ -171,7 +171,7 @@ public final class CasCoordinator {
             CasProposer first = new CasProposer(context, shared, trace.key(), level, plan, call);
             proposers.computeIfAbsent(trace.key(), key -> new ArrayList<>(1)).add(first);
             first.start();
-        } else if (existing.isFull() && !call.isUrgent()) {
+        } else if (existing.isFull() && !call.isTransactionStep()) {
             context.counters().increment(QuorumCounter.OVERLOADED);
             call.fail(new Failure.Overloaded(
                     CasQueue.MAX_OPERATIONS + " atomic operations are already queued for this key"));

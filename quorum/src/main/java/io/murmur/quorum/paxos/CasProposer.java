@@ -254,11 +254,11 @@ final class CasProposer implements PendingOperation {
 
     /**
      * Postpones the round if this shard is yielding a contended key to other coordinators, and returns whether it did.
-     * Does not yield with an in-doubt proposal, an urgent operation or a close deadline.
+     * Does not yield with an in-doubt proposal, a transaction step or a close deadline.
      */
     private boolean yieldIfContended() {
         long nanos = timer.yieldNanos(deadlineNanos);
-        if (nanos == 0 || !doubts.isEmpty() || queue.isAnyUrgent()) {
+        if (nanos == 0 || !doubts.isEmpty() || queue.hasTransactionStep()) {
             return false;
         }
         pause(nanos, this::start);

@@ -50,9 +50,8 @@ final class CasQueue {
         return waiting.size() == 1 ? List.of(waiting.getFirst()) : List.copyOf(waiting);
     }
 
-    /** Returns whether any queued operation is a transaction step that blocks other operations. */
-    boolean isAnyUrgent() {
-        return waiting.stream().anyMatch(CasCall::isUrgent);
+    boolean hasTransactionStep() {
+        return waiting.stream().anyMatch(CasCall::isTransactionStep);
     }
 
     boolean areAllCompleted() {

@@ -6,7 +6,7 @@
  * {@code replica} package.
  *
  * <p>An operation waits while its key holds a transaction's {@link io.murmur.quorum.paxos.TransactionLock}, unless
- * it is a {@link io.murmur.quorum.paxos.TransactionStep} that may pass the lock.
+ * it is a {@link io.murmur.quorum.paxos.TransactionStep}.
  */
 @NullMarked
 package io.murmur.quorum.paxos;

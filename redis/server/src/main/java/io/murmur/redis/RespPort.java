@@ -11,7 +11,6 @@ import io.murmur.model.Database;
 import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
 import io.murmur.model.Version;
-import io.murmur.model.ring.Member;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.redis.backend.Backend;
@@ -384,11 +383,7 @@ public final class RespPort implements RespServer.Host {
 
     @Override
     public boolean hasOneRegion() {
-        return backend.data().ring().members().stream()
-                        .map(Member::region)
-                        .distinct()
-                        .count()
-                == 1;
+        return backend.data().ring().hasOneRegion();
     }
 
     @Override

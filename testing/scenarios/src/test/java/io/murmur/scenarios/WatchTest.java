@@ -2,6 +2,7 @@ package io.murmur.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.KeySnapshot;
 import io.murmur.cluster.atomic.TransactionFunction;
@@ -153,7 +154,9 @@ class WatchTest {
                 long now = node.monotonicNanos();
                 long deadline = now + TIMEOUT.toNanos();
                 if (random.nextBoolean()) {
-                    node.engine().update(KEY, Consistency.SERIAL, now, deadline, single, Runnable::run, outcomes::add);
+                    AtomicRequest<Boolean> request =
+                            new AtomicRequest.OneKey<>(KEY, Consistency.SERIAL, now, deadline, null, single);
+                    node.engine().shardOf(KEY).submit(request, Runnable::run, outcomes::add);
                 } else {
                     node.transact(List.of(KEY, NEIGHBOUR), TIMEOUT, transaction, outcomes::add);
                 }

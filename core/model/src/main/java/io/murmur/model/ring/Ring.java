@@ -417,6 +417,11 @@ public final class Ring {
         return fenced;
     }
 
+    /** Returns whether all members are in the same region. */
+    public boolean hasOneRegion() {
+        return hasOneRegion;
+    }
+
     /** Returns whether a node is {@link #fenced}. */
     public boolean isFenced(NodeId node) {
         return fencedIds.contains(node);

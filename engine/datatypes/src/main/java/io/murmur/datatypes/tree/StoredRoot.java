@@ -161,11 +161,6 @@ public final class StoredRoot {
         return new TypedValue(kind, root.array());
     }
 
-    /** Returns whether two roots differ at most in which pages are inline. */
-    public boolean hasSameContent(StoredRoot other) {
-        return kind == other.kind && Arrays.equals(value, 0, inlineOffset, other.value, 0, other.inlineOffset);
-    }
-
     /**
      * Returns the root of a copy. The caller stores each page of {@link #walk()} unchanged under its
      * {@linkplain PageName#withCollection new name}.

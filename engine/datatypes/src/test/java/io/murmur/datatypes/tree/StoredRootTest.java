@@ -78,8 +78,9 @@ class StoredRootTest {
                 .isNotEmpty()
                 .allMatch(page -> page.name().number() >= original.nextPageNumber());
         assertThat(flushed.inlineBytes()).isZero();
-        assertThat(flushed.hasSameContent(changed)).isTrue();
-        assertThat(flushed.hasSameContent(original)).isFalse();
+        assertThat(flushed.without(name -> true))
+                .isEqualTo(changed.without(name -> true))
+                .isNotEqualTo(original.without(name -> true));
     }
 
     @Test

@@ -1,0 +1,35 @@
+package io.murmur.quorum;
+
+import io.murmur.cluster.atomic.AtomicRequest;
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.quorum.common.QuorumEnvironment;
+import io.murmur.quorum.transaction.TransactionRouter;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/** The transaction router of a node with one shard and one thread. */
+record SingleShardRouter(QuorumShard shard, QuorumEnvironment environment) implements TransactionRouter {
+
+    @Override
+    public <R> void submit(Key key, AtomicRequest<R> request, Consumer<CasOutcome<R>> callback) {
+        shard.run(request, callback);
+    }
+
+    @Override
+    public void storeHint(NodeId target, Key key, Cell cell) {
+        shard.storeHint(target, key, cell);
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        environment.timers().after(Duration.ZERO, task);
+    }
+
+    @Override
+    public boolean isOnShardOf(Key key) {
+        return true;
+    }
+}
