@@ -228,17 +228,16 @@ final class CollectionWorkload extends AbstractWorkload {
                     now + TIMEOUT.toNanos(),
                     run -> {
                         if (isSlow && !run.isOnWorker()) {
-                            return new RunResult.NeedWorker<>();
+                            throw new RunResult.NeedWorker().toException();
                         }
                         Editor from = lists.open(run.get(source), operation.pages(source));
                         Editor to = lists.open(run.get(target), operation.pages(target));
                         List<Editor> edited = edit.apply(from, to);
                         run.put(source, deletesSource ? new Cell.Tombstone(Version.ZERO) : cellOf(edited.get(0)));
                         run.put(target, cellOf(edited.get(1)));
-                        return new RunResult.Commit<>(
-                                deletesSource
-                                        ? Map.of(target, to.original())
-                                        : Map.of(source, from.original(), target, to.original()));
+                        return deletesSource
+                                ? Map.of(target, to.original())
+                                : Map.of(source, from.original(), target, to.original());
                     },
                     this::complete));
         }

@@ -7,7 +7,6 @@ import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.page.PageKeys;
 import io.murmur.datatypes.page.RootSteps;
-import io.murmur.datatypes.page.RunResult;
 import io.murmur.datatypes.page.TransactionRun;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.engine.EngineShard;
@@ -215,7 +214,7 @@ final class PagedCluster {
                     run.put(keys.get(index), next.get(index));
                 }
             }
-            return new RunResult.Commit<>(true);
+            return true;
         };
         return await(
                 node,

@@ -70,16 +70,23 @@ class RerunTest {
         });
     }
 
+    private static boolean succeedOnWorker(TransactionRun run) {
+        if (!run.isOnWorker()) {
+            throw new RunResult.NeedWorker().toException();
+        }
+        return true;
+    }
+
     /** Returns a task that inserts 1,000 elements into the list at {@link #A}, and must first write their pages. */
     private TransactionRun.Task<Boolean> largeInsertion(AtomicExecutor operation, boolean isSlow) {
         return run -> {
             if (isSlow && !run.isOnWorker()) {
-                return new RunResult.NeedWorker<>();
+                throw new RunResult.NeedWorker().toException();
             }
             TypedValue list = cluster.encode(
                     Cell.visible(run.get(A), run.wallMillis()), operation.pages(A), it -> it.insert(0, elements(1000)));
             run.put(A, new Cell.Live(Version.ZERO, Cell.NEVER, list));
-            return new RunResult.Commit<>(true);
+            return true;
         };
     }
 
@@ -120,9 +127,7 @@ class RerunTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void operationOnOneKeyOutlastsALongTransactionIfItsClientWaits(boolean isClientWaiting) {
-        TransactionRun.Task<Boolean> holder =
-                run -> run.isOnWorker() ? new RunResult.Commit<>(true) : new RunResult.NeedWorker<>();
-        start(other, List.of(A, B), TIMEOUT.multipliedBy(2), operation -> holder, outcome -> {});
+        start(other, List.of(A, B), TIMEOUT.multipliedBy(2), operation -> RerunTest::succeedOnWorker, outcome -> {});
         cluster.run(1);
         UpdateFunction<Boolean> put =
                 (cell, wallMillis) -> new Update.Put<>(TypedValue.string(new byte[1]), Cell.NEVER, true);
@@ -151,9 +156,7 @@ class RerunTest {
     void transactionDoesNotOutliveTheLeaseOfItsPages(Mutant given) {
         cluster = new PagedCluster(given, 1, ClusterScenario.CACHE);
         List<CasOutcome<Boolean>> outcomes = new ArrayList<>();
-        TransactionRun.Task<Boolean> holder =
-                run -> run.isOnWorker() ? new RunResult.Commit<>(true) : new RunResult.NeedWorker<>();
-        start(other, List.of(A, B), Duration.ofSeconds(20), operation -> holder, outcome -> {});
+        start(other, List.of(A, B), Duration.ofSeconds(20), operation -> RerunTest::succeedOnWorker, outcome -> {});
         cluster.run(1);
 
         start(node, List.of(), Duration.ZERO, operation -> largeInsertion(operation, false), outcomes::add);
@@ -183,7 +186,7 @@ class RerunTest {
         cluster.run(1);
 
         resultOf(transact(List.of(A), Duration.ZERO, operation -> run -> {
-            RunResult<Boolean> result = largeInsertion(operation, false).run(run);
+            boolean result = largeInsertion(operation, false).run(run);
             run.put(B, run.get(A));
             run.put(A, new Cell.Tombstone(Version.ZERO));
             return result;
@@ -197,7 +200,7 @@ class RerunTest {
     void transactionFollowsAChainOfUndeclaredKeys() {
         resultOf(transact(List.of(), Duration.ZERO, operation -> run -> {
             IntStream.range(0, 30).forEach(index -> run.put(key("link" + index), text("link" + (index + 1))));
-            return new RunResult.Commit<>(true);
+            return true;
         }));
 
         CasOutcome<String> last = transact(List.of(), Duration.ZERO, operation -> run -> {
@@ -205,7 +208,7 @@ class RerunTest {
             while (run.get(key(name)) instanceof Cell.Live live) {
                 name = new String(live.bytes(), StandardCharsets.UTF_8);
             }
-            return new RunResult.Commit<>(name);
+            return name;
         });
 
         assertThat(resultOf(last)).isEqualTo("link30");
@@ -216,7 +219,7 @@ class RerunTest {
         CasOutcome<Boolean> outcome = transact(List.of(A, B), Duration.ZERO, operation -> run -> {
             IntStream.rangeClosed(0, TransactionFunction.MAX_KEYS)
                     .forEach(index -> run.put(key("k" + index), text("")));
-            return new RunResult.Commit<>(true);
+            return true;
         });
 
         assertThat(outcome.toString()).contains("can access at most");

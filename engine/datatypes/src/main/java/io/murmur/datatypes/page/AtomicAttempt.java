@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * pages, writes pages and moves to a worker within one submission, while its keys stay locked, so no writer can starve
  * it.
  *
- * <p>The cluster receives a {@link RunResult} as the function's result, except that a commit without new pages is just
- * the caller's result. An operation on a small value thus allocates nothing.
+ * <p>The cluster receives a {@link RunResult} as the result of a run that has thrown an exception. A run without new
+ * pages returns the caller's result unwrapped, so an operation on a small value allocates nothing.
  *
  * @param <R> the result type of the caller's function
  */
@@ -77,13 +77,13 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>> {
     abstract void submit();
 
     /** Returns the attempt that continues the request after a submission that has committed nothing. */
-    AtomicAttempt<R> successor(RunResult<?> result) {
+    AtomicAttempt<R> successor(RunResult result) {
         return this;
     }
 
     @Override
     public final void accept(CasOutcome<Object> outcome) {
-        if (outcome instanceof CasOutcome.Done<Object> done && done.result() instanceof RunResult<?> result) {
+        if (outcome instanceof CasOutcome.Done<Object> done && done.result() instanceof RunResult result) {
             requests().whenDone(startWork(result), ignored -> successor(result).resubmit(), this::fail);
         } else if (outcome instanceof CasOutcome.Done<Object> done && done.result() instanceof WithPages committed) {
             committed.unflushed.forEach(
@@ -100,11 +100,11 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>> {
     }
 
     /** Starts the work that must precede the next run. Call it on the caller's event loop. */
-    final CompletableFuture<?> startWork(RunResult<?> result) {
+    final CompletableFuture<?> startWork(RunResult result) {
         return switch (result) {
-            case RunResult.NeedPages<?> need -> operation.pinned().fetch(need.missing(), requests());
-            case RunResult.Restart<?> restart -> restart.work().get();
-            case RunResult.Fail<?> fail -> CompletableFuture.failedFuture(fail.cause());
+            case RunResult.NeedPages need -> operation.pinned().fetch(need.missing(), requests());
+            case RunResult.Restart restart -> restart.work().get();
+            case RunResult.Fail fail -> CompletableFuture.failedFuture(fail.cause());
             default -> CompletableFuture.completedFuture(null);
         };
     }
@@ -192,9 +192,9 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>> {
         }
 
         @Override
-        AtomicAttempt<R> successor(RunResult<?> result) {
+        AtomicAttempt<R> successor(RunResult result) {
             boolean isSlow = result instanceof RunResult.NeedWorker;
-            if (result instanceof RunResult.NeedKey<?> need) {
+            if (result instanceof RunResult.NeedKey need) {
                 return new Transaction<>(this, List.of(key, need.key()), task(), false);
             }
             boolean isStarving = submissions >= MAX_SUBMISSIONS && canBecomeTransaction();
@@ -237,7 +237,7 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>> {
                 return postponed.step();
             }
             startRun(function instanceof OneKeyTask ? AtomicExecutor.MAX_ELEMENTS_ON_LOOP : MAX_ELEMENTS_ON_LOOP);
-            RunResult<Object> result;
+            RunResult result;
             try {
                 Update<Object> step = function.applyToCell(current, wallMillis);
                 if (!(step instanceof Update.Put<Object> put) || !put.value().isPaged()) {
@@ -249,7 +249,7 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>> {
                     return new Update.Put<>(
                             value, put.expiresAtMillis(), new WithPages(put.result(), change.unflushed()));
                 }
-                result = new RunResult.Restart<>(change::prepare);
+                result = new RunResult.Restart(change::prepare);
             } catch (RuntimeException e) {
                 result = RunResult.of(e);
             }
@@ -361,29 +361,24 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>> {
         private CompletableFuture<Object> runOnce(TransactionView view) {
             startRun(isSlow ? AtomicExecutor.UNLIMITED : AtomicExecutor.MAX_ELEMENTS_ON_LOOP);
             TransactionRun run = new TransactionRun(key -> read(view, key), view.wallMillis(), isSlow);
-            RunResult<R> result;
             try {
-                result = task.run(run);
-                if (result instanceof RunResult.Commit<R> commit) {
-                    return commit(view, run, commit.result());
-                }
+                return commit(view, run, task.run(run));
             } catch (RuntimeException e) {
-                result = RunResult.of(e);
+                return continueAfter(view, RunResult.of(e));
             }
-            return continueAfter(view, result);
         }
 
-        private CompletableFuture<Object> continueAfter(TransactionView view, RunResult<R> result) {
+        private CompletableFuture<Object> continueAfter(TransactionView view, RunResult result) {
             return switch (result) {
-                case RunResult.NeedWorker<R> ignored -> {
+                case RunResult.NeedWorker ignored -> {
                     isSlow = true;
                     yield rerun(view);
                 }
-                case RunResult.NeedPages<R> ignored -> {
+                case RunResult.NeedPages ignored -> {
                     isSlow |= ++fetches >= MAX_FETCHES_ON_LOOP;
                     yield onCallerLoop(() -> startWork(result)).thenCompose(done -> rerun(view));
                 }
-                case RunResult.NeedKey<R> need -> view.lock(need.key()).thenCompose(done -> rerun(view));
+                case RunResult.NeedKey need -> view.lock(need.key()).thenCompose(done -> rerun(view));
                 default -> CompletableFuture.completedFuture(result);
             };
         }
@@ -392,7 +387,7 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>> {
             if (view.wrongRuns() >= MAX_WRONG_RUNS
                     && !view.isLocked(key)
                     && !operation.workers().awaitLock(() -> view.lock(key))) {
-                throw new RunResult.NeedKey<>(key).toException();
+                throw new RunResult.NeedKey(key).toException();
             }
             return view.get(key);
         }

@@ -107,7 +107,7 @@ public final class AtomicExecutor implements PageSource {
             @Override
             public void beforeSlowWork() {
                 if (maxElements != UNLIMITED) {
-                    throw new RunResult.NeedWorker<>().toException();
+                    throw new RunResult.NeedWorker().toException();
                 }
             }
 

@@ -16,21 +16,18 @@ record OneKeyTask<R>(Key key, TransactionRun.Task<R> task) implements UpdateFunc
                 },
                 wallMillis,
                 false);
-        RunResult<R> result = task.run(run);
-        if (!(result instanceof RunResult.Commit<R> commit)) {
-            throw result.toException();
-        }
+        R result = task.run(run);
         run.keys().forEach(this::requireOwnKey);
         return switch (run.written(key)) {
-            case null -> new Update.Keep<>(commit.result());
-            case Cell.Live live -> new Update.Put<>(live.value(), live.expiresAtMillis(), commit.result());
-            case Cell.Tombstone ignored -> new Update.Remove<>(commit.result(), true);
+            case null -> new Update.Keep<>(result);
+            case Cell.Live live -> new Update.Put<>(live.value(), live.expiresAtMillis(), result);
+            case Cell.Tombstone ignored -> new Update.Remove<>(result, true);
         };
     }
 
     private void requireOwnKey(Key used) {
         if (!used.equals(key)) {
-            throw new RunResult.NeedKey<>(used).toException();
+            throw new RunResult.NeedKey(used).toException();
         }
     }
 
@@ -48,7 +45,7 @@ record OneKeyTask<R>(Key key, TransactionRun.Task<R> task) implements UpdateFunc
                     && (current instanceof Cell.Live || remove.isAlwaysChange())) {
                 run.put(key, new Cell.Tombstone(Version.ZERO));
             }
-            return new RunResult.Commit<>(update.result());
+            return update.result();
         };
     }
 }

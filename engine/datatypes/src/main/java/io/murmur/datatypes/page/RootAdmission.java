@@ -244,7 +244,7 @@ final class RootAdmission {
         if (isOwned) {
             return () -> write(previous.key, pages);
         }
-        throw new RunResult.Restart<>(() -> requests.get()
+        throw new RunResult.Restart(() -> requests.get()
                         .updateOwner(previous.key, id, level, new OwnerRecord.Create(previous.key, Duration.ZERO))
                         .thenRun(() -> hasOwner.put(id, true)))
                 .toException();

@@ -4,14 +4,14 @@ package io.murmur.datatypes.page;
 final class RunEnded extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    private final transient RunResult<?> result;
+    private final transient RunResult result;
 
-    RunEnded(RunResult<?> result) {
+    RunEnded(RunResult result) {
         super(null, null, false, false);
         this.result = result;
     }
 
-    RunResult<?> result() {
+    RunResult result() {
         return result;
     }
 }

@@ -37,8 +37,8 @@ public final class TransactionRun {
      */
     @FunctionalInterface
     public interface Task<R> {
-        /** Runs the function once. An exception is {@linkplain RunResult#of converted} to a result. */
-        RunResult<R> run(TransactionRun run);
+        /** Runs the function once. Its writes commit if it returns; for an exception, see {@link RunResult#of}. */
+        R run(TransactionRun run);
     }
 
     private record Usage(@Nullable Cell read, @Nullable Cell written) {

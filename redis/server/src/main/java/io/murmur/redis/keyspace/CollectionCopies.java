@@ -77,7 +77,7 @@ final class CollectionCopies {
                     uploads.put(copy, started);
                     started.next();
                 }));
-        throw new RunResult.Restart<>(() -> starter.apply(start)).toException();
+        throw new RunResult.Restart(() -> starter.apply(start)).toException();
     }
 
     /** Returns the root of a copy with all pages inline. */

@@ -60,8 +60,8 @@ final class PagedRead<T extends @Nullable Object, R> {
             result = reader.apply(cells);
         } catch (RuntimeException e) {
             switch (RunResult.of(e)) {
-                case RunResult.NeedWorker<?> ignored -> moveToWorker(cells);
-                case RunResult.NeedPages<?> need -> fetch(need.missing(), cells);
+                case RunResult.NeedWorker ignored -> moveToWorker(cells);
+                case RunResult.NeedPages need -> fetch(need.missing(), cells);
                 default -> {
                     operation.unpin();
                     throw e;

@@ -81,28 +81,27 @@ final class StagedCall<R> implements TransactionRun.Task<StagedCall.Outcome<R>>,
     }
 
     @Override
-    public RunResult<Outcome<R>> run(TransactionRun run) {
+    public Outcome<R> run(TransactionRun run) {
         StagedKeyspace staged = new StagedKeyspace(run, this, startMillis, seed, keyspace.notifier());
         try {
             R result = staged.run(work);
             if (!new HashSet<>(declaredKeys).containsAll(run.keys())) {
                 work.onUndeclaredKey();
             }
-            return new RunResult.Commit<>(new Outcome<>(run.writtenKeys(), callback -> {
+            return new Outcome<>(run.writtenKeys(), callback -> {
                 staged.afterCommit().forEach(Runnable::run);
                 if (call.session().tracking().options() != null) {
                     run.keys().forEach(key -> call.session().tracking().expires(key, staged.liveCell(key)));
                 }
                 callback.accept(result);
-            }));
+            });
         } catch (RuntimeException e) {
-            RunResult<Outcome<R>> result = RunResult.of(e);
-            if (!(result instanceof RunResult.Fail<?> fail && fail.cause() instanceof CommandException error)) {
-                return result;
+            if (!(RunResult.of(e) instanceof RunResult.Fail fail && fail.cause() instanceof CommandException error)) {
+                throw e;
             }
             // The error is valid only if the reads are, so it takes a commit too.
             run.discardWrites();
-            return new RunResult.Commit<>(new Outcome<>(List.of(), callback -> call.reply(error.reply())));
+            return new Outcome<>(List.of(), callback -> call.reply(error.reply()));
         }
     }
 
@@ -164,6 +163,6 @@ final class StagedCall<R> implements TransactionRun.Task<StagedCall.Outcome<R>>,
 
     /** Returns an exception that, unlike the error of one command, aborts the whole transaction. */
     private static RuntimeException abort(Reply.Failed error) {
-        return new RunResult.Fail<>(new CommandException(error.text())).toException();
+        return new RunResult.Fail(new CommandException(error.text())).toException();
     }
 }

@@ -154,13 +154,13 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
         return run.isOnWorker()
                 ? new CommandException("ERR the script exceeded the time limit of " + WORKER_TIMEOUT.toMillis()
                         + " ms; split it into smaller steps")
-                : new RunResult.NeedWorker<>().toException();
+                : new RunResult.NeedWorker().toException();
     }
 
     @Override
     public void requireWorkerThread() {
         if (!run.isOnWorker()) {
-            throw new RunResult.NeedWorker<>().toException();
+            throw new RunResult.NeedWorker().toException();
         }
     }
 
@@ -172,7 +172,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
      */
     public static RuntimeException restartAfter(CommandCall call, BiConsumer<CommandCall, Runnable> step) {
         Environment environment = ((StagedKeyspace) Objects.requireNonNull(call.stagingArea())).environment;
-        return new RunResult.Restart<>(() -> environment.prepare(call, step)).toException();
+        return new RunResult.Restart(() -> environment.prepare(call, step)).toException();
     }
 
     @Override
