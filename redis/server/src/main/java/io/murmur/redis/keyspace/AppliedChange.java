@@ -21,7 +21,8 @@ record AppliedChange<R>(
 
     /**
      * Wraps a function so that its exceptions are returned to the command instead of being thrown on the coordinating
-     * shard. Those that request another run propagate.
+     * shard. Those that request another run propagate. The function sees no {@linkplain Placeholders placeholder}, but
+     * a deletion still removes one, which cancels a load.
      */
     static <R> UpdateFunction.OfCell<AppliedChange<R>> of(UpdateFunction<R> change) {
         return new UpdateFunction.OfCell<>() {
@@ -33,7 +34,10 @@ record AppliedChange<R>(
             @Override
             public Update<AppliedChange<R>> applyToCell(Cell current, long now) {
                 try {
-                    Update<R> step = change.applyToCell(current, now);
+                    Update<R> step = change.applyToCell(Placeholders.toTombstone(current), now);
+                    if (isDeletion() && Placeholders.isPlaceholder(current)) {
+                        step = new Update.Remove<>(step.result());
+                    }
                     Cell.Live before = Placeholders.toNull(Cell.visible(current, now));
                     AppliedChange<R> applied = new AppliedChange<>(step.result(), KeyChange.of(before, step), null);
                     return switch (step) {

@@ -13,7 +13,6 @@ import io.murmur.model.KeyEvent;
 import io.murmur.model.KeyKind;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.TypedValue;
-import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
@@ -389,9 +388,7 @@ public final class ClusterKeyspace implements Keyspace {
             return null;
         }
         // In a single region the levels are equivalent, and transactions of the same level are batched.
-        boolean hasOneRegion =
-                data.ring().members().stream().map(Member::region).distinct().count() == 1;
-        return hasOneRegion ? call.levels().atomic() : Consistency.LOCAL_SERIAL;
+        return data.ring().hasOneRegion() ? call.levels().atomic() : Consistency.LOCAL_SERIAL;
     }
 
     @Override
@@ -520,16 +517,15 @@ public final class ClusterKeyspace implements Keyspace {
             CommandCall call, byte[] key, Consistency level, UpdateFunction<R> change, Consumer<R> callback) {
         AtomicExecutor operation = newOperation(call);
         call.usePages(operation);
-        update(
-                call,
-                operation,
-                key(call, key),
-                level,
-                Placeholders.hideFrom(change),
-                outcome -> handleOutcome(call, outcome, done -> {
-                    notifier.changed(call, key, done.change());
-                    callback.accept(done.result());
-                }));
+        update(call, operation, key(call, key), level, change, outcome -> {
+            switch (outcome) {
+                case CasOutcome.Done<AppliedChange<R>> done -> {
+                    notifier.changed(call, key, done.result().change());
+                    callback.accept(done.result().result());
+                }
+                case CasOutcome.Failed<AppliedChange<R>> failed -> failAtomic(call, failed.failure());
+            }
+        });
     }
 
     private <R> void update(
@@ -548,20 +544,15 @@ public final class ClusterKeyspace implements Keyspace {
                 AppliedChange.of(change),
                 outcome -> call.runStep(() -> {
                     if (outcome instanceof CasOutcome.Done<AppliedChange<R>> done) {
-                        rethrow(done.result().thrown());
+                        if (done.result().thrown() != null) {
+                            throw done.result().thrown();
+                        }
                         if (done.result().change() != null) {
-                            call.markChanged();
                             recordWrite(call, key, done);
                         }
                     }
                     callback.accept(outcome);
                 }));
-    }
-
-    private static void rethrow(@Nullable RuntimeException thrown) {
-        if (thrown != null) {
-            throw thrown;
-        }
     }
 
     @Override
@@ -580,21 +571,10 @@ public final class ClusterKeyspace implements Keyspace {
     private <R> void onTransactionEnd(
             CommandCall call, CasOutcome<StagedCall.Outcome<R>> outcome, Consumer<R> callback) {
         if (outcome instanceof CasOutcome.Done<StagedCall.Outcome<R>> done) {
-            StagedCall.Outcome<R> last = done.result();
-            for (Key key : last.written()) {
-                call.markChanged();
-                recordWrite(call, key, done);
-            }
-            last.onCommit().accept(callback);
+            done.result().written().forEach(key -> recordWrite(call, key, done));
+            done.result().onCommit().accept(callback);
         } else if (!call.hasReplied()) {
             failAtomic(call, ((CasOutcome.Failed<?>) outcome).failure());
-        }
-    }
-
-    private <R> void handleOutcome(CommandCall call, CasOutcome<R> outcome, Consumer<R> callback) {
-        switch (outcome) {
-            case CasOutcome.Done<R> done -> callback.accept(done.result());
-            case CasOutcome.Failed<R> failed -> failAtomic(call, failed.failure());
         }
     }
 
@@ -644,7 +624,8 @@ public final class ClusterKeyspace implements Keyspace {
                 failure -> call.runStep(() -> fail(call, failure)));
     }
 
-    private void recordWrite(CommandCall call, Key key, CasOutcome.Done<?> done) {
+    private static void recordWrite(CommandCall call, Key key, CasOutcome.Done<?> done) {
+        call.markChanged();
         if (done.version() != null) {
             call.session().recordWrite(key, done.version(), done.holders());
         }
@@ -676,7 +657,7 @@ public final class ClusterKeyspace implements Keyspace {
         int[] missing = {part.size()};
         for (int index = 0; index < part.size(); index++) {
             int at = index;
-            update(call, newOperation(call), part.get(index), level, Placeholders.hideFrom(change), outcome -> {
+            update(call, newOperation(call), part.get(index), level, change, outcome -> {
                 outcomes.set(at, outcome);
                 if (--missing[0] > 0) {
                     return;

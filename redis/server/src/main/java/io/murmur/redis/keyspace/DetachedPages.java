@@ -1,11 +1,13 @@
 package io.murmur.redis.keyspace;
 
 import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.datatypes.page.PageSource;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.datatypes.tree.TreeShape;
+import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,8 +25,13 @@ final class DetachedPages {
     /** Limits the memory, because pages that become unreachable are kept. Further pages stay inline. */
     private static final long MAX_BYTES = 2L * TransactionFunction.MAX_WRITTEN_BYTES;
 
+    private final PageSource stored;
     private final Map<PageName, byte[]> contents = new HashMap<>();
     private long bytes;
+
+    DetachedPages(PageSource stored) {
+        this.stored = stored;
+    }
 
     /** Returns an encoded root, without its inline pages if they are worth detaching. */
     TypedValue detach(TypedValue value, TreeShape shape) {
@@ -42,33 +49,44 @@ final class DetachedPages {
     }
 
     /** Returns the encoded root with its reachable detached pages inline again. */
-    TypedValue attach(StoredRoot root, PageContext stored) {
-        return root.copy(root.id(), over(stored), name -> !contents.containsKey(name));
+    TypedValue attach(StoredRoot root, Key key) {
+        return root.copy(root.id(), new Context(key), name -> !contents.containsKey(name));
     }
 
-    /** Returns a context that has the detached pages in addition to the stored ones. */
-    PageContext over(PageContext stored) {
-        return new PageContext() {
-            @Override
-            public TreeShape shape() {
-                return stored.shape();
-            }
+    /** The stored and the detached pages of one key. */
+    final class Context implements PageContext {
+        private final Key key;
+        private PageContext current;
 
-            @Override
-            public byte @Nullable [] page(PageName name) {
-                byte[] content = contents.get(name);
-                return content != null ? content : stored.page(name);
-            }
+        Context(Key key) {
+            this.key = key;
+            this.current = stored.pages(key);
+        }
 
-            @Override
-            public void beforeSlowWork() {
-                stored.beforeSlowWork();
-            }
+        /** Starts another command, which gets its own limit on the elements that it decodes. */
+        void renew() {
+            current = stored.pages(key);
+        }
 
-            @Override
-            public CollectionId newId() {
-                return stored.newId();
-            }
-        };
+        @Override
+        public TreeShape shape() {
+            return current.shape();
+        }
+
+        @Override
+        public byte @Nullable [] page(PageName name) {
+            byte[] content = contents.get(name);
+            return content != null ? content : current.page(name);
+        }
+
+        @Override
+        public void beforeSlowWork() {
+            current.beforeSlowWork();
+        }
+
+        @Override
+        public CollectionId newId() {
+            return current.newId();
+        }
     }
 }

@@ -7,6 +7,7 @@ import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.protocol.ClientRequest;
+import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
 import java.util.List;
@@ -126,6 +127,11 @@ public interface Keyspace {
     /** Runs an atomic, isolated transaction. The body may also access undeclared keys, and those of other caches. */
     <R> void transact(CommandCall call, List<byte[]> keys, TransactionBody<R> work, Consumer<R> callback);
 
+    /** Runs a transaction, and replies with its result after the commit. */
+    default void transact(CommandCall call, List<byte[]> keys, TransactionBody<Reply> work) {
+        transact(call, keys, work, call::reply);
+    }
+
     /** Returns a handler that runs {@code command} as a transaction. */
     default Command.Handler atomically(Command command) {
         return call -> runAtomically(call, command.keys().of(call.request()), command.handler());
@@ -133,7 +139,7 @@ public interface Keyspace {
 
     /** Runs a handler as a transaction, and sends its reply after the commit. */
     default void runAtomically(CommandCall call, List<byte[]> keys, Command.Handler handler) {
-        transact(call, keys, staged -> call.runStaged(staged, handler), call::reply);
+        transact(call, keys, staged -> call.runStaged(staged, handler));
     }
 
     /**
@@ -180,15 +186,6 @@ public interface Keyspace {
             return cell;
         }
         return live.withValue(StoredRoot.of(live.value()).without(name -> true));
-    }
-
-    /** Returns whether two cells have the same value and expiry time, or are both null. */
-    static boolean isSame(Cell.@Nullable Live first, Cell.@Nullable Live second) {
-        if (first == null || second == null) {
-            return first == null && second == null;
-        }
-        return first.expiresAtMillis() == second.expiresAtMillis()
-                && first.value().equals(second.value());
     }
 
     /**

@@ -1,10 +1,7 @@
 package io.murmur.redis.keyspace;
 
 import io.murmur.datatypes.collection.StoredCollection;
-import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.PageContext;
-import io.murmur.datatypes.tree.PageName;
-import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.redis.session.CommandCall;
@@ -66,7 +63,7 @@ public final class OpenCollections {
         if (known.hasUnconfirmedChanges() || System.nanoTime() - startNanos > MAX_RUN_NANOS) {
             staged.requireWorkerThread();
         }
-        known.pages.current = staged.pages(key);
+        known.pages.renew();
         return (C) known.collection;
     }
 
@@ -122,7 +119,7 @@ public final class OpenCollections {
         private final Key key;
         private final Codec<C> codec;
         private final Cell.@Nullable Live cell;
-        private final CommandPages pages;
+        private final DetachedPages.Context pages;
         private final C collection;
 
         /** The collection's change count after the last command that has completed. */
@@ -133,7 +130,7 @@ public final class OpenCollections {
             this.key = key;
             this.codec = codec;
             this.cell = staged.liveCell(key);
-            this.pages = new CommandPages(staged.pages(key));
+            this.pages = staged.pages(key);
             this.collection = codec.decode(cell, staged.wallMillis(), pages);
             this.changeCount = collection.changeCount();
         }
@@ -147,41 +144,11 @@ public final class OpenCollections {
                 staged.requireWorkerThread();
             }
             if (collection.isChanged()) {
-                pages.current = staged.pages(key);
+                pages.renew();
                 codec.write(staged, call, key.bytes(), collection);
             } else {
                 codec.release(cell, collection);
             }
-        }
-    }
-
-    /** Forwards to the context of the current command, because each context limits how many elements it supplies. */
-    private static final class CommandPages implements PageContext {
-
-        private PageContext current;
-
-        CommandPages(PageContext first) {
-            this.current = first;
-        }
-
-        @Override
-        public TreeShape shape() {
-            return current.shape();
-        }
-
-        @Override
-        public byte @Nullable [] page(PageName name) {
-            return current.page(name);
-        }
-
-        @Override
-        public CollectionId newId() {
-            return current.newId();
-        }
-
-        @Override
-        public void beforeSlowWork() {
-            current.beforeSlowWork();
         }
     }
 }

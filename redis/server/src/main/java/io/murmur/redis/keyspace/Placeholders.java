@@ -1,6 +1,5 @@
 package io.murmur.redis.keyspace;
 
-import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.Cell;
 import org.jspecify.annotations.Nullable;
 
@@ -19,23 +18,7 @@ final class Placeholders {
         return isPlaceholder(cell) ? new Cell.Tombstone(cell.lastChange()) : cell;
     }
 
-    /** Wraps a function so that it sees no placeholder. A deletion still removes one, which cancels a load. */
-    static <R> UpdateFunction<R> hideFrom(UpdateFunction<R> function) {
-        return new UpdateFunction.OfCell<>() {
-            @Override
-            public boolean isDeletion() {
-                return function.isDeletion();
-            }
-
-            @Override
-            public Update<R> applyToCell(Cell current, long wallMillis) {
-                Update<R> update = function.applyToCell(toTombstone(current), wallMillis);
-                return isPlaceholder(current) && isDeletion() ? new Update.Remove<>(update.result()) : update;
-            }
-        };
-    }
-
-    private static boolean isPlaceholder(@Nullable Cell cell) {
+    static boolean isPlaceholder(@Nullable Cell cell) {
         return cell instanceof Cell.Live live && live.value().isPlaceholder();
     }
 }

@@ -78,7 +78,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     private final Environment environment;
     private final KeyspaceNotifier notifier;
     private final List<Runnable> afterCommit = new ArrayList<>();
-    private final DetachedPages detached = new DetachedPages();
+    private final DetachedPages detached;
     private final long wallMillis;
     private final long startMillis;
     private final RandomGenerator random;
@@ -99,6 +99,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
             TransactionRun run, Environment environment, long startMillis, long seed, KeyspaceNotifier notifier) {
         this.run = run;
         this.environment = environment;
+        this.detached = new DetachedPages(environment);
         this.notifier = notifier;
         this.wallMillis = run.wallMillis();
         this.startMillis = startMillis;
@@ -115,7 +116,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
         for (Key key : detached.isEmpty() ? List.<Key>of() : run.writtenKeys()) {
             if (run.written(key) instanceof Cell.Live live && live.value().isPaged()) {
                 StoredRoot root = StoredRoot.of(live.value());
-                run.put(key, live.withValue(withPages(() -> detached.attach(root, environment.pages(key)))));
+                run.put(key, live.withValue(withPages(() -> detached.attach(root, key))));
             }
         }
         return result;
@@ -204,7 +205,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
 
     /** Returns the root of an independent copy of a paged collection. Call it within the target's change function. */
     public TypedValue copyOf(StoredRoot staged, Key source, Key target) {
-        return environment.copy(StoredRoot.of(detached.attach(staged, environment.pages(source))), source, target);
+        return environment.copy(StoredRoot.of(detached.attach(staged, source)), source, target);
     }
 
     /** Applies a function. On a worker thread, waits for missing pages instead of ending the run. */
@@ -342,8 +343,8 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
         return pages(new Key(call.cache().name(), key));
     }
 
-    PageContext pages(Key key) {
-        return detached.over(environment.pages(key));
+    DetachedPages.Context pages(Key key) {
+        return detached.new Context(key);
     }
 
     @Override

@@ -61,11 +61,6 @@ public final class CommandCall implements AtomicExecutor.Caller {
         this(command.request(), session, command.levels(), command.cache(), null, null, callback);
     }
 
-    /** Creates an execution inside a transaction or script, which operates on staged keys. */
-    CommandCall(ResolvedCommand command, ClientSession session, StagingArea staged, Consumer<Reply> callback) {
-        this(command.request(), session, command.levels(), command.cache(), null, staged, callback);
-    }
-
     private CommandCall(
             CommandRequest request,
             ClientSession session,
@@ -135,7 +130,9 @@ public final class CommandCall implements AtomicExecutor.Caller {
     public Reply runStaged(StagingArea area, Command.Handler handler) {
         Reply[] holder = {null};
         handler.run(new CommandCall(request, session, levels, cache, null, area, reply -> holder[0] = reply));
-        return Objects.requireNonNull(holder[0]);
+        return holder[0] == null
+                ? Reply.error("ERR " + request.name() + " is not allowed in a transaction or a script")
+                : holder[0];
     }
 
     /** Runs a task after the enclosing transaction or script commits, or immediately if there is none. */

@@ -55,23 +55,13 @@ public record ResolvedCommand(
      */
     public Reply runOn(StagingArea staged, ClientSession session, boolean isFromScript) {
         long startNanos = System.nanoTime();
-        Reply reply = runUnrecorded(staged, session);
+        Reply reply;
+        try {
+            reply = new CommandCall(this, session, ignored -> {}).runStaged(staged, command.handler());
+        } catch (CommandException e) {
+            reply = e.reply();
+        }
         staged.recorderFor(session).add(this, isFromScript, System.nanoTime() - startNanos, reply);
         return reply;
-    }
-
-    /** Runs the command on staged keys without recording it, and returns its reply. */
-    private Reply runUnrecorded(StagingArea staged, ClientSession session) {
-        Reply[] holder = {null};
-        CommandCall call = new CommandCall(this, session, staged, reply -> holder[0] = reply);
-        try {
-            command.handler().run(call);
-        } catch (CommandException e) {
-            return e.reply();
-        }
-        Reply result = holder[0];
-        return result == null
-                ? Reply.error("ERR " + command.name() + " is not allowed in a transaction or a script")
-                : result;
     }
 }

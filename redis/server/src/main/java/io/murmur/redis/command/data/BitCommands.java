@@ -4,6 +4,7 @@ import static io.murmur.redis.command.data.StringUpdates.bytes;
 import static io.murmur.redis.resp.CommandException.check;
 
 import io.murmur.cluster.atomic.UpdateFunction.Update;
+import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.data.Bits.Operation;
@@ -15,9 +16,8 @@ import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.KeyPositions;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Implements the bitmap commands, such as SETBIT, BITCOUNT and BITFIELD. */
 public final class BitCommands implements CommandGroup {
@@ -182,7 +182,13 @@ public final class BitCommands implements CommandGroup {
         if (request.size() - 3 > MAX_SOURCES) {
             throw new CommandException("ERR BITOP takes at most " + MAX_SOURCES + " source keys");
         }
-        sources(call, request.arguments(3), new ArrayList<>(), strings -> {
+        keyspace.getAll(call, request.arguments(3), (List<Cell.@Nullable Live> found) -> {
+            List<byte[]> strings = found.stream().map(StringUpdates::bytes).toList();
+            long longest = strings.stream().mapToInt(source -> source.length).max().orElse(0);
+            if (strings.size() * longest > MAX_BITOP_BYTES) {
+                throw new CommandException("ERR BITOP of " + strings.size() + " strings of up to " + longest
+                        + " bytes exceeds the limit of " + MAX_BITOP_BYTES + " bytes in total");
+            }
             TypedValue result = TypedValue.string(operation.apply(strings));
             Reply length = Reply.number(result.length());
             keyspace.update(
@@ -192,26 +198,6 @@ public final class BitCommands implements CommandGroup {
                             ? new Update.Put<>(result, defaultExpiry.expiresAtMillis(null, now), length)
                             : current == null ? new Update.Keep<>(length) : new Update.Remove<>(length),
                     call::reply);
-        });
-    }
-
-    /** Reads the BITOP sources in batches that fit the memory limit even if every value has the maximum size. */
-    private void sources(CommandCall call, List<byte[]> keys, List<byte[]> found, Consumer<List<byte[]>> callback) {
-        if (found.size() == keys.size()) {
-            callback.accept(found);
-            return;
-        }
-        int batchSize = Math.toIntExact(Math.max(1, MAX_BITOP_BYTES / maxBytes));
-        List<byte[]> part = keys.subList(found.size(), Math.min(keys.size(), found.size() + batchSize));
-        keyspace.updateEach(call, part, StringUpdates.reading(StringUpdates::bytes), strings -> {
-            found.addAll(strings);
-            long longest =
-                    found.stream().mapToInt(source -> source.length).max().orElse(0);
-            if (keys.size() * longest > MAX_BITOP_BYTES) {
-                throw new CommandException("ERR BITOP of " + keys.size() + " strings of up to " + longest
-                        + " bytes exceeds the limit of " + MAX_BITOP_BYTES + " bytes in total");
-            }
-            sources(call, keys, found, callback);
         });
     }
 

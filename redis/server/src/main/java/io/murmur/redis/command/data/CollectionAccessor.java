@@ -15,6 +15,7 @@ import io.murmur.redis.pubsub.ReplyWithFieldChanges;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.CommandCall;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +51,7 @@ public final class CollectionAccessor<C extends StoredCollection> implements Ope
     /** Reads the collection at {@code key}, and replies with the function's result. */
     public void read(CommandCall call, byte[] key, Function<C, Reply> toReply) {
         if (sharesCollections(call)) {
-            keyspace.transact(call, List.of(), staged -> toReply.apply(readStaged(staged, call, key)), call::reply);
+            keyspace.transact(call, List.of(), staged -> toReply.apply(readStaged(staged, call, key)));
             return;
         }
         keyspace.read(
@@ -212,9 +213,17 @@ public final class CollectionAccessor<C extends StoredCollection> implements Ope
         });
     }
 
-    /** Overwrites a key with a collection within a transaction, regardless of the key's current type. */
-    void replace(StagedKeyspace staged, CommandCall call, byte[] key, C collection) {
-        staged.update(call, key, (current, now) -> replacement(call, collection, now, Reply.OK), done -> {});
+    /**
+     * Atomically overwrites a key of any type with a collection computed from other keys, and replies with its size.
+     */
+    void replace(CommandCall call, byte[] target, List<byte[]> sources, Function<StagedKeyspace, C> compute) {
+        List<byte[]> keys = new ArrayList<>(sources);
+        keys.add(target);
+        keyspace.transact(call, keys, staged -> {
+            C result = compute.apply(staged);
+            staged.update(call, target, (current, now) -> replacement(call, result, now, Reply.OK), done -> {});
+            return Reply.number(result.size());
+        });
     }
 
     /** Returns the step that overwrites a key with a collection and resets its TTL to the cache's default. */

@@ -142,16 +142,11 @@ final class GeoCommands implements CommandGroup {
             sets.read(call, set -> query.reply(set, keyspace.pages(call, query.source())));
             return;
         }
-        keyspace.transact(
-                call,
-                List.of(target, query.source()),
-                staged -> {
-                    ScoredMembers result = ScoredMembers.empty(staged.pages(call, target));
-                    ScoredMembers source = sets.readStaged(staged, call, query.source());
-                    result.putAll(query.membersToStore(source, staged.pages(call, query.source())));
-                    sets.replace(staged, call, target, result);
-                    return Reply.number(result.size());
-                },
-                call::reply);
+        sets.replace(call, target, List.of(query.source()), staged -> {
+            ScoredMembers result = ScoredMembers.empty(staged.pages(call, target));
+            ScoredMembers source = sets.readStaged(staged, call, query.source());
+            result.putAll(query.membersToStore(source, staged.pages(call, query.source())));
+            return result;
+        });
     }
 }

@@ -24,7 +24,6 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -140,7 +139,7 @@ public final class KeyCommands implements CommandGroup {
         keyspace.get(call, call.request().argument(1), found -> call.reply(new Reply.Simple(ValueType.name(found))));
     }
 
-    // ---- COPY, MOVE and RENAME
+    // ---- COPY, MOVE and RENAME, which run as transactions
 
     private void copy(CommandCall call) {
         CommandRequest request = call.request();
@@ -157,7 +156,7 @@ public final class KeyCommands implements CommandGroup {
         }
         CommandCall target = target(call, destination, request.argument(2));
         boolean overwrite = replaces;
-        readSource(call, source -> {
+        keyspace.get(call, request.argument(1), source -> {
             if (source == null) {
                 call.reply(Reply.ZERO);
             } else {
@@ -187,7 +186,7 @@ public final class KeyCommands implements CommandGroup {
         byte[] key = call.request().argument(1);
         CommandCall target =
                 target(call, databases.destination(call, call.request().integer(2), key), key);
-        readSource(call, source -> {
+        keyspace.get(call, key, source -> {
             if (source == null) {
                 call.reply(Reply.ZERO);
                 return;
@@ -216,7 +215,7 @@ public final class KeyCommands implements CommandGroup {
 
     private void move(CommandCall call, boolean overwrite, Consumer<Boolean> callback) {
         CommandRequest request = call.request();
-        readSource(call, source -> {
+        keyspace.get(call, request.argument(1), source -> {
             if (source == null) {
                 call.fail(NO_SUCH_KEY);
             } else if (Arrays.equals(request.argument(1), request.argument(2))) {
@@ -231,12 +230,6 @@ public final class KeyCommands implements CommandGroup {
                 });
             }
         });
-    }
-
-    /** Reads the command's first key atomically. */
-    private void readSource(CommandCall call, Consumer<Cell.@Nullable Live> callback) {
-        UpdateFunction<Optional<Cell.Live>> reading = StringUpdates.reading(Optional::ofNullable);
-        keyspace.update(call, call.request().argument(1), reading, found -> callback.accept(found.orElse(null)));
     }
 
     /** Returns a function that writes a value and the source's expiry time to the destination key. */

@@ -276,20 +276,16 @@ public final class ListCommands implements CommandGroup {
             Reply emptyReply) {
         byte[] from = call.request().argument(1);
         byte[] to = call.request().argument(2);
-        keyspace.transact(
-                call,
-                List.of(from, to),
-                staged -> {
-                    ElementList source = lists.readStaged(staged, call, from);
-                    if (source.size() < move.minCount()) {
-                        return emptyReply;
-                    }
-                    ElementList target = Arrays.equals(from, to) ? source : lists.readStaged(staged, call, to);
-                    List<BinaryString> moved = move.apply(source, target);
-                    lists.put(staged, call, from, source);
-                    lists.put(staged, call, to, target);
-                    return toReply.apply(moved);
-                },
-                call::reply);
+        keyspace.transact(call, List.of(from, to), staged -> {
+            ElementList source = lists.readStaged(staged, call, from);
+            if (source.size() < move.minCount()) {
+                return emptyReply;
+            }
+            ElementList target = Arrays.equals(from, to) ? source : lists.readStaged(staged, call, to);
+            List<BinaryString> moved = move.apply(source, target);
+            lists.put(staged, call, from, source);
+            lists.put(staged, call, to, target);
+            return toReply.apply(moved);
+        });
     }
 }

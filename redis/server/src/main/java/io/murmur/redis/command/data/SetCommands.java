@@ -209,47 +209,39 @@ public final class SetCommands implements CommandGroup {
         byte[] from = call.request().argument(1);
         byte[] to = call.request().argument(2);
         BinaryString member = word(call, 3);
-        keyspace.transact(
-                call,
-                List.of(from, to),
-                staged -> {
-                    MemberSet source = sets.readStaged(staged, call, from);
-                    if (source.size() == 0) {
-                        return Reply.ZERO;
-                    }
-                    MemberSet target = sets.readStaged(staged, call, to);
-                    if (!source.contains(member)) {
-                        return Reply.ZERO;
-                    }
-                    if (!Arrays.equals(from, to)) {
-                        Long expiresAtMillis = Objects.requireNonNull(source.expiresAtMillis(member));
-                        if (!expiresAtMillis.equals(target.expiresAtMillis(member))) {
-                            target.addUntil(member, expiresAtMillis);
-                        }
-                        source.remove(member);
-                        sets.put(staged, call, from, source);
-                        sets.put(staged, call, to, target);
-                    }
-                    return Reply.ONE;
-                },
-                call::reply);
+        keyspace.transact(call, List.of(from, to), staged -> {
+            MemberSet source = sets.readStaged(staged, call, from);
+            if (source.size() == 0) {
+                return Reply.ZERO;
+            }
+            MemberSet target = sets.readStaged(staged, call, to);
+            if (!source.contains(member)) {
+                return Reply.ZERO;
+            }
+            if (!Arrays.equals(from, to)) {
+                Long expiresAtMillis = Objects.requireNonNull(source.expiresAtMillis(member));
+                if (!expiresAtMillis.equals(target.expiresAtMillis(member))) {
+                    target.addUntil(member, expiresAtMillis);
+                }
+                source.remove(member);
+                sets.put(staged, call, from, source);
+                sets.put(staged, call, to, target);
+            }
+            return Reply.ONE;
+        });
     }
 
     private void store(CommandCall call, SetOperation operation) {
-        List<byte[]> keys = call.request().arguments(1);
-        keyspace.transact(
-                call,
-                keys,
-                staged -> {
-                    List<MemberSet> sources = sets.readAllStaged(staged, call, keys.subList(1, keys.size()));
-                    MemberSet result = MemberSet.empty(staged.pages(call, keys.get(0)));
-                    Collection<BinaryString> members = operation.members(sources);
-                    sources.forEach(source -> source.prefetchNames(members));
-                    members.forEach(member -> result.addUntil(member, earliestExpiry(sources, member)));
-                    sets.replace(staged, call, keys.get(0), result);
-                    return Reply.number(result.size());
-                },
-                call::reply);
+        byte[] target = call.request().argument(1);
+        List<byte[]> keys = call.request().arguments(2);
+        sets.replace(call, target, keys, staged -> {
+            List<MemberSet> sources = sets.readAllStaged(staged, call, keys);
+            MemberSet result = MemberSet.empty(staged.pages(call, target));
+            Collection<BinaryString> members = operation.members(sources);
+            sources.forEach(source -> source.prefetchNames(members));
+            members.forEach(member -> result.addUntil(member, earliestExpiry(sources, member)));
+            return result;
+        });
     }
 
     private static long earliestExpiry(List<MemberSet> sets, BinaryString member) {

@@ -1,6 +1,5 @@
 package io.murmur.redis.command.data;
 
-import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.ElementList;
 import io.murmur.datatypes.collection.MemberSet;
@@ -74,21 +73,13 @@ public final class SortCommands implements CommandGroup {
     private void sort(CommandCall call, SortOptions options) {
         byte[] source = call.request().argument(1);
         byte[] target = options.target();
-        if (target == null) {
-            keyspace.read(
-                    call,
-                    source,
-                    cell -> source(call, cell),
-                    found -> result(call, options, found, values -> replyWithValues(call, values)));
-        } else if (!call.isStaged()) {
+        if (target != null && !call.isStaged()) {
             keyspace.runAtomically(call, List.of(source, target), staged -> sort(staged, options));
-        } else {
-            keyspace.update(
-                    call,
-                    source,
-                    (cell, now) -> new Update.Keep<>(source(call, cell)),
-                    found -> result(call, options, found, values -> store(call, target, values)));
+            return;
         }
+        Consumer<List<byte @Nullable []>> output =
+                target == null ? values -> replyWithValues(call, values) : values -> store(call, target, values);
+        keyspace.read(call, source, cell -> source(call, cell), found -> result(call, options, found, output));
     }
 
     /** The collection to sort. */

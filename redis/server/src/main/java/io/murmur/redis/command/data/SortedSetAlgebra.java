@@ -16,7 +16,6 @@ import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.KeyPositions;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
@@ -183,18 +182,12 @@ public final class SortedSetAlgebra implements CommandGroup {
     private void store(CommandCall call, SetOperation operation) {
         byte[] target = call.request().argument(1);
         Combination combination = new Combination(call.request(), 2, operation, false);
-        List<byte[]> keys = new ArrayList<>(combination.keys.keys());
-        keys.add(target);
-        keyspace.transact(
+        List<byte[]> keys = combination.keys.keys();
+        sets.replace(
                 call,
+                target,
                 keys,
-                staged -> {
-                    ScoredMembers result = combination.of(
-                            sets.readAllStaged(staged, call, combination.keys.keys()), staged.pages(call, target));
-                    sets.replace(staged, call, target, result);
-                    return Reply.number(result.size());
-                },
-                call::reply);
+                staged -> combination.of(sets.readAllStaged(staged, call, keys), staged.pages(call, target)));
     }
 
     private void countCommon(CommandCall call) {

@@ -199,16 +199,11 @@ public final class SortedSetCommands implements CommandGroup {
     private void store(CommandCall call) {
         CommandRequest request = call.request();
         SortedSetRange range = SortedSetRange.parseZrange(request, 3);
-        keyspace.transact(
-                call,
-                List.of(request.argument(1), request.argument(2)),
-                staged -> {
-                    ScoredMembers result = ScoredMembers.empty(staged.pages(call, request.argument(1)));
-                    result.putAll(range.of(sets.readStaged(staged, call, request.argument(2))));
-                    sets.replace(staged, call, request.argument(1), result);
-                    return Reply.number(result.size());
-                },
-                call::reply);
+        sets.replace(call, request.argument(1), List.of(request.argument(2)), staged -> {
+            ScoredMembers result = ScoredMembers.empty(staged.pages(call, request.argument(1)));
+            result.putAll(range.of(sets.readStaged(staged, call, request.argument(2))));
+            return result;
+        });
     }
 
     // ---- reads

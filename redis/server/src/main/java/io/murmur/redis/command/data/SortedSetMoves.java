@@ -156,26 +156,22 @@ public final class SortedSetMoves implements CommandGroup {
     void move(CommandCall call, Selection selection, Reply emptyReply) {
         byte[] from = call.request().argument(1);
         byte[] to = call.request().argument(2);
-        keyspace.transact(
-                call,
-                List.of(from, to),
-                staged -> {
-                    ScoredMembers source = sets.readStaged(staged, call, from);
-                    if (source.size() == 0 || Arrays.equals(from, to)) {
-                        return emptyReply;
-                    }
-                    ScoredMembers target = sets.readStaged(staged, call, to);
-                    List<Scored> moved = selection.of(source, target);
-                    if (moved.isEmpty()) {
-                        return emptyReply;
-                    }
-                    source.removeAll(moved.stream().map(Scored::member).toList());
-                    target.putAll(moved);
-                    sets.put(staged, call, from, source);
-                    sets.put(staged, call, to, target);
-                    return Reply.arrayOf(moved, SortedSetMoves::pair);
-                },
-                call::reply);
+        keyspace.transact(call, List.of(from, to), staged -> {
+            ScoredMembers source = sets.readStaged(staged, call, from);
+            if (source.size() == 0 || Arrays.equals(from, to)) {
+                return emptyReply;
+            }
+            ScoredMembers target = sets.readStaged(staged, call, to);
+            List<Scored> moved = selection.of(source, target);
+            if (moved.isEmpty()) {
+                return emptyReply;
+            }
+            source.removeAll(moved.stream().map(Scored::member).toList());
+            target.putAll(moved);
+            sets.put(staged, call, from, source);
+            sets.put(staged, call, to, target);
+            return Reply.arrayOf(moved, SortedSetMoves::pair);
+        });
     }
 
     /** Returns an array of a member and its score. */

@@ -20,6 +20,7 @@ import io.murmur.security.Permission;
 import io.murmur.security.User;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -315,35 +316,28 @@ public final class StringCommands implements CommandGroup {
                 call, call.request().arguments(1), found -> call.reply(Reply.arrayOf(found, StringUpdates::bulkOrNil)));
     }
 
-    private record KeyValue(byte[] key, byte[] value) {}
-
     /** Parses key-value pairs and sorts them by key. For a duplicate key, the last value wins. */
-    private List<KeyValue> pairs(CommandRequest request) {
+    private Map<byte[], byte[]> pairs(CommandRequest request) {
         if (request.size() % 2 == 0) {
             throw CommandException.arity(request.name());
         }
-        Map<byte[], KeyValue> pairs = new TreeMap<>(Arrays::compareUnsigned);
+        Map<byte[], byte[]> pairs = new TreeMap<>(Arrays::compareUnsigned);
         for (int index = 1; index < request.size(); index += 2) {
-            byte[] key = request.argument(index);
-            pairs.put(key, new KeyValue(key, value(request.argument(index + 1))));
+            pairs.put(request.argument(index), value(request.argument(index + 1)));
         }
-        return List.copyOf(pairs.values());
+        return pairs;
     }
 
-    private void setAll(CommandCall call, List<KeyValue> pairs, Reply reply) {
+    private void setAll(CommandCall call, Map<byte[], byte[]> pairs, Reply reply) {
         List<byte[]> keysAndValues = new ArrayList<>();
-        for (KeyValue pair : pairs) {
-            keysAndValues.add(pair.key());
-            keysAndValues.add(pair.value());
-        }
+        pairs.forEach((key, value) -> Collections.addAll(keysAndValues, key, value));
         keyspace.putAll(call, keysAndValues, ClientRequest.TTL_CACHE_DEFAULT, () -> call.reply(reply));
     }
 
     private void setAllIfAbsent(CommandCall call) {
-        List<KeyValue> pairs = pairs(call.request());
-        List<byte[]> keys = pairs.stream().map(KeyValue::key).toList();
-        keyspace.updateEach(call, keys, StringUpdates.reading(found -> found != null), found -> {
-            if (found.contains(true)) {
+        Map<byte[], byte[]> pairs = pairs(call.request());
+        keyspace.count(call, List.copyOf(pairs.keySet()), existing -> {
+            if (existing > 0) {
                 call.reply(Reply.ZERO);
             } else {
                 setAll(call, pairs, Reply.ONE);
@@ -500,25 +494,21 @@ public final class StringCommands implements CommandGroup {
             keys.add(request.argument(index));
             check(request.argument(index + 1).length <= maxBytes, StringUpdates.TOO_LONG);
         }
-        keyspace.transact(
-                call,
-                keys,
-                staged -> {
-                    List<Cell.Live> found = new ArrayList<>();
-                    staged.getAll(call, keys, found::addAll);
-                    if (!found.stream().allMatch(options.condition()::isMetBy)) {
-                        return Reply.ZERO;
-                    }
-                    for (int i = 0; i < keys.size(); i++) {
-                        byte[] value = request.argument(2 * i + 3);
-                        staged.update(
-                                call,
-                                keys.get(i),
-                                StringUpdates.set(value, lifetime, Condition.ALWAYS, Reply.OK, Reply.OK),
-                                done -> {});
-                    }
-                    return Reply.ONE;
-                },
-                call::reply);
+        keyspace.transact(call, keys, staged -> {
+            List<Cell.Live> found = new ArrayList<>();
+            staged.getAll(call, keys, found::addAll);
+            if (!found.stream().allMatch(options.condition()::isMetBy)) {
+                return Reply.ZERO;
+            }
+            for (int i = 0; i < keys.size(); i++) {
+                byte[] value = request.argument(2 * i + 3);
+                staged.update(
+                        call,
+                        keys.get(i),
+                        StringUpdates.set(value, lifetime, Condition.ALWAYS, Reply.OK, Reply.OK),
+                        done -> {});
+            }
+            return Reply.ONE;
+        });
     }
 }

@@ -9,7 +9,6 @@ import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Pure functions that implement the effect of the string commands on a value. */
@@ -178,11 +177,6 @@ final class StringUpdates {
             Cell.@Nullable Live current, long now, Expiry defaultExpiry, byte[] next, R reply) {
         return new Update.Put<>(
                 TypedValue.string(next), new Expiry.KeepTtl(defaultExpiry).expiresAtMillis(current, now), reply);
-    }
-
-    /** Returns a function that leaves the key unchanged, for use as an atomic read. */
-    static <R> UpdateFunction<R> reading(Function<Cell.@Nullable Live, R> reply) {
-        return (current, now) -> new Update.Keep<>(reply.apply(current));
     }
 
     /** Returns the bytes in an inclusive range. Negative indexes count from the end. */
