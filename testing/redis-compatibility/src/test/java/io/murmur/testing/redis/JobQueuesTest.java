@@ -11,6 +11,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -61,6 +62,14 @@ class JobQueuesTest {
             }
         }
         return tests;
+    }
+
+    /** The script that completes the job uses more than 6,000 keys. */
+    @Test
+    void bullMqJobRemovesAThousandOldJobs() throws IOException {
+        try (JobDriver driver = new JobDriver(JobLibrary.BULLMQ, 1, LEASE)) {
+            driver.awaitSuccess(driver.start("retention", List.of(servers.getFirst())));
+        }
     }
 
     @ParameterizedTest
