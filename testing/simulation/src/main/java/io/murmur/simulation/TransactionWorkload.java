@@ -257,8 +257,8 @@ public final class TransactionWorkload extends AbstractWorkload {
             world.log("lists", name + ": " + outcome + " " + operations);
             world.count((request.shape() + " " + outcome).replace('_', ' ').toLowerCase(Locale.ROOT));
             boolean isPlainWrite = request.shape() == Shape.PLAIN_WRITE;
-            history.add(
-                    new ListTransaction(name, null, operations, isPlainWrite, startNanos, world.nowNanos(), outcome));
+            history.add(new ListTransaction(
+                    name, null, false, operations, isPlainWrite, startNanos, world.nowNanos(), outcome));
             callback.accept(outcome == Outcome.COMMITTED);
         }
     }

@@ -3,6 +3,7 @@ package io.murmur.simulation.listappend;
 import io.murmur.simulation.listappend.DependencyGraph.Dependency;
 import io.murmur.simulation.listappend.DependencyGraph.Node;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,7 @@ public final class ListAppendCheck {
         DependencyGraph.Timeline realTime = graph
         .new Timeline(history.stream().map(ListTransaction::latestNanos).toList());
         Map<String, VersionOrder> orders = new LinkedHashMap<>();
+        Map<String, BarrierOrder> connections = new HashMap<>();
         for (ListTransaction transaction : history) {
             Node firstEffect = graph.newNode(transaction);
             Node node = transaction.isPlainWrite() ? graph.newNode(transaction) : firstEffect;
@@ -41,6 +43,12 @@ public final class ListAppendCheck {
             }
             realTime.addAfterEarlierPoints(firstEffect, transaction.startNanos());
             node.precede(realTime.at(transaction.latestNanos()), Dependency.REAL_TIME, "");
+            String connection = transaction.connection();
+            if (connection != null) {
+                connections
+                        .computeIfAbsent(connection, ignored -> new BarrierOrder())
+                        .add(transaction, firstEffect);
+            }
 
             Map<String, KeyAccess> accesses = new LinkedHashMap<>();
             for (ListOperation operation : transaction.operations()) {

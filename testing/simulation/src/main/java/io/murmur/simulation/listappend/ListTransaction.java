@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param connection the connection that orders this transaction with others, or null. Transactions of a connection that
  *     share a key take effect in the order of the history, unless both only read it. They also end in that
  *     order
+ * @param isBarrier whether this transaction also takes effect after all earlier ones of its connection, and before all
+ *     later ones, whatever their keys
  * @param operations the operations in program order. Reads have results only if the transaction has committed
  * @param isPlainWrite whether this is a plain write of one key, which may take effect several times before it ends
  * @param startNanos a time before the request was sent. All transactions of a history must use the same clock
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 public record ListTransaction(
         String name,
         @Nullable String connection,
+        boolean isBarrier,
         List<ListOperation> operations,
         boolean isPlainWrite,
         long startNanos,
@@ -28,7 +31,7 @@ public record ListTransaction(
 
     /** Stands for the absence of all keys before the history. */
     static final ListTransaction INITIAL = new ListTransaction(
-            "the initial state", null, List.of(), false, Long.MIN_VALUE, Long.MIN_VALUE, Outcome.COMMITTED);
+            "the initial state", null, false, List.of(), false, Long.MIN_VALUE, Long.MIN_VALUE, Outcome.COMMITTED);
 
     /** The outcome that the client observed. */
     public enum Outcome {

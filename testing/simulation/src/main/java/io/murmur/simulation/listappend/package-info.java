@@ -5,8 +5,9 @@
  * <ul>
  *   <li>{@link ListOperation} is one step of a transaction, and {@link TransactionGenerator} generates them.
  *   <li>{@link ListTransaction} records the operations with their timing and outcome.
- *   <li>{@link ListAppendCheck} returns the {@linkplain Anomaly anomalies} of a history. {@link KeyAccess} and
- *       {@link VersionOrder} infer the dependencies, and {@link DependencyGraph} finds a cycle.
+ *   <li>{@link ListAppendCheck} returns the {@linkplain Anomaly anomalies} of a history. {@link KeyAccess},
+ *       {@link VersionOrder} and {@link BarrierOrder} infer the dependencies, and {@link DependencyGraph} finds a
+ *       cycle.
  * </ul>
  */
 @NullMarked

@@ -14,8 +14,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Checks handwritten histories. Semicolons separate the transactions. Each has a start and an end in milliseconds, any
- * of the words {@code aborted}, {@code unknown}, {@code plain} and {@code piped} (sent on the one shared connection),
- * and operations: {@code x+1} appends, {@code x=1} replaces, {@code x!} deletes, and {@code x:1,2} reads.
+ * of the words {@code aborted}, {@code unknown}, {@code plain}, {@code piped} (sent on the one shared connection) and
+ * {@code barrier}, and operations: {@code x+1} appends, {@code x=1} replaces, {@code x!} deletes, and {@code x:1,2}
+ * reads.
  */
 class ListAppendCheckTest {
 
@@ -61,6 +62,9 @@ class ListAppendCheckTest {
             stale deletion             | G0                 | 0 1 x!; 2 3 x=1; 4 5 x:
             pipeline misses own append | G_SINGLE           | 0 8 piped x+1; 0 9 piped x:
             pipeline misses own SET    | G0                 | 0 1 x=1; 2 8 piped plain x=2; 2 9 piped x:1
+            barrier overtakes          | G_SINGLE           | 0 8 piped x+1; 0 9 piped barrier y+1; 1 2 x: y:1
+            barrier is overtaken       | G_SINGLE           | 0 8 piped barrier x+1; 0 9 piped y+1; 1 2 x: y:1
+            read overtakes a barrier   | G_SINGLE           | 0 8 piped barrier x:1; 0 9 piped x:; 0 9 x+1
             write skew                 | G2                 | 0 9 x: y+1; 0 9 y: x+1
             skew of replacements       | G2                 | 0 1 x=1 y=1; 2 9 x:1 y=2; 2 9 y:1 x=2
             long fork                  | G2                 | 0 9 x+1; 0 9 y+1; 0 9 x:1 y:; 0 9 x: y:1
@@ -86,6 +90,8 @@ class ListAppendCheckTest {
             pipeline on different keys   | 0 8 piped x+1; 0 9 piped y+1; 1 2 x: y:1
             pipelined reads overtake     | 0 8 piped x:1; 0 9 piped x:; 0 9 x+1
             unknown outcome in pipeline  | 0 8 piped unknown x+1; 0 9 piped x+2; 10 11 x:2,1
+            unknown barrier is late      | 0 8 piped unknown barrier x+1; 0 9 piped y+1; 10 11 x: y:1; 12 13 x:1
+            unknown before a barrier     | 0 8 piped unknown x+1; 0 9 piped barrier y+1; 10 11 x: y:1; 12 13 x:1
             SET is read before its reply | 0 8 piped plain x=1; 0 9 piped x:1 y+1; 1 2 x:1 y:1; 10 11 x:1
             """)
     void acceptsValidHistory(String description, String history) {
@@ -131,6 +137,7 @@ class ListAppendCheckTest {
             history.add(new ListTransaction(
                     "T" + (history.size() + 1),
                     words.contains("piped") ? "connection" : null,
+                    words.contains("barrier"),
                     words.stream().flatMap(ListAppendCheckTest::operation).toList(),
                     words.contains("plain"),
                     Long.parseLong(words.get(0)) * 1_000_000,

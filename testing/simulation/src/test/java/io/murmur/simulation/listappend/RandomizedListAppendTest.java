@@ -80,6 +80,7 @@ class RandomizedListAppendTest {
                 history.add(new ListTransaction(
                         "T" + history.size(),
                         "connection " + connection,
+                        false,
                         request.operations(),
                         isPlain,
                         start,
@@ -122,6 +123,7 @@ class RandomizedListAppendTest {
                         new ListTransaction(
                                 transaction.name(),
                                 transaction.connection(),
+                                transaction.isBarrier(),
                                 results,
                                 transaction.isPlainWrite(),
                                 transaction.startNanos(),

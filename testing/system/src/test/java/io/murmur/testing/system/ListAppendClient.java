@@ -229,6 +229,7 @@ final class ListAppendClient implements AutoCloseable {
             history.add(new ListTransaction(
                     call.form() + " " + history.size() + " of " + name,
                     name,
+                    call.form() == Form.MULTI || call.form() == Form.EVAL_WITHOUT_KEYS,
                     operations,
                     isPlainWrite,
                     startNanos,
