@@ -77,9 +77,17 @@ public final class SortCommands implements CommandGroup {
             keyspace.runAtomically(call, List.of(source, target), staged -> sort(staged, options));
             return;
         }
-        Consumer<List<byte @Nullable []>> output =
-                target == null ? values -> replyWithValues(call, values) : values -> store(call, target, values);
-        keyspace.read(call, source, cell -> source(call, cell), found -> result(call, options, found, output));
+        keyspace.read(
+                call,
+                source,
+                cell -> source(call, cell),
+                found -> result(call, options, found, values -> {
+                    if (target == null) {
+                        replyWithValues(call, values);
+                    } else {
+                        store(call, target, values);
+                    }
+                }));
     }
 
     /** The collection to sort. */

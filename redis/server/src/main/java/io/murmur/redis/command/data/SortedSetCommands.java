@@ -29,7 +29,6 @@ import java.util.random.RandomGenerator;
  */
 public final class SortedSetCommands implements CommandGroup {
 
-    private final Keyspace keyspace;
     private final CollectionAccessor<ScoredMembers> sets;
     private final RandomGenerator random;
 
@@ -39,7 +38,6 @@ public final class SortedSetCommands implements CommandGroup {
      * @param random must be thread-safe
      */
     public SortedSetCommands(Keyspace keyspace, RandomGenerator random) {
-        this.keyspace = keyspace;
         this.sets = new CollectionAccessor<>(keyspace, ScoredMembers::of);
         this.random = random;
     }
