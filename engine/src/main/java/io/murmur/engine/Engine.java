@@ -556,6 +556,8 @@ public final class Engine implements Receiver {
                 }
             }
             case TransactionMessage.Replies replies -> routeReply(from, replies);
+            case TransactionMessage.Transfer transfer -> routeReply(from, transfer);
+            case TransactionMessage.Progress progress -> routeReply(from, progress);
             case SyncRequest request -> {
                 if (ring() != null) {
                     EngineShard shard = shards.get(request.partition() % shards.size());

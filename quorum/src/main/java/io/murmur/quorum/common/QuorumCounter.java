@@ -58,6 +58,8 @@ public enum QuorumCounter {
     TRANSACTIONS_FAILED,
     /** Stored commit decisions. Each commits a batch of requests. */
     TRANSACTION_COMMITS,
+    /** Batches that this node took over from another coordinator, to commit them with its own. */
+    TRANSACTION_TRANSFERS,
     /** Attempts to commit a batch that were aborted and repeated because of a competitor or a new ring. */
     TRANSACTION_CONFLICTS,
     /** Runs of a function that were repeated because a key did not have the guessed value. */

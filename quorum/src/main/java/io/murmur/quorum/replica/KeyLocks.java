@@ -4,6 +4,7 @@ import com.google.common.collect.Iterables;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage;
+import io.murmur.cluster.message.TransactionMessage.Attempt;
 import io.murmur.cluster.message.TransactionMessage.Contention;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
@@ -18,8 +19,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +42,9 @@ final class KeyLocks {
 
     /** The lease of 400 ms. Counted in sweeps: after a pause of this node, the renewals may still be unread. */
     private static final int LEASE_SWEEPS = 8;
+
+    /** A waiter that has been silent for longer may be dead, and a transfer to it would block its keys again. */
+    private static final int MAX_IDLE_SWEEPS_OF_WAITER = 2;
 
     private static final long MIN_RESERVATION_NANOS = Duration.ofMillis(5).toNanos();
     private static final long MAX_RESERVATION_NANOS = SWEEP_INTERVAL.toNanos() * LEASE_SWEEPS;
@@ -64,18 +70,23 @@ final class KeyLocks {
     /** An attempt of a transaction. */
     private static final class Owner {
         private final Version id;
-        private final NodeId node;
-        private final long callId;
         private final Version priority;
         private final List<Entry> entries = new ArrayList<>();
+
+        /** Changes when the attempt is transferred. */
+        private Attempt coordinator;
+
         private int heldOrAwaited;
         private int idleSweeps;
 
         Owner(NodeId node, TransactionMessage.Requests first) {
             this.id = first.owner();
-            this.node = node;
-            this.callId = first.id();
+            this.coordinator = new Attempt(node, first.id());
             this.priority = first.priority();
+        }
+
+        boolean waitsOnlyFor(Owner holder) {
+            return entries.stream().allMatch(entry -> entry.lock.isHeldBy(entry) || entry.lock.isHeldBy(holder));
         }
     }
 
@@ -99,6 +110,10 @@ final class KeyLocks {
 
         boolean isHeldBy(Entry entry) {
             return !queue.isEmpty() && queue.getFirst().equals(entry);
+        }
+
+        boolean isHeldBy(Owner owner) {
+            return !queue.isEmpty() && owner.equals(queue.getFirst().owner);
         }
 
         boolean hasWaitingWrite() {
@@ -250,11 +265,15 @@ final class KeyLocks {
     /** Serves the requests of one phase. All their keys must belong to this shard. */
     void handle(NodeId from, TransactionMessage.Requests message) {
         long arrivedNanos = now();
-        TransactionReplies replies = new TransactionReplies(environment, from, message, Contention.NONE);
-        TransactionReplies lateReplies = new TransactionReplies(environment, from, message, Contention.WAITED);
+        PeerRequest first = Iterables.getFirst(message.requests(), null);
+        Supplier<List<Attempt>> waiters =
+                first instanceof PeerRequest.Prepare ? () -> waitersFor(owners.get(message.owner())) : List::of;
+        TransactionReplies replies = new TransactionReplies(environment, from, message, Contention.NONE, waiters);
+        TransactionReplies lateReplies = new TransactionReplies(environment, from, message, Contention.WAITED, waiters);
         Owner owner = owners.get(message.owner());
         if (owner != null) {
             owner.idleSweeps = 0;
+            owner.coordinator = new Attempt(from, message.id());
         }
         boolean mayLock = !pastLocking.contains(message.owner());
         List<Entry> resolved = new ArrayList<>();
@@ -269,13 +288,36 @@ final class KeyLocks {
             }
             server.serve(from, request, arrivedNanos, replies);
         }
-        if (Iterables.getFirst(message.requests(), null) instanceof PeerRequest.Accept) {
+        if (first instanceof PeerRequest.Accept) {
             endLocking(message.owner());
         }
         if (!resolved.isEmpty()) {
             // A waiting write in the same log record would hide whether the final value was accepted.
             environment.storage().afterPendingWrites(() -> resolved.forEach(this::remove));
         }
+    }
+
+    /** Returns the attempts that wait for no locks but those of a small attempt, in the order of the queues. */
+    private static List<Attempt> waitersFor(@Nullable Owner holder) {
+        if (holder == null || holder.entries.size() > TransactionMessage.MAX_PARTS) {
+            return List.of();
+        }
+        Set<Owner> waiters = new LinkedHashSet<>();
+        for (Entry held : holder.entries) {
+            for (int place = 1; place < held.lock.queue.size() && held.lock.isHeldBy(held); place++) {
+                Owner waiter = held.lock.queue.get(place).owner;
+                if (waiter != null && waiter.entries.size() <= TransactionMessage.MAX_PARTS) {
+                    waiters.add(waiter);
+                }
+            }
+        }
+        return waiters.isEmpty()
+                ? List.of()
+                : waiters.stream()
+                        .limit(TransactionMessage.MAX_WAITERS)
+                        .filter(waiter -> waiter.idleSweeps < MAX_IDLE_SWEEPS_OF_WAITER && waiter.waitsOnlyFor(holder))
+                        .map(waiter -> waiter.coordinator)
+                        .toList();
     }
 
     private Owner addOwner(NodeId from, TransactionMessage.Requests first) {
@@ -290,7 +332,7 @@ final class KeyLocks {
         Lock lock = locks.computeIfAbsent(prepare.key(), Lock::new);
         Entry entry = lock.entryOf(owner);
         if (entry == null) {
-            entry = new Entry(lock, owner, owner.node, prepare, arrivedNanos, reply);
+            entry = new Entry(lock, owner, owner.coordinator.node(), prepare, arrivedNanos, reply);
             owner.entries.add(entry);
             owner.heldOrAwaited++;
             int position = Math.min(1, lock.queue.size());
@@ -300,7 +342,7 @@ final class KeyLocks {
             lock.queue.add(position, entry);
             Entry holder = lock.queue.getFirst();
             if (holder.owner != null && holder.isYoungerThan(owner)) {
-                report(holder.owner.node, holder.owner.callId, Contention.WOUNDED);
+                report(holder.owner.coordinator.node(), holder.owner.coordinator.id(), Contention.WOUNDED);
             }
         }
         entry.request = prepare;
@@ -442,7 +484,7 @@ final class KeyLocks {
             if (++owner.idleSweeps >= LEASE_SWEEPS) {
                 for (Entry expired : owner.entries) {
                     // The node is unlikely to use a reservation, which would last as long again.
-                    expired.lock.queue.forEach(entry -> entry.mayReserve &= !entry.from.equals(owner.node));
+                    expired.lock.queue.forEach(entry -> entry.mayReserve &= !entry.from.equals(owner.coordinator.node()));
                     remove(expired);
                 }
             }

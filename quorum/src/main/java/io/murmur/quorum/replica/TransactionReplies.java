@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Collects a replica's replies to a transaction, and sends those of one event-loop iteration in one message. */
@@ -18,6 +19,7 @@ final class TransactionReplies implements Consumer<PeerReply> {
     private final NodeId coordinator;
     private final TransactionMessage.Requests requests;
     private final TransactionMessage.Contention contention;
+    private final Supplier<List<TransactionMessage.Attempt>> waiters;
     private List<PeerReply> replies = new ArrayList<>();
     private int outstanding;
     private long bytes;
@@ -27,11 +29,13 @@ final class TransactionReplies implements Consumer<PeerReply> {
             QuorumEnvironment environment,
             NodeId coordinator,
             TransactionMessage.Requests requests,
-            TransactionMessage.Contention contention) {
+            TransactionMessage.Contention contention,
+            Supplier<List<TransactionMessage.Attempt>> waiters) {
         this.environment = environment;
         this.coordinator = coordinator;
         this.requests = requests;
         this.contention = contention;
+        this.waiters = waiters;
         this.outstanding = requests.requests().size();
     }
 
@@ -56,7 +60,7 @@ final class TransactionReplies implements Consumer<PeerReply> {
         long epoch = environment.ring().current().epoch();
         environment
                 .network()
-                .send(coordinator, new TransactionMessage.Replies(requests.id(), epoch, replies, contention));
+                .send(coordinator, new TransactionMessage.Replies(requests.id(), epoch, replies, contention, waiters.get()));
         replies = new ArrayList<>();
         bytes = 0;
     }

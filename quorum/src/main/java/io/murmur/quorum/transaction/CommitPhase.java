@@ -16,7 +16,6 @@ import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.paxos.TransactionLock;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,34 +48,15 @@ final class CommitPhase {
     private final Map<KeyState, TransactionLock> intents = new LinkedHashMap<>();
     private final Set<KeyState> accepted = new HashSet<>();
     private final DecisionRecords.@Nullable Lease record;
-    private boolean isDeciding;
 
-    CommitPhase(Transaction transaction, Map<Key, Cell> changes, Set<Key> usedKeys) {
+    CommitPhase(Transaction transaction, Map<Key, Cell> changes, Set<Key> usedKeys, DecisionRecords.@Nullable Lease record) {
         this.transaction = transaction;
         this.coordinator = transaction.coordinator();
         this.context = coordinator.context();
         this.changes = changes;
         usedKeys.forEach(
                 key -> used.add(Objects.requireNonNull(transaction.keys().get(key))));
-        this.record = changes.isEmpty() ? null : coordinator.decisions().acquire(mostSharedKey(), transaction.level());
-    }
-
-    /** Returns the changed key that most requests use, so that they depend on no partition but their own. */
-    private Key mostSharedKey() {
-        List<TransactionCall<?>> calls = transaction.calls();
-        Key best = changes.keySet().iterator().next();
-        if (calls.size() == 1) {
-            return best;
-        }
-        Map<Key, Integer> users = new HashMap<>();
-        for (TransactionCall<?> call : calls) {
-            for (Key key : call.keys()) {
-                if (changes.containsKey(key) && users.merge(key, 1, Integer::sum) > users.getOrDefault(best, 0)) {
-                    best = key;
-                }
-            }
-        }
-        return best;
+        this.record = record;
     }
 
     void start() {
@@ -139,10 +119,10 @@ final class CommitPhase {
             if (record == null) {
                 transaction.end();
                 transaction.unlock(LockAction.UNLOCK_UNCHANGED);
-                complete(coordinator.stamp(), 0);
+                transaction.calls().forEach(call -> call.complete(coordinator.stamp(), 0));
             } else if (hasOldBallot()) {
                 transaction.retry();
-            } else if (transaction.calls().stream().allMatch(TransactionCall::isPending)) {
+            } else if (transaction.arePending()) {
                 decide(record);
             } else {
                 // A request has already failed without effect, so its changes must not commit.
@@ -157,19 +137,14 @@ final class CommitPhase {
         return intents.keySet().stream().anyMatch(key -> key.ballot().wallMillis() < oldMillis);
     }
 
-    boolean isDeciding() {
-        return isDeciding;
-    }
-
     private void decide(DecisionRecords.Lease lease) {
-        isDeciding = true;
-        transaction.calls().forEach(call -> call.setInDoubt(!call.isRejected()));
+        transaction.setInDoubt(true);
         if (transaction.keys().size() > intents.size()) {
             transaction.participants().changeLocks(LockAction.UNLOCK_UNCHANGED);
         }
         coordinator.decisions().commit(lease, outcome -> {
             switch (outcome) {
-                case CasOutcome.Done<Boolean> done when done.result() -> onCommitted(lease, done.holders());
+                case CasOutcome.Done<Boolean> done when done.result() -> onCommitted(done.holders());
                 case CasOutcome.Done<Boolean> ignored -> transaction.retry();
                 case CasOutcome.Failed<Boolean> failed -> onDecisionFailed(failed.failure());
             }
@@ -180,36 +155,26 @@ final class CommitPhase {
      * Replies immediately, unless the release takes several round trips. The client's next command would then use up
      * its own deadline while it waits for these keys.
      */
-    private void onCommitted(DecisionRecords.Lease lease, int holders) {
+    private void onCommitted(int holders) {
         context.counters().increment(QuorumCounter.TRANSACTION_COMMITS);
-        transaction.end();
-        transaction.calls().forEach(TransactionCall::cancelDeadline);
-        // All ballots are higher than this version, so WAIT finds it in each key.
-        Runnable reply = () -> complete(transaction.priority(), holders);
-        ReleasePhase release = new ReleasePhase(transaction, intents, Set.of(), lease, true);
+        transaction.onCommitted(holders);
+        ReleasePhase release = new ReleasePhase(transaction, intents, Set.of(), true);
         transaction.release(release);
         if (release.hasSentAll()) {
-            reply.run();
+            transaction.reply();
         } else {
-            release.whenReleased(reply);
+            release.whenReleased(transaction::reply);
         }
     }
 
     private void onDecisionFailed(Failure failure) {
         if (failure.effect() == Effect.NONE) {
-            transaction.calls().forEach(call -> call.setInDoubt(false));
+            transaction.setInDoubt(false);
             transaction.calls().forEach(call -> call.fail(failure));
             transaction.abort(Duration.ZERO);
         } else {
-            // The next user of each key finds out. The decision record is never used again.
-            transaction.end();
-            transaction.unlock(LockAction.UNLOCK_ALL);
-            transaction.calls().forEach(call -> call.fail(failure));
+            transaction.onOutcomeUnknown(failure);
         }
-    }
-
-    private void complete(Version version, int holders) {
-        transaction.calls().forEach(call -> call.complete(version, holders));
     }
 
     /** Restores the previous values. The transaction must be certain never to commit. */
@@ -218,7 +183,7 @@ final class CommitPhase {
             transaction.unlock(LockAction.UNLOCK_ALL);
         } else {
             transaction.release(
-                    new ReleasePhase(transaction, intents, Sets.difference(intents.keySet(), accepted), record, false));
+                    new ReleasePhase(transaction, intents, Sets.difference(intents.keySet(), accepted), false));
         }
     }
 }

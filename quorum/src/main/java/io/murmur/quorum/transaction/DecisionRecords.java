@@ -1,6 +1,8 @@
 package io.murmur.quorum.transaction;
 
+import com.google.common.collect.Iterables;
 import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
@@ -13,7 +15,9 @@ import io.murmur.quorum.paxos.TransactionLock;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -41,8 +45,10 @@ final class DecisionRecords {
         this.coordinator = coordinator;
     }
 
-    /** Returns an unused record in the partition of a key. */
-    Lease acquire(Key neighbour, Consistency level) {
+    /** Returns an unused record in the partition of one of the keys that a batch of requests has changed. */
+    Lease acquire(List<TransactionCall<?>> calls, Set<Key> changed) {
+        Consistency level = calls.getFirst().level();
+        Key neighbour = mostSharedKey(calls, changed);
         Ring ring = coordinator.context().environment().ring().current();
         int slot = ring.firstSlot(ring.partitionOf(neighbour.slot()));
         Version id = coordinator.stamp();
@@ -52,6 +58,21 @@ final class DecisionRecords {
             key = Key.inSlot(CACHE, KeyKind.DECISION, slot, name);
         }
         return new Lease(key, level, id);
+    }
+
+    /** Returns the key that most requests use or wait for, so that they depend on no partition but their own. */
+    private Key mostSharedKey(List<TransactionCall<?>> calls, Set<Key> changed) {
+        Key best = changed.iterator().next();
+        Map<Key, Integer> users = new HashMap<>();
+        for (TransactionCall<?> call : calls) {
+            for (Key key : Iterables.limit(call.keys(), TransactionMessage.MAX_PARTS)) {
+                int weight = coordinator.contendedKeys().contains(key) ? 2 : 1;
+                if (changed.contains(key) && users.merge(key, weight, Integer::sum) > users.getOrDefault(best, 0)) {
+                    best = key;
+                }
+            }
+        }
+        return best;
     }
 
     void free(Lease lease) {
@@ -69,8 +90,13 @@ final class DecisionRecords {
 
     /** Aborts the transaction of an intent, unless it has committed. Reports whether it is committed. */
     void abortIfUndecided(TransactionLock intent, Consumer<CasOutcome<Boolean>> callback) {
-        coordinator.context().counters().increment(QuorumCounter.TRANSACTION_RECOVERIES);
         Consistency level = intent.levelFrom(coordinator.context().plans().localRegion());
-        coordinator.update(intent.decisionKey(), level, new Decide(intent.transactionId(), false), callback);
+        abortIfUndecided(new Lease(intent.decisionKey(), level, intent.transactionId()), callback);
+    }
+
+    /** Aborts a transaction, unless it has committed. Reports whether it is committed. */
+    void abortIfUndecided(Lease lease, Consumer<CasOutcome<Boolean>> callback) {
+        coordinator.context().counters().increment(QuorumCounter.TRANSACTION_RECOVERIES);
+        coordinator.update(lease.key(), lease.level(), new Decide(lease.transactionId(), false), callback);
     }
 }

@@ -4,6 +4,7 @@ import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.TransactionView;
 import io.murmur.cluster.atomic.TransactionView.TooManyKeysException;
+import io.murmur.cluster.message.TransactionMessage.LockedKey;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
@@ -48,6 +49,7 @@ final class ExecutionPhase {
     private final TransactionCoordinator coordinator;
     private final CallContext context;
     private final LockPhase locks;
+    private final List<LockedKey> transferred;
     private final List<Run> runs = new ArrayList<>();
     private final Map<Key, Cell> changes = new LinkedHashMap<>();
     private final Map<Key, Guess> guesses = new LinkedHashMap<>();
@@ -57,11 +59,18 @@ final class ExecutionPhase {
     private long elapsedNanos;
     private int passes;
 
-    ExecutionPhase(Transaction transaction, LockPhase locks) {
+    /**
+     * Creates the phase.
+     *
+     * @param transferred the keys on which the functions of other coordinators have already run
+     */
+    ExecutionPhase(Transaction transaction, LockPhase locks, List<LockedKey> transferred) {
         this.transaction = transaction;
         this.coordinator = transaction.coordinator();
         this.context = coordinator.context();
         this.locks = locks;
+        this.transferred = transferred;
+        collectChanges();
     }
 
     /** Runs the functions, and then {@code onDone} unless the transaction is aborted. */
@@ -77,10 +86,11 @@ final class ExecutionPhase {
 
     /** Returns the keys that the functions have read or written. */
     Set<Key> usedKeys() {
-        if (runs.size() == 1) {
+        if (runs.size() == 1 && transferred.isEmpty()) {
             return runs.getFirst().used;
         }
         Set<Key> used = new LinkedHashSet<>();
+        transferred.forEach(key -> used.add(key.key()));
         runs.forEach(run -> used.addAll(run.used));
         return used;
     }
@@ -143,9 +153,7 @@ final class ExecutionPhase {
         context.counters().add(QuorumCounter.TRANSACTION_RERUNS, runs.size() - firstWrong);
         runs.get(firstWrong).call.countWrongRun();
         runs.subList(firstWrong, runs.size()).clear();
-        changes.clear();
-        writtenBytes = 0;
-        runs.forEach(this::addChanges);
+        collectChanges();
         if (++passes >= MAX_SHARED_PASSES && firstWrong > 0) {
             deferRemaining();
         }
@@ -157,6 +165,18 @@ final class ExecutionPhase {
         return found instanceof Cell.Live
                 ? (guessed != null && Cell.compare(guessed, found) == 0)
                 : !(guessed instanceof Cell.Live);
+    }
+
+    private void collectChanges() {
+        changes.clear();
+        writtenBytes = 0;
+        for (LockedKey key : transferred) {
+            Cell change = key.change();
+            if (change != null) {
+                changes.put(key.key(), change);
+            }
+        }
+        runs.forEach(this::addChanges);
     }
 
     private void addChanges(Run run) {

@@ -2,6 +2,7 @@ package io.murmur.quorum.transaction;
 
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.TransactionMessage.LockedKey;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
@@ -27,7 +28,6 @@ final class KeyState {
     private Version ballot = Version.ZERO;
     private @Nullable Cell found;
     private int holders;
-    private boolean isLocked;
     private @Nullable Cell proposed;
 
     KeyState(Key key, ReplicaPlan plan, Consistency level) {
@@ -35,6 +35,18 @@ final class KeyState {
         this.plan = plan;
         this.rule = plan.rule(plan.paxosLevel(level));
         this.acceptors = plan.all() & ~(plan.staysInRegion(level) ? plan.remoteReplicas() : 0);
+    }
+
+    /** Takes over the promise that another coordinator has obtained. */
+    void adopt(LockedKey locked) {
+        ballot = locked.ballot();
+        found = locked.found();
+        holders = locked.isSettled() ? acceptors : 0;
+    }
+
+    /** Describes this key for another coordinator. */
+    LockedKey withChange(@Nullable Cell change) {
+        return new LockedKey(key, plan.epoch(), ballot, found, isSettled(), change);
     }
 
     Key key() {
@@ -90,14 +102,6 @@ final class KeyState {
     /** Returns whether every later operation is certain to see the cell that was found. */
     boolean isSettled() {
         return found == null || isMajority(holders);
-    }
-
-    boolean isLocked() {
-        return isLocked;
-    }
-
-    void markLocked() {
-        isLocked = true;
     }
 
     /** Sets the cell that replaces the one that was found. Its version is the ballot. */

@@ -4,6 +4,7 @@ import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.TransactionMessage.LockedKey;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
@@ -72,6 +73,14 @@ final class LockPhase {
         prepare(added, next);
     }
 
+    /** Takes over a key that another coordinator has locked and read. */
+    void adopt(LockedKey locked) {
+        KeyState key = new KeyState(locked.key(), coordinator.plan(locked.key()), transaction.level());
+        key.adopt(locked);
+        transaction.keys().put(key.key(), key);
+        transaction.participants().addAll(key);
+    }
+
     /** Like {@link #acquire}, and also ensures that the cell of every locked key is its value. */
     void acquireAndRead(Collection<Key> wanted, Runnable next) {
         acquire(wanted, () -> determineValues(next));
@@ -125,7 +134,6 @@ final class LockPhase {
                 onNoMajority(key, Transaction.observe(context, found.version()));
                 return;
             }
-            key.markLocked();
             if (TypedValue.dependsOnOtherKeys(found)) {
                 undetermined.add(key);
             }
@@ -154,7 +162,7 @@ final class LockPhase {
 
     private void onTooLarge() {
         if (transaction.calls().size() > 1) {
-            transaction.split();
+            transaction.split(false);
             return;
         }
         transaction

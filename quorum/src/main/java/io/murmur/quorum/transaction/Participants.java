@@ -18,7 +18,7 @@ import java.util.Map;
 final class Participants {
 
     /** Number of unanswered renewals after which a replica counts as silent. */
-    private static final int MAX_SILENT_TICKS = 4;
+    static final int MAX_SILENT_TICKS = 4;
 
     private static final class Participant {
         private final NodeId node;
@@ -65,9 +65,7 @@ final class Participants {
         int bytes = request.key().bytes().length
                 + (request instanceof PeerRequest.Accept accept ? accept.cell().weightBytes() : 0);
         for (int left = replicas; left != 0; left &= left - 1) {
-            Participant participant =
-                    byNode.computeIfAbsent(plan.node(Integer.numberOfTrailingZeros(left)), Participant::new);
-            participant.partitions.set(plan.partition());
+            Participant participant = add(plan, Integer.numberOfTrailingZeros(left));
             participant.unsent.add(request);
             participant.unsentBytes += bytes;
             if (participant.unsent.size() == TransactionMessage.MAX_PARTS
@@ -76,6 +74,24 @@ final class Participants {
             }
         }
         return bytes;
+    }
+
+    /** Adds the replicas of a key that another coordinator has locked for this owner. */
+    void addAll(KeyState key) {
+        for (int left = key.acceptors(); left != 0; left &= left - 1) {
+            add(key.plan(), Integer.numberOfTrailingZeros(left));
+        }
+    }
+
+    private Participant add(ReplicaPlan plan, int replica) {
+        Participant participant = byNode.computeIfAbsent(plan.node(replica), Participant::new);
+        participant.partitions.set(plan.partition());
+        return participant;
+    }
+
+    /** Returns the id under which the replicas hold the locks. */
+    Version owner() {
+        return owner;
     }
 
     void flush() {
@@ -111,7 +127,8 @@ final class Participants {
         context.environment().network().send(participant.node, message);
     }
 
-    private long epoch() {
+    /** Returns the epoch of the current ring. */
+    long epoch() {
         return context.environment().ring().current().epoch();
     }
 

@@ -3,6 +3,7 @@ package io.murmur.quorum.transaction;
 import com.google.common.collect.Iterables;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage.LockAction;
+import io.murmur.cluster.message.TransactionMessage.Status;
 import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
@@ -30,7 +31,6 @@ final class ReleasePhase implements Round.Exchange {
     private final TransactionCoordinator coordinator;
     private final CallContext context;
     private final Map<KeyState, TransactionLock> intents;
-    private final DecisionRecords.Lease record;
     private final boolean isCommitted;
     private final List<KeyState> keys = new ArrayList<>();
     private final Set<KeyState> unconfirmed;
@@ -51,13 +51,11 @@ final class ReleasePhase implements Round.Exchange {
             Transaction transaction,
             Map<KeyState, TransactionLock> intents,
             Set<KeyState> unaccepted,
-            DecisionRecords.Lease record,
             boolean isCommitted) {
         this.transaction = transaction;
         this.coordinator = transaction.coordinator();
         this.context = coordinator.context();
         this.intents = intents;
-        this.record = record;
         this.isCommitted = isCommitted;
         this.unconfirmed = new LinkedHashSet<>(intents.keySet());
         intents.keySet().stream().filter(key -> !unaccepted.contains(key)).forEach(keys::add);
@@ -123,15 +121,14 @@ final class ReleasePhase implements Round.Exchange {
         if (!isCommitted || !unconfirmed.isEmpty()) {
             transaction.participants().changeLocks(LockAction.UNLOCK_ALL);
         }
-        // A later decision in the record counts as an abort of this transaction.
-        if (!isCommitted || unconfirmed.isEmpty()) {
-            coordinator.decisions().free(record);
+        if (isCommitted && unconfirmed.isEmpty()) {
+            transaction.report(Status.RELEASED);
         }
         int[] outstanding = {unconfirmed.size()};
         for (KeyState key : Iterables.limit(unconfirmed, MAX_SEPARATE_RELEASES)) {
             coordinator.resolver().release(key.key(), Objects.requireNonNull(intents.get(key)), isCommitted, isDone -> {
                 if (isDone && --outstanding[0] == 0 && isCommitted) {
-                    coordinator.decisions().free(record);
+                    transaction.report(Status.RELEASED);
                 }
             });
         }

@@ -1,10 +1,15 @@
 package io.murmur.quorum.transaction;
 
+import com.google.common.collect.Lists;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.TransactionMessage;
+import io.murmur.cluster.message.TransactionMessage.Attempt;
 import io.murmur.cluster.message.TransactionMessage.Contention;
 import io.murmur.cluster.message.TransactionMessage.LockAction;
+import io.murmur.cluster.message.TransactionMessage.Status;
+import io.murmur.cluster.message.TransactionMessage.Transfer;
+import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -15,6 +20,8 @@ import io.murmur.protocol.Message;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.common.QuorumCounter;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -32,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link CommitPhase}: store an intent in each changed key, validate all keys, and store the decision.
  *   <li>{@link ReleasePhase}: after the replies, replace the intents with the final values.
  * </ol>
+ *
+ * <p>A {@link TransferPhase} replaces the last two phases if another coordinator can commit for this one.
  *
  * <p>This class holds what the phases share, renews the locks, and restarts the requests if the attempt fails.
  */
@@ -61,41 +70,67 @@ final class Transaction implements PeerCalls.ReplyHandler {
     private final Participants participants;
     private final LockPhase locks;
     private final ExecutionPhase execution;
+
+    /** The attempt that has transferred its keys to this one, or null. */
+    private final @Nullable Attempt sender;
+
+    private List<Attempt> waiters = List.of();
+    private DecisionRecords.@Nullable Lease record;
+    private @Nullable TransferPhase transfer;
     private @Nullable CommitPhase commit;
     private @Nullable ReleasePhase release;
     private @Nullable Round round;
     private Timer tick;
+    private int holders;
+
+    /** Whether this attempt may send or accept a transfer. Only a first attempt may, so that no request starves. */
+    private boolean mayTransfer;
+
+    private boolean isJoinable = true;
     private boolean isWounded;
     private boolean isBlocking;
+    private boolean isInDoubt;
     private boolean isOver;
 
-    Transaction(TransactionCoordinator coordinator, List<TransactionCall<?>> calls) {
+    Transaction(TransactionCoordinator coordinator, List<TransactionCall<?>> calls, boolean isFirstAttempt) {
+        this(coordinator, calls, null, null);
+        mayTransfer = isFirstAttempt;
+    }
+
+    private Transaction(
+            TransactionCoordinator coordinator,
+            List<TransactionCall<?>> calls,
+            @Nullable Attempt sender,
+            @Nullable Transfer received) {
         this.coordinator = coordinator;
         this.context = coordinator.context();
         this.level = calls.getFirst().level();
         this.calls = calls;
+        this.sender = sender;
         this.callId = context.calls().open(this);
-        this.priority = calls.stream()
-                .map(TransactionCall::priority)
-                .min(Version::compareTo)
-                .orElseThrow();
-        this.participants = new Participants(context, callId, coordinator.stamp(), priority);
+        this.priority = received != null
+                ? received.priority()
+                : Collections.min(Lists.transform(calls, TransactionCall::priority));
+        Version owner = received != null ? received.owner() : coordinator.stamp();
+        this.participants = new Participants(context, callId, owner, priority);
         this.locks = new LockPhase(this);
-        this.execution = new ExecutionPhase(this, locks);
+        this.execution = new ExecutionPhase(this, locks, received != null ? received.keys() : List.of());
         this.tick = context.timers().after(TICK, this::tick);
+        calls.forEach(this::register);
+        coordinator.groups().onTransactionCreated();
     }
 
     void start() {
-        calls.forEach(this::register);
         locks.acquire(declaredKeys, () -> {
-            coordinator.unmarkJoinable(declaredKeys, this);
+            stopJoining();
             locks.acquireAndRead(declaredKeys, () -> execution.start(this::commit));
         });
     }
 
     /** Adds a request while this transaction waits for its first locks. Returns false if it does not fit. */
     boolean tryAdd(TransactionCall<?> call) {
-        if (!call.level().equals(level)
+        if (!isJoinable
+                || !call.level().equals(level)
                 || calls.size() >= MAX_CALLS
                 || declaredKeys.size() + call.keys().size() > MAX_JOINED_KEYS) {
             return false;
@@ -113,9 +148,80 @@ final class Transaction implements PeerCalls.ReplyHandler {
         }
     }
 
+    private void stopJoining() {
+        isJoinable = false;
+        coordinator.unmarkJoinable(declaredKeys, this);
+    }
+
     private void commit() {
-        commit = new CommitPhase(this, execution.changes(), execution.usedKeys());
-        commit.start();
+        Map<Key, Cell> changes = execution.changes();
+        if (record == null && !changes.isEmpty()) {
+            record = coordinator.decisions().acquire(calls, changes.keySet());
+        }
+        if (record != null && mayTransfer && !waiters.isEmpty() && arePending()) {
+            transfer = TransferPhase.start(this, changes, record, waiters);
+        }
+        if (transfer == null) {
+            commit = new CommitPhase(this, changes, execution.usedKeys(), record);
+            commit.start();
+        }
+    }
+
+    /** Returns whether all requests may still take effect. */
+    boolean arePending() {
+        return calls.stream().allMatch(TransactionCall::isPending);
+    }
+
+    // ---- transfers
+
+    /** Continues the requests in the attempt that holds their locks, or rejects that attempt. */
+    private void onTransfer(Attempt from, Transfer message) {
+        if (!canAccept(message)) {
+            // A rejection must be final, in case the message arrives again.
+            mayTransfer = false;
+            coordinator.report(from, Status.REJECTED, 0);
+            return;
+        }
+        context.counters().increment(QuorumCounter.TRANSACTION_TRANSFERS);
+        List<TransactionCall<?>> own = new ArrayList<>(calls);
+        calls.clear();
+        abort(Duration.ZERO);
+        coordinator.close(callId, from);
+        Transaction merged = new Transaction(coordinator, own, from, message);
+        merged.mayTransfer = true;
+        merged.waiters = message.waiters();
+        merged.record = new DecisionRecords.Lease(message.decisionKey(), level, message.transactionId());
+        message.keys().forEach(merged.locks::adopt);
+        merged.stopJoining();
+        merged.start();
+    }
+
+    private boolean canAccept(Transfer message) {
+        int partition = coordinator.plan(message.decisionKey()).partition();
+        return isJoinable
+                && mayTransfer
+                && message.level().equals(level)
+                && declaredKeys.stream().anyMatch(key -> coordinator.plan(key).partition() == partition)
+                && message.keys().stream().allMatch(key -> coordinator.plan(key.key()).epoch() == key.epoch())
+                && observe(context, message.transactionId()) == null;
+    }
+
+    /** Tries the next waiter, or commits. */
+    void onTransferRejected() {
+        transfer = null;
+        setInDoubt(false);
+        waiters = waiters.subList(1, waiters.size());
+        commit();
+    }
+
+    /** Reports the state of this attempt to the owner of its decision record, which may be this shard. */
+    void report(Status status) {
+        if (sender != null) {
+            coordinator.report(sender, status, holders);
+        } else if (record != null && (status == Status.ABORTED || status == Status.RELEASED)) {
+            // A later decision in the record counts as an abort of this attempt.
+            coordinator.decisions().free(record);
+        }
     }
 
     // ---- rounds
@@ -134,8 +240,17 @@ final class Transaction implements PeerCalls.ReplyHandler {
 
     @Override
     public void onReply(NodeId from, Message.Reply reply) {
-        if (!(reply instanceof TransactionMessage.Replies replies)) {
-            return;
+        if (reply instanceof TransactionMessage.Replies replies) {
+            onReplies(from, replies);
+        } else if (reply instanceof Transfer message) {
+            onTransfer(new Attempt(from, message.senderId()), message);
+        }
+    }
+
+    private void onReplies(NodeId from, TransactionMessage.Replies replies) {
+        // A recipient does not extend the list of waiters, which limits the number of transfers.
+        if (sender == null && record == null && !replies.waiters().isEmpty()) {
+            waiters = replies.waiters();
         }
         participants.onReply(from);
         Contention contention = replies.contention();
@@ -170,18 +285,27 @@ final class Transaction implements PeerCalls.ReplyHandler {
 
     private void tick() {
         tick = context.timers().after(TICK, this::tick);
+        report(Status.PENDING);
+        if (transfer != null) {
+            transfer.tick();
+            return;
+        }
         participants.changeLocks(LockAction.RENEW);
+        // The waiters may have ended by now.
+        waiters = List.of();
         if (round != null && !round.isOver()) {
             round.tick();
         }
         if (release != null) {
             release.tick();
-        } else if (!isOver && (commit == null || !commit.isDeciding())) {
+        } else if (!isOver && !isInDoubt) {
             KeyState silent = silentKey();
             if (calls.stream().allMatch(TransactionCall::isCompleted)) {
                 abort(Duration.ZERO);
-            } else if (silent != null && (isBlocking || calls.size() > 1)) {
+            } else if (silent != null && (isBlocking || calls.size() > 1 || sender != null)) {
                 awaitPartition(silent.key(), silent.key());
+            } else if (commit == null && calls.size() > 1 && calls.stream().anyMatch(TransactionCall::isGrouped)) {
+                split(true);
             }
         } else if (isBlocking && !keys.values().stream().allMatch(participants::hasResponsiveMajority)) {
             // The decision may take until its timeout, and a write within one region does not need it.
@@ -243,12 +367,19 @@ final class Transaction implements PeerCalls.ReplyHandler {
         }
     }
 
-    /** Aborts, and runs each request in a transaction of its own. */
-    void split() {
+    /**
+     * Aborts, and runs each request again separately.
+     *
+     * @param mayJoin whether requests with a common key may share a transaction again
+     */
+    void split(boolean mayJoin) {
         List<TransactionCall<?>> all = List.copyOf(calls);
         calls.clear();
         abort(Duration.ZERO);
-        all.forEach(call -> resubmit(List.of(call), Duration.ZERO));
+        for (TransactionCall<?> call : all) {
+            call.setGrouped(false);
+            call.whenIdle(() -> context.timers().after(Duration.ZERO, () -> coordinator.submit(List.of(call), mayJoin)));
+        }
     }
 
     /** Aborts, and runs all requests again after a backoff. */
@@ -269,9 +400,13 @@ final class Transaction implements PeerCalls.ReplyHandler {
             return;
         }
         end();
-        coordinator.unmarkJoinable(declaredKeys, this);
+        stopJoining();
         execution.cancel();
-        if (commit == null) {
+        report(Status.ABORTED);
+        if (transfer != null) {
+            // The recipient may still have to roll back under the locks.
+            close();
+        } else if (commit == null) {
             unlock(locks.hasProposed() ? LockAction.UNLOCK_ALL : LockAction.UNLOCK_UNCHANGED);
         } else {
             commit.rollBack();
@@ -297,9 +432,37 @@ final class Transaction implements PeerCalls.ReplyHandler {
     /** Stops all phases before the release. */
     void end() {
         isOver = true;
+        coordinator.groups().onTransactionEnded();
         if (round != null) {
             round.cancel();
         }
+    }
+
+    /** Sets whether the changes may take effect without a further step of this coordinator. */
+    void setInDoubt(boolean inDoubt) {
+        isInDoubt = inDoubt;
+        calls.forEach(call -> call.setInDoubt(inDoubt && !call.isRejected()));
+    }
+
+    /** Ends a committed attempt, whose decision this number of replicas are known to have. */
+    void onCommitted(int decisionHolders) {
+        holders = decisionHolders;
+        end();
+        report(Status.COMMITTED);
+        calls.forEach(TransactionCall::cancelDeadline);
+    }
+
+    /** Completes the requests of a committed attempt. */
+    void reply() {
+        // All ballots are higher than this version, so WAIT finds it in each key.
+        calls.forEach(call -> call.complete(priority, holders));
+    }
+
+    /** Fails the requests. The next user of each key determines the outcome, and the record is never used again. */
+    void onOutcomeUnknown(Failure failure) {
+        end();
+        unlock(LockAction.UNLOCK_ALL);
+        calls.forEach(call -> call.fail(failure));
     }
 
     boolean isOver() {
@@ -320,7 +483,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
 
     void close() {
         tick.cancel();
-        context.calls().close(callId);
+        coordinator.close(callId, null);
     }
 
     TransactionCoordinator coordinator() {

@@ -69,6 +69,7 @@ final class TransactionCall<R> {
     private int wrongRuns;
     private int failedAttempts;
     private int failedAttemptsAtExtension;
+    private boolean isGrouped;
     private boolean isInDoubt;
     private boolean isCompleted;
 
@@ -127,6 +128,15 @@ final class TransactionCall<R> {
 
     void setTransaction(@Nullable Transaction current) {
         transaction = current;
+    }
+
+    /** Returns whether the request shares its transaction with requests for unrelated keys. */
+    boolean isGrouped() {
+        return isGrouped;
+    }
+
+    void setGrouped(boolean grouped) {
+        isGrouped = grouped;
     }
 
     /** Sets whether the changes may take effect, which a failure must report. */

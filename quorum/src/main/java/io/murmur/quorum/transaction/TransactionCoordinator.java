@@ -1,10 +1,15 @@
 package io.murmur.quorum.transaction;
 
 import com.google.common.base.Suppliers;
+import com.google.common.collect.Lists;
 import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.message.TransactionMessage.Attempt;
+import io.murmur.cluster.message.TransactionMessage.Progress;
+import io.murmur.cluster.message.TransactionMessage.Status;
+import io.murmur.cluster.message.TransactionMessage.Transfer;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -31,18 +36,23 @@ import org.jspecify.annotations.Nullable;
  * Coordinates the transactions of one shard, on keys of any shards and nodes (decision 0066). Confined to the shard's
  * thread.
  *
- * <p>A request joins a {@link Transaction} that is still waiting for the lock on one of its keys, or else starts one.
- * Contention therefore produces batches. To make them larger, a request for a contended key moves to that key's shard.
+ * <p>A request joins a {@link Transaction} that is still waiting for the lock on one of its keys, or else a
+ * {@linkplain GroupCommit group}, or starts a transaction. Contention and load therefore produce batches. To make them
+ * larger, a request for a contended key moves to that key's shard.
  *
  * <p>A request for a partition that does not respond waits outside transactions, so that it blocks no other keys.
  */
 public final class TransactionCoordinator {
+
+    /** The time for which an attempt that has ended still rejects transfers. */
+    private static final Duration LINGER = Duration.ofMillis(200);
 
     private final CallContext context;
     private final Supplier<TransactionRouter> router;
     private final Runnable sendBatches;
     private final DecisionRecords decisions;
     private final LockResolver resolver;
+    private final GroupCommit groups;
     private final RecentSet<Key> contendedKeys;
 
     /** Distinguishes this shard's versions from those that other shards issue for the same key at the same time. */
@@ -68,6 +78,7 @@ public final class TransactionCoordinator {
         RandomGenerator random = context.environment().random();
         this.identity = Suppliers.memoize(() -> new NodeId(random.nextLong() >>> 1, random.nextLong()));
         this.decisions = new DecisionRecords(this);
+        this.groups = new GroupCommit(this);
         this.resolver = new LockResolver(this);
         this.contendedKeys = new RecentSet<>(context);
     }
@@ -95,13 +106,37 @@ public final class TransactionCoordinator {
                 ? request.level()
                 : plan(request.keys().getFirst()).paxosLevel(request.level());
         sendBatches.run();
-        submit(List.of(new TransactionCall<>(context, request, level, stamp(), callback)), true);
+        TransactionCall<R> call = new TransactionCall<>(context, request, level, stamp(), callback);
+        if (admit(call) && !tryJoin(call) && !groups.tryAdd(call)) {
+            new Transaction(this, Lists.newArrayList(call), true).start();
+        }
+    }
+
+    /** Sends the state of a transferred attempt to its sender. */
+    void report(Attempt sender, Status status, int holders) {
+        long epoch = context.environment().ring().current().epoch();
+        context.environment().network().send(sender.node(), new Progress(sender.id(), epoch, status, holders));
+    }
+
+    /**
+     * Stops handling the messages of an attempt. Rejects the transfers that are still in flight, so that their senders
+     * need not wait.
+     *
+     * @param accepted the sender whose transfer the attempt has accepted, and must not reject if it arrives again
+     */
+    void close(long callId, @Nullable Attempt accepted) {
+        context.calls().register(callId, (from, reply) -> {
+            if (reply instanceof Transfer it && !new Attempt(from, it.senderId()).equals(accepted)) {
+                report(new Attempt(from, it.senderId()), Status.REJECTED, 0);
+            }
+        });
+        context.timers().after(LINGER, () -> context.calls().close(callId));
     }
 
     /**
      * Runs requests of one level that are in no transaction.
      *
-     * @param mayJoin false for requests that must keep their age, or that another request has held up
+     * @param mayJoin false for requests that an earlier attempt has run; they keep their age, and share no commit
      */
     void submit(List<TransactionCall<?>> calls, boolean mayJoin) {
         List<TransactionCall<?>> remaining = new ArrayList<>();
@@ -111,7 +146,7 @@ public final class TransactionCoordinator {
             }
         }
         if (!remaining.isEmpty()) {
-            new Transaction(this, remaining).start();
+            new Transaction(this, remaining, mayJoin).start();
         }
     }
 
@@ -231,6 +266,10 @@ public final class TransactionCoordinator {
 
     TransactionRouter router() {
         return router.get();
+    }
+
+    GroupCommit groups() {
+        return groups;
     }
 
     DecisionRecords decisions() {

@@ -52,9 +52,9 @@ class TransactionBalanceTest {
         Map<NodeId, long[]> coordinated = Maps.toMap(
                 cluster.world.nodes(),
                 node -> cluster.engine(node).shards().stream()
-                        .mapToLong(shard -> shard.quorum().statistics().get(QuorumCounter.TRANSACTION_COMMITS))
+                        .mapToLong(shard -> shard.quorum().statistics().get(QuorumCounter.TRANSACTIONS))
                         .toArray());
-        assertBalanced("commits coordinated", coordinated);
+        assertBalanced("requests coordinated", coordinated);
         assertBalanced("replica requests", served);
     }
 

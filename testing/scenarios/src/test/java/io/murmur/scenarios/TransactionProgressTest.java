@@ -144,8 +144,8 @@ class TransactionProgressTest {
         TransactionCluster cluster = new TransactionCluster(mutant);
         List<Key> keys = keys(12);
         RandomGenerator random = cluster.world.newRandom();
-        for (int client = 0; client < 8; client++) {
-            NodeId node = client % 2 == 0 ? SECOND : THIRD;
+        for (int client = 0; client < 24; client++) {
+            NodeId node = cluster.world.nodes().get(client % 3);
             cluster.repeat(() ->
                     cluster.increment(node, List.of(keys.get(random.nextInt(6)), keys.get(random.nextInt(6, 12)))));
         }

@@ -64,7 +64,7 @@ public final class FieldCodec {
         return in.readBoolean() ? CellCodec.readVersion(in) : null;
     }
 
-    static void writeLevel(WireWriter out, @Nullable Consistency level) {
+    public static void writeLevel(WireWriter out, @Nullable Consistency level) {
         if (level == null) {
             out.writeByte(LEVEL_DEFAULT);
         } else if (level instanceof Consistency.Named named) {
@@ -77,7 +77,7 @@ public final class FieldCodec {
         }
     }
 
-    static @Nullable Consistency readLevel(WireReader in) {
+    public static @Nullable Consistency readLevel(WireReader in) {
         int code = in.readByte();
         if (code == LEVEL_DEFAULT) {
             return null;

@@ -370,6 +370,10 @@ final class Metrics implements HttpEndpointGroup {
                 "murmur_transaction_recoveries_total",
                 "Lookups of the outcome of a transaction that its coordinator had abandoned.",
                 QuorumCounter.TRANSACTION_RECOVERIES);
+        series.counter(
+                "murmur_transaction_transfers_total",
+                "Batches of transactions that were taken over from another coordinator, to share a commit.",
+                QuorumCounter.TRANSACTION_TRANSFERS);
         series.counter("murmur_rerouted_calls_total", "Requests rerouted after a ring change.", QuorumCounter.REROUTES);
         series.counter(
                 "murmur_parked_requests_total",
