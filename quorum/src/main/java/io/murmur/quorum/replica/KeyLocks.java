@@ -484,7 +484,8 @@ final class KeyLocks {
             if (++owner.idleSweeps >= LEASE_SWEEPS) {
                 for (Entry expired : owner.entries) {
                     // The node is unlikely to use a reservation, which would last as long again.
-                    expired.lock.queue.forEach(entry -> entry.mayReserve &= !entry.from.equals(owner.coordinator.node()));
+                    expired.lock.queue.forEach(
+                            entry -> entry.mayReserve &= !entry.from.equals(owner.coordinator.node()));
                     remove(expired);
                 }
             }

@@ -60,7 +60,9 @@ final class TransactionReplies implements Consumer<PeerReply> {
         long epoch = environment.ring().current().epoch();
         environment
                 .network()
-                .send(coordinator, new TransactionMessage.Replies(requests.id(), epoch, replies, contention, waiters.get()));
+                .send(
+                        coordinator,
+                        new TransactionMessage.Replies(requests.id(), epoch, replies, contention, waiters.get()));
         replies = new ArrayList<>();
         bytes = 0;
     }

@@ -49,7 +49,11 @@ final class CommitPhase {
     private final Set<KeyState> accepted = new HashSet<>();
     private final DecisionRecords.@Nullable Lease record;
 
-    CommitPhase(Transaction transaction, Map<Key, Cell> changes, Set<Key> usedKeys, DecisionRecords.@Nullable Lease record) {
+    CommitPhase(
+            Transaction transaction,
+            Map<Key, Cell> changes,
+            Set<Key> usedKeys,
+            DecisionRecords.@Nullable Lease record) {
         this.transaction = transaction;
         this.coordinator = transaction.coordinator();
         this.context = coordinator.context();

@@ -60,7 +60,8 @@ final class GroupCommit {
         if (keys.isEmpty() || keys.size() > MAX_KEYS) {
             return null;
         }
-        Set<NodeId> replicas = Set.copyOf(coordinator.plan(keys.iterator().next()).owners());
+        Set<NodeId> replicas =
+                Set.copyOf(coordinator.plan(keys.iterator().next()).owners());
         for (Key key : keys) {
             List<NodeId> owners = coordinator.plan(key).owners();
             if (owners.size() != replicas.size() || !replicas.containsAll(owners)) {

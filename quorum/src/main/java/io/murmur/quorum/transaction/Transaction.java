@@ -202,7 +202,8 @@ final class Transaction implements PeerCalls.ReplyHandler {
                 && mayTransfer
                 && message.level().equals(level)
                 && declaredKeys.stream().anyMatch(key -> coordinator.plan(key).partition() == partition)
-                && message.keys().stream().allMatch(key -> coordinator.plan(key.key()).epoch() == key.epoch())
+                && message.keys().stream()
+                        .allMatch(key -> coordinator.plan(key.key()).epoch() == key.epoch())
                 && observe(context, message.transactionId()) == null;
     }
 
@@ -378,7 +379,8 @@ final class Transaction implements PeerCalls.ReplyHandler {
         abort(Duration.ZERO);
         for (TransactionCall<?> call : all) {
             call.setGrouped(false);
-            call.whenIdle(() -> context.timers().after(Duration.ZERO, () -> coordinator.submit(List.of(call), mayJoin)));
+            call.whenIdle(() ->
+                    context.timers().after(Duration.ZERO, () -> coordinator.submit(List.of(call), mayJoin)));
         }
     }
 

@@ -113,7 +113,8 @@ final class TransferPhase {
         }
         transaction.coordinator().decisions().abortIfUndecided(record, outcome -> {
             switch (outcome) {
-                case CasOutcome.Done<Boolean> done when done.result() -> {
+                case CasOutcome.Done<Boolean> done
+                when done.result() -> {
                     onProgress(Status.COMMITTED, done.holders());
                     transaction.close();
                 }

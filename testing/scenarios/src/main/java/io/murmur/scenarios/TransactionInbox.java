@@ -48,7 +48,9 @@ class TransactionInbox {
             case ChangeLocks change -> change(from, change);
             case Replies it ->
                 engine.receive(
-                        from, new Replies(it.id(), it.epoch(), replies(it.replies()), contention(it.contention()), it.waiters()));
+                        from,
+                        new Replies(
+                                it.id(), it.epoch(), replies(it.replies()), contention(it.contention()), it.waiters()));
             case TransactionMessage.Transfer it -> engine.receive(from, it);
             case TransactionMessage.Progress it -> engine.receive(from, it);
         }

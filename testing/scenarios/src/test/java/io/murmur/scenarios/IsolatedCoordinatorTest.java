@@ -1,8 +1,8 @@
 package io.murmur.scenarios;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static io.murmur.scenarios.ThreeNodes.MEMBERS;
 import static io.murmur.scenarios.ThreeNodes.RING;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.Consistency;
@@ -68,7 +68,8 @@ class IsolatedCoordinatorTest {
             heal.run();
             nodes.world().run(Duration.ofSeconds(10));
 
-            ClientRequest get = new ClientRequest.Get(++lastId, RING.epoch(), nodes.deadline(TIMEOUT), KEY, Consistency.ALL);
+            ClientRequest get =
+                    new ClientRequest.Get(++lastId, RING.epoch(), nodes.deadline(TIMEOUT), KEY, Consistency.ALL);
             nodes.send(FIRST, get);
             ClientReply.Value value = (ClientReply.Value) lastResult();
             return new String(Objects.requireNonNull(value.cell()).bytes(), UTF_8);

@@ -90,13 +90,14 @@ final class SingleKeyClient {
     List<Long> tableBytes() {
         List<Long> sizes = new ArrayList<>();
         for (NodeId node : coordinators) {
-            nodes.world().runInProcess(
-                    node,
-                    process -> sizes.add(((MurmurProcess) process)
-                            .engine()
-                            .store()
-                            .counters()
-                            .tableBytes()));
+            nodes.world()
+                    .runInProcess(
+                            node,
+                            process -> sizes.add(((MurmurProcess) process)
+                                    .engine()
+                                    .store()
+                                    .counters()
+                                    .tableBytes()));
         }
         assertThat(nodes.world().runUntil(() -> sizes.size() == coordinators.size(), TIMEOUT))
                 .isTrue();

@@ -124,8 +124,10 @@ class StaleCoordinatorTest {
         }
 
         void withoutCoordinator(Runnable action) {
-            Runnable heal = nodes.world().cut(
-                    Set.of(MEMBERS.getLast().id()), Set.of(MEMBERS.getFirst().id()));
+            Runnable heal = nodes.world()
+                    .cut(
+                            Set.of(MEMBERS.getLast().id()),
+                            Set.of(MEMBERS.getFirst().id()));
             action.run();
             heal.run();
         }
@@ -165,7 +167,8 @@ class StaleCoordinatorTest {
 
         private Message send(Member node, Message request) {
             nodes.send(node.id(), request);
-            assertThat(nodes.world().runUntil(() -> !replies.isEmpty(), TIMEOUT)).isTrue();
+            assertThat(nodes.world().runUntil(() -> !replies.isEmpty(), TIMEOUT))
+                    .isTrue();
             return replies.remove();
         }
     }

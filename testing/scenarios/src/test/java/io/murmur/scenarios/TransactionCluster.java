@@ -213,7 +213,8 @@ final class TransactionCluster {
         void refuse(Failure failure) {
             for (Sent sent : held) {
                 TransactionMessage.Requests it = (TransactionMessage.Requests) sent.message();
-                PeerReply refusal = new PeerReply.Refused(it.requests().getFirst().id(), it.epoch(), failure);
+                PeerReply refusal =
+                        new PeerReply.Refused(it.requests().getFirst().id(), it.epoch(), failure);
                 Message reply = new TransactionMessage.Replies(
                         it.id(), it.epoch(), List.of(refusal), TransactionMessage.Contention.NONE);
                 Objects.requireNonNull(networks.get(sent.to())).send(sent.from(), reply);

@@ -102,7 +102,12 @@ public sealed interface TransactionMessage extends PeerMessage {
      * @param change the uncommitted new cell, or null if the key has only been read
      */
     record LockedKey(
-            Key key, long epoch, Version ballot, @Nullable Cell found, boolean isSettled, @Nullable Cell change) {}
+            Key key,
+            long epoch,
+            Version ballot,
+            @Nullable Cell found,
+            boolean isSettled,
+            @Nullable Cell change) {}
 
     /** The state of a transferred attempt. The ordinal is the wire code, so only append constants. */
     enum Status {

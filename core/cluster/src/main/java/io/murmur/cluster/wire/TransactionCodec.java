@@ -121,8 +121,7 @@ final class TransactionCodec {
                         FieldCodec.readList(in, TransactionMessage.MAX_PARTS, TransactionCodec::readLockedKey),
                         readWaiters(in));
             case PROGRESS ->
-                new Progress(
-                        id, epoch, STATUSES.get(in.readCount(STATUSES.size() - 1)), in.readCount(Integer.SIZE));
+                new Progress(id, epoch, STATUSES.get(in.readCount(STATUSES.size() - 1)), in.readCount(Integer.SIZE));
             default -> throw new MalformedException("unknown transaction message type: " + type);
         };
     }

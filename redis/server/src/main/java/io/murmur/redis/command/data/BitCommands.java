@@ -184,7 +184,8 @@ public final class BitCommands implements CommandGroup {
         }
         keyspace.getAll(call, request.arguments(3), (List<Cell.@Nullable Live> found) -> {
             List<byte[]> strings = found.stream().map(StringUpdates::bytes).toList();
-            long longest = strings.stream().mapToInt(source -> source.length).max().orElse(0);
+            long longest =
+                    strings.stream().mapToInt(source -> source.length).max().orElse(0);
             if (strings.size() * longest > MAX_BITOP_BYTES) {
                 throw new CommandException("ERR BITOP of " + strings.size() + " strings of up to " + longest
                         + " bytes exceeds the limit of " + MAX_BITOP_BYTES + " bytes in total");

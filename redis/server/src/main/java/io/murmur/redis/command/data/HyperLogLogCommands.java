@@ -89,9 +89,10 @@ final class HyperLogLogCommands implements CommandGroup {
             update(
                     call.child(ignored -> call.reply(count)),
                     1,
-                    (current, now) -> found != null && current != null && current.value().equals(found.value())
-                            ? put(call, current, now, sketch, count)
-                            : new Update.Keep<>(count));
+                    (current, now) ->
+                            found != null && current != null && current.value().equals(found.value())
+                                    ? put(call, current, now, sketch, count)
+                                    : new Update.Keep<>(count));
         });
     }
 
