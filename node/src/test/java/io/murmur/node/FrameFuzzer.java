@@ -165,6 +165,18 @@ final class FrameFuzzer {
                         34, 1, deadline, version, TransactionMessage.LockAction.RENEW, List.of(key.slot())),
                 new TransactionMessage.Replies(
                         32, 1, List.of(new PeerReply.Accepted(33, 1)), TransactionMessage.Contention.WAITED),
+                new TransactionMessage.Transfer(
+                        32,
+                        1,
+                        35,
+                        version,
+                        version,
+                        Consistency.SERIAL,
+                        key,
+                        version,
+                        List.of(new TransactionMessage.LockedKey(key, 1, version, live, true, live)),
+                        List.of(new TransactionMessage.Attempt(version.node(), 36))),
+                new TransactionMessage.Progress(35, 1, TransactionMessage.Status.COMMITTED, 2),
                 new PeerReply.Refused(18, 1, new Failure.BadRequest("no")));
     }
 

@@ -584,8 +584,50 @@ final class Messages {
                                 longs(),
                                 longs(),
                                 listsOf(PeerReply.class, kinds),
-                                Arbitraries.of(TransactionMessage.Contention.class))
+                                Arbitraries.of(TransactionMessage.Contention.class),
+                                waiters())
                         .as(TransactionMessage.Replies::new));
+        kinds.put(
+                TransactionMessage.Transfer.class,
+                Combinators.combine(
+                                longs().list().ofSize(3),
+                                versions().list().ofSize(3),
+                                Arbitraries.of(Consistency.SERIAL, Consistency.LOCAL_SERIAL),
+                                keys(),
+                                lockedKeys().list().ofMaxSize(3),
+                                waiters())
+                        .as((ids, versions, level, record, keys, waiters) -> new TransactionMessage.Transfer(
+                                ids.get(0),
+                                ids.get(1),
+                                ids.get(2),
+                                versions.get(0),
+                                versions.get(1),
+                                level,
+                                record,
+                                versions.get(2),
+                                keys,
+                                waiters)));
+        kinds.put(
+                TransactionMessage.Progress.class,
+                Combinators.combine(
+                                longs(),
+                                longs(),
+                                Arbitraries.of(TransactionMessage.Status.class),
+                                Arbitraries.integers().between(0, Integer.SIZE))
+                        .as(TransactionMessage.Progress::new));
+    }
+
+    private static Arbitrary<List<TransactionMessage.Attempt>> waiters() {
+        return Combinators.combine(nodes(), longs())
+                .as(TransactionMessage.Attempt::new)
+                .list()
+                .ofMaxSize(TransactionMessage.MAX_WAITERS);
+    }
+
+    private static Arbitrary<TransactionMessage.LockedKey> lockedKeys() {
+        return Combinators.combine(
+                        keys(), longs(), versions(), cells().injectNull(0.2), booleans(), cells().injectNull(0.2))
+                .as(TransactionMessage.LockedKey::new);
     }
 
     /** Returns short lists of the messages of a type that have been added so far. */
