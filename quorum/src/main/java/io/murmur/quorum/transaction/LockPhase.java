@@ -79,6 +79,10 @@ final class LockPhase {
         key.adopt(locked);
         transaction.keys().put(key.key(), key);
         transaction.participants().addAll(key);
+        if (TypedValue.dependsOnOtherKeys(key.found())) {
+            // The sender may have validated the tags before this coordinator's requests arrived.
+            undetermined.add(key);
+        }
     }
 
     /** Like {@link #acquire}, and also ensures that the cell of every locked key is its value. */

@@ -202,9 +202,14 @@ final class Transaction implements PeerCalls.ReplyHandler {
                 && mayTransfer
                 && message.level().equals(level)
                 && declaredKeys.stream().anyMatch(key -> coordinator.plan(key).partition() == partition)
-                && message.keys().stream()
-                        .allMatch(key -> coordinator.plan(key.key()).epoch() == key.epoch())
+                && message.keys().stream().allMatch(this::canAdopt)
                 && observe(context, message.transactionId()) == null;
+    }
+
+    /** Returns whether this node uses the same replicas for a key as the sender, for which it must know the cache. */
+    private boolean canAdopt(TransactionMessage.LockedKey key) {
+        return coordinator.rejection(key.key(), level) == null
+                && coordinator.plan(key.key()).epoch() == key.epoch();
     }
 
     /** Tries the next waiter, or commits. */

@@ -9,6 +9,7 @@ import io.murmur.cluster.message.TransactionMessage.Status;
 import io.murmur.cluster.message.TransactionMessage.Transfer;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.quorum.call.CallContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,16 +45,24 @@ final class TransferPhase {
         });
     }
 
-    /** Sends a transaction to the first of its waiters, or returns null if it does not fit in a message. */
+    /** Sends a transaction to the first of its waiters, or returns null if it must commit here. */
     static @Nullable TransferPhase start(
             Transaction transaction, Map<Key, Cell> changes, DecisionRecords.Lease record, List<Attempt> waiters) {
         if (transaction.keys().size() > TransactionMessage.MAX_PARTS) {
             return null;
         }
+        CallContext context = transaction.coordinator().context();
         List<LockedKey> keys = new ArrayList<>();
         long bytes = 0;
         for (KeyState key : transaction.keys().values()) {
             Cell change = changes.get(key.key());
+            Cell found = key.found();
+            if (change == null
+                    && found != null
+                    && context.limits().expiredWithinClockSkew(found, context.wallMillis())) {
+                // A recipient whose clock lags would keep a value that the functions have seen as expired.
+                return null;
+            }
             keys.add(key.withChange(change));
             bytes += key.key().bytes().length + key.cellBytes() + (change == null ? 0 : change.weightBytes());
         }
@@ -100,9 +109,13 @@ final class TransferPhase {
         }
     }
 
-    /** Determines the outcome without the recipient if that has become silent. Call it at regular intervals. */
+    /**
+     * Determines the outcome without the recipient if that has become silent, or if a request has timed out, whose
+     * changes must not commit after the leases of their pages. Call it at regular intervals.
+     */
     void tick() {
-        if (isClosed || ++silentTicks < Participants.MAX_SILENT_TICKS) {
+        boolean isSilent = ++silentTicks >= Participants.MAX_SILENT_TICKS;
+        if (isClosed || (!isSilent && (transaction.isOver() || transaction.arePending()))) {
             return;
         }
         // From now on only this phase can report the outcome, so the record cannot be reused before it is read.
