@@ -37,6 +37,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests invalidation by tag through the Java client and the Redis protocol. */
 @Timeout(120)
@@ -134,6 +136,34 @@ class TagsTest {
                 .isEqualTo("5");
         assertThat(redis.run("GET {k}")).isEqualTo("\"5\"");
         assertTagged("{k}", "5");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SET k 2",
+                "SET k 2 EXAT 4102444800",
+                "MSET k 2 other 2",
+                "INCR k; SET k 1; INCR k",
+                "INCR k; DEL k; INCRBY k 2",
+                "MULTI; SET k 1; INCR k; EXEC",
+                "MULTI; SET k 1; INCR k; INCR other; EXEC",
+                "MULTI; DEL k; INCRBY k 2; INCR other; EXEC",
+                "EVAL redis.call('SET','k',2) 1 k",
+                "EVAL redis.call('SET','k',2) 0"
+            })
+    void replacementDropsTagsWhereverItRuns(String pipeline) throws Exception {
+        cache.put("k", "1", TAGGED);
+        String[] commands = pipeline.split("; ");
+        for (String command : commands) {
+            redis.send(command.split(" "));
+        }
+        for (int index = 0; index < commands.length; index++) {
+            redis.receive();
+        }
+
+        cache.invalidateTag(TAG);
+        assertThat(cache.get("k")).contains("2");
     }
 
     @Test

@@ -158,9 +158,12 @@ public final class CasCall<R> {
     /** Applies the function to the value without its tags, and adds the tags to the result. */
     private UpdateFunction.Update<R> applyToValue(Cell current, long wallMillis) {
         UpdateFunction.Update<R> step = change.applyToCell(TagEnvelope.unwrap(current), wallMillis);
-        List<TagGeneration> tags = change.nextTags(TagEnvelope.tags(current));
+        if (!(step instanceof UpdateFunction.Update.Put<R> put)) {
+            return step;
+        }
+        List<TagGeneration> tags = change.nextTags(put.keepsTags() ? TagEnvelope.tags(current) : List.of());
         // An eviction tombstone has a negative expiry time, and must stay empty.
-        return !tags.isEmpty() && step instanceof UpdateFunction.Update.Put<R> put && put.expiresAtMillis() >= 0
+        return !tags.isEmpty() && put.expiresAtMillis() >= 0
                 ? new UpdateFunction.Update.Put<>(
                         TagEnvelope.wrap(put.value(), tags), put.expiresAtMillis(), put.result())
                 : step;

@@ -15,6 +15,7 @@ import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.quorum.common.QuorumCounter;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -192,6 +193,7 @@ final class ExecutionPhase {
         private final Set<Key> used = new LinkedHashSet<>();
         private final Map<Key, Cell> writes = new LinkedHashMap<>();
         private final List<Key> guessed = new ArrayList<>();
+        private final Set<Key> untagged = new HashSet<>();
         private long bytes;
         private boolean hasTooManyKeys;
         private boolean isStarting = true;
@@ -260,7 +262,9 @@ final class ExecutionPhase {
                     continue;
                 }
                 Cell.Live previous = Cell.visible(stored(write.getKey()), wallMillis);
-                TypedValue value = TagEnvelope.wrap(live.value(), TagEnvelope.tags(previous));
+                TypedValue value = untagged.contains(write.getKey())
+                        ? live.value()
+                        : TagEnvelope.wrap(live.value(), TagEnvelope.tags(previous));
                 Failure rejection = context.limits().replacementRejection(write.getKey(), value, previous);
                 if (rejection != null) {
                     return rejection;
@@ -328,6 +332,11 @@ final class ExecutionPhase {
             use(key);
             stored(key);
             writes.put(key, cell);
+        }
+
+        @Override
+        public void dropTags(Key key) {
+            untagged.add(key);
         }
 
         @Override

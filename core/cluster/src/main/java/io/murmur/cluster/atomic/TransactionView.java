@@ -32,6 +32,9 @@ public interface TransactionView {
      */
     void put(Key key, Cell cell);
 
+    /** Stores the value that this run has {@linkplain #put put} without the key's tags, which it otherwise keeps. */
+    void dropTags(Key key);
+
     /** Returns whether the key is locked, so that {@link #get} does not guess its value. */
     boolean isLocked(Key key);
 

@@ -113,8 +113,14 @@ public interface UpdateFunction<R> {
          * Stores a value.
          *
          * @param expiresAtMillis the expiry time as in {@link Cell.Live}, or {@link Cell#NEVER}
+         * @param keepsTags false if the value replaces the entry as a plain write does, which drops its tags
          */
-        record Put<R>(TypedValue value, long expiresAtMillis, R result) implements Update<R> {}
+        record Put<R>(TypedValue value, long expiresAtMillis, R result, boolean keepsTags) implements Update<R> {
+            /** Creates a modification of the entry, which keeps its tags. */
+            public Put(TypedValue value, long expiresAtMillis, R result) {
+                this(value, expiresAtMillis, result, true);
+            }
+        }
 
         /**
          * Deletes the key.

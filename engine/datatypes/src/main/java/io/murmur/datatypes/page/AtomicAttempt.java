@@ -409,6 +409,9 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>> {
             }
             for (Key key : written) {
                 view.put(key, Objects.requireNonNull(run.written(key)));
+                if (!run.keepsTags(key)) {
+                    view.dropTags(key);
+                }
             }
             admitted.forEach(view::put);
             return CompletableFuture.completedFuture(committed);

@@ -20,7 +20,7 @@ record OneKeyTask<R>(Key key, TransactionRun.Task<R> task) implements UpdateFunc
         run.keys().forEach(this::requireOwnKey);
         return switch (run.written(key)) {
             case null -> new Update.Keep<>(result);
-            case Cell.Live live -> new Update.Put<>(live.value(), live.expiresAtMillis(), result);
+            case Cell.Live live -> new Update.Put<>(live.value(), live.expiresAtMillis(), result, run.keepsTags(key));
             case Cell.Tombstone ignored -> new Update.Remove<>(result, true);
         };
     }
@@ -40,7 +40,7 @@ record OneKeyTask<R>(Key key, TransactionRun.Task<R> task) implements UpdateFunc
             Cell current = run.get(key);
             Update<R> update = function.applyToCell(current, run.wallMillis());
             if (update instanceof Update.Put<R> put) {
-                run.put(key, new Cell.Live(Version.ZERO, put.expiresAtMillis(), put.value()));
+                run.put(key, new Cell.Live(Version.ZERO, put.expiresAtMillis(), put.value()), put.keepsTags());
             } else if (update instanceof Update.Remove<R> remove
                     && (current instanceof Cell.Live || remove.isAlwaysChange())) {
                 run.put(key, new Cell.Tombstone(Version.ZERO));

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The keys that one run of a {@link Task} has used, and its buffered writes. Not thread-safe. */
 public final class TransactionRun {
-    private static final Usage UNUSED = new Usage(null, null);
+    private static final Usage UNUSED = new Usage(null, null, true);
 
     private final Function<Key, Cell> reader;
     private final long wallMillis;
@@ -41,7 +41,7 @@ public final class TransactionRun {
         R run(TransactionRun run);
     }
 
-    private record Usage(@Nullable Cell read, @Nullable Cell written) {
+    private record Usage(@Nullable Cell read, @Nullable Cell written, boolean keepsTags) {
         int writtenBytes() {
             return written instanceof Cell.Live live ? live.value().length() : 0;
         }
@@ -80,7 +80,7 @@ public final class TransactionRun {
         Cell cell = usage.read;
         if (cell == null) {
             cell = reader.apply(key);
-            set(key, new Usage(cell, usage.written));
+            set(key, new Usage(cell, usage.written, usage.keepsTags));
         }
         return cell;
     }
@@ -98,11 +98,27 @@ public final class TransactionRun {
 
     /** Stores a value, or deletes the key if {@code cell} is a tombstone. The cell's version is ignored. */
     public void put(Key key, Cell cell) {
+        put(key, cell, true);
+    }
+
+    /**
+     * Like {@link #put(Key, Cell)}.
+     *
+     * @param keepsTags false if the value replaces the entry as a plain write does, which drops its tags
+     */
+    public void put(Key key, Cell cell, boolean keepsTags) {
         Usage before = used.getOrDefault(key, UNUSED);
         if (undo != null) {
             undo.putIfAbsent(key, before);
         }
-        set(key, new Usage(before.read, cell));
+        Cell.Live live = Cell.visible(cell, wallMillis);
+        boolean canHaveTags = live != null && !live.value().isCollection();
+        set(key, new Usage(before.read, cell, before.keepsTags && keepsTags && canHaveTags));
+    }
+
+    /** Returns false if any write of this run has dropped the key's tags, even if another write has followed. */
+    boolean keepsTags(Key key) {
+        return used.getOrDefault(key, UNUSED).keepsTags;
     }
 
     private void set(Key key, Usage usage) {
@@ -139,7 +155,7 @@ public final class TransactionRun {
 
     /** Undoes all writes. */
     public void discardWrites() {
-        used.replaceAll((key, usage) -> new Usage(usage.read, null));
+        used.replaceAll((key, usage) -> new Usage(usage.read, null, true));
         writtenBytes = 0;
     }
 
@@ -152,7 +168,7 @@ public final class TransactionRun {
             return part.get();
         } catch (MissingPages e) {
             saved.forEach((key, before) -> {
-                set(key, new Usage(read(key), before.written));
+                set(key, new Usage(read(key), before.written, before.keepsTags));
                 used.remove(key, UNUSED);
             });
             throw e;

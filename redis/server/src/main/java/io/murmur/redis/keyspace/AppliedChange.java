@@ -42,7 +42,8 @@ record AppliedChange<R>(
                     AppliedChange<R> applied = new AppliedChange<>(step.result(), KeyChange.of(before, step), null);
                     return switch (step) {
                         case Update.Keep<R> ignored -> new Update.Keep<>(applied);
-                        case Update.Put<R> put -> new Update.Put<>(put.value(), put.expiresAtMillis(), applied);
+                        case Update.Put<R> put ->
+                            new Update.Put<>(put.value(), put.expiresAtMillis(), applied, put.keepsTags());
                         case Update.Remove<R> remove -> new Update.Remove<>(applied, remove.isAlwaysChange());
                     };
                 } catch (RuntimeException e) {

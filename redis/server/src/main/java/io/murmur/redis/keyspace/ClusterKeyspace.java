@@ -311,7 +311,8 @@ public final class ClusterKeyspace implements Keyspace {
                     call,
                     key,
                     unconditionalLevel(call),
-                    (current, now) -> new UpdateFunction.Update.Put<>(TypedValue.string(value), expiresAtMillis, value),
+                    (current, now) ->
+                            new UpdateFunction.Update.Put<>(TypedValue.string(value), expiresAtMillis, value, false),
                     done -> callback.run());
             return;
         }

@@ -61,7 +61,7 @@ public interface Keyspace {
     void count(CommandCall call, List<byte[]> keys, LongConsumer callback);
 
     /**
-     * Writes a string unconditionally.
+     * Writes a string unconditionally, and drops the tags of its key.
      *
      * @param timeToLiveMillis as in {@link ClientRequest.Put}: milliseconds, {@link ClientRequest#TTL_CACHE_DEFAULT} or
      *     {@link ClientRequest#TTL_NONE}

@@ -265,18 +265,18 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
         return Placeholders.toNull(Cell.visible(cell(key), wallMillis));
     }
 
-    private void stageWrite(Key key, TypedValue value, long expiresAtMillis) {
-        stage(key, new Cell.Live(Version.ZERO, expiresAtMillis, value));
+    private void stageWrite(Key key, TypedValue value, long expiresAtMillis, boolean keepsTags) {
+        stage(key, new Cell.Live(Version.ZERO, expiresAtMillis, value), keepsTags);
     }
 
     private void remove(Key key) {
         if (Cell.visible(cell(key), wallMillis) != null) {
-            stage(key, new Cell.Tombstone(Version.ZERO));
+            stage(key, new Cell.Tombstone(Version.ZERO), false);
         }
     }
 
-    private void stage(Key key, Cell cell) {
-        run.put(key, cell);
+    private void stage(Key key, Cell cell, boolean keepsTags) {
+        run.put(key, cell, keepsTags);
         onWrite();
         if (collections != null) {
             collections.discard(key);
@@ -307,9 +307,10 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
             case UpdateFunction.Update.Put<R> put
             when put.value().isPaged() && !isEnding -> {
                 countAccesses(PAGED_CHANGE_ACCESSES);
-                stageWrite(key, detached.detach(put.value(), pages(key).shape()), put.expiresAtMillis());
+                stageWrite(key, detached.detach(put.value(), pages(key).shape()), put.expiresAtMillis(), false);
             }
-            case UpdateFunction.Update.Put<R> put -> stageWrite(key, put.value(), put.expiresAtMillis());
+            case UpdateFunction.Update.Put<R> put ->
+                stageWrite(key, put.value(), put.expiresAtMillis(), put.keepsTags());
             case UpdateFunction.Update.Remove<R> ignored -> remove(key);
         }
         return step.result();
@@ -361,7 +362,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
         if (!call.cache().events().isEmpty()) {
             notifyAfterCommit(call, key, KeyChange.written(liveCell(used), value, timeToLiveMillis > 0, List.of()));
         }
-        stageWrite(used, value, expiresAtMillis(call, timeToLiveMillis, wallMillis));
+        stageWrite(used, value, expiresAtMillis(call, timeToLiveMillis, wallMillis), false);
         callback.run();
     }
 

@@ -277,10 +277,17 @@ public final class StringCommands implements CommandGroup {
                         ? in.millis()
                         : ClientRequest.TTL_NONE;
         if (lifetime != null && timeToLive == ClientRequest.TTL_NONE) {
-            update(call, StringUpdates.set(value, lifetime, Condition.ALWAYS, Reply.OK, Reply.NIL));
+            UpdateFunction<Reply> set = StringUpdates.set(value, lifetime, Condition.ALWAYS, Reply.OK, Reply.NIL);
+            update(call, (current, now) -> withoutTags(set.apply(current, now)));
         } else {
             keyspace.put(call, call.request().argument(1), value, timeToLive, () -> call.reply(Reply.OK));
         }
+    }
+
+    private static Update<Reply> withoutTags(Update<Reply> update) {
+        return update instanceof Update.Put<Reply> put
+                ? new Update.Put<>(put.value(), put.expiresAtMillis(), put.result(), false)
+                : update;
     }
 
     private void setIfAbsent(CommandCall call) {
