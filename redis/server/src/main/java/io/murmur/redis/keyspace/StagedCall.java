@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Presents the body of a transaction or script to the engine, which runs it until it commits.
@@ -134,7 +135,7 @@ final class StagedCall<R> implements TransactionRun.Task<StagedCall.Outcome<R>>,
     }
 
     @Override
-    public <T> T await(CommandCall inner, BiConsumer<CommandCall, Consumer<T>> request) {
+    public <T> Supplier<T> startRead(CommandCall inner, BiConsumer<CommandCall, Consumer<T>> request) {
         CompletableFuture<T> result = new CompletableFuture<>();
         // A serial read of a locked key would wait for this transaction.
         Consistency read =
@@ -147,7 +148,7 @@ final class StagedCall<R> implements TransactionRun.Task<StagedCall.Outcome<R>>,
                 new Levels(level, null, null),
                 error -> result.completeExceptionally(abort((Reply.Failed) error)));
         call.session().loop().execute(() -> part.runStep(() -> request.accept(part, result::complete)));
-        return keyspace.await(result);
+        return () -> keyspace.await(result);
     }
 
     @Override

@@ -35,8 +35,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys as one run of a transaction or script sees them. Operations complete synchronously, and writes are buffered
- * until the commit. Not thread-safe.
+ * The keys as one run of a transaction or script sees them. Operations other than listings complete synchronously, and
+ * writes are buffered until the commit. Not thread-safe.
  */
 public final class StagedKeyspace implements Keyspace, StagingArea {
 
@@ -67,8 +67,12 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
         /** Blocks until pages are in memory. A failure aborts the transaction. */
         void awaitPages(MissingPages missing);
 
-        /** Blocks until a read outside the transaction has completed. A failure aborts the transaction. */
-        <T> T await(CommandCall call, BiConsumer<CommandCall, Consumer<T>> request);
+        /**
+         * Starts a read outside the transaction.
+         *
+         * @return a supplier that blocks until the result has arrived; a failure aborts the transaction
+         */
+        <T> Supplier<T> startRead(CommandCall call, BiConsumer<CommandCall, Consumer<T>> request);
 
         /** Starts a step on the connection's event loop. A failure becomes the transaction's reply. */
         CompletableFuture<?> prepare(CommandCall call, BiConsumer<CommandCall, Runnable> step);
@@ -443,6 +447,13 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
             byte @Nullable [] pattern,
             Consumer<KeyspacePage> callback) {
         listings().list(call, firstSlot, lastSlot, after, limit, pattern, callback);
+    }
+
+    @Override
+    public void awaitListings() {
+        if (listings != null) {
+            listings.awaitAll();
+        }
     }
 
     private StagedListings listings() {

@@ -15,12 +15,16 @@ import java.util.Queue;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Lists and counts keys for one run of a script, on a worker thread. A listing includes the writes of that run. It
  * locks nothing, so other clients can add and delete keys between two listings, or during one. Not thread-safe.
+ *
+ * <p>Requests start immediately, so they are as concurrent as outside a script. Their callbacks run in
+ * {@link #awaitAll}.
  */
 final class StagedListings {
 
@@ -28,7 +32,7 @@ final class StagedListings {
     private final StagedKeyspace.Environment environment;
     private final NavigableMap<Integer, NavigableSet<Key>> writtenBySlot = new TreeMap<>();
 
-    /** The requests that callbacks have made. Running them immediately would use stack space for each page. */
+    /** For each request in flight, a task that waits for its result and runs its callback. */
     private final Queue<Runnable> pending = new ArrayDeque<>();
 
     StagedListings(TransactionRun run, StagedKeyspace.Environment environment) {
@@ -43,12 +47,13 @@ final class StagedListings {
 
     /** Implements {@link Keyspace#count(CommandCall, int, int, Consumer)}. */
     void count(CommandCall call, int firstSlot, int lastSlot, Consumer<OptionalLong> callback) {
-        runInOrder(() -> callback.accept(
+        Supplier<OptionalLong> count =
                 writtenKeys(call, firstSlot, lastSlot, null).findAny().isPresent()
-                        ? OptionalLong.empty()
-                        : environment.await(
+                        ? OptionalLong::empty
+                        : environment.startRead(
                                 call,
-                                (part, onCount) -> environment.cluster().count(part, firstSlot, lastSlot, onCount))));
+                                (part, onCount) -> environment.cluster().count(part, firstSlot, lastSlot, onCount));
+        pending.add(() -> callback.accept(count.get()));
     }
 
     /** Implements {@link Keyspace#list}. */
@@ -60,11 +65,11 @@ final class StagedListings {
             int limit,
             byte @Nullable [] pattern,
             Consumer<KeyspacePage> callback) {
-        runInOrder(() -> {
-            KeyspacePage stored = environment.await(
-                    call,
-                    (part, onPage) ->
-                            environment.cluster().list(part, firstSlot, lastSlot, after, limit, pattern, onPage));
+        Supplier<KeyspacePage> page = environment.startRead(
+                call,
+                (part, onPage) -> environment.cluster().list(part, firstSlot, lastSlot, after, limit, pattern, onPage));
+        pending.add(() -> {
+            KeyspacePage stored = page.get();
             Key last = stored.last();
             Glob glob = pattern == null ? null : new Glob(pattern);
             NavigableSet<Key> keys = new TreeSet<>(stored.keys());
@@ -89,14 +94,11 @@ final class StagedListings {
                 .filter(key -> key.isEntryOf(call.cache().name()) && run.written(key) != null);
     }
 
-    private void runInOrder(Runnable request) {
-        pending.add(request);
-        if (pending.size() > 1) {
-            return;
-        }
+    /** Blocks until the callbacks of all requests have run, including the requests that those callbacks make. */
+    void awaitAll() {
         try {
-            for (; !pending.isEmpty(); pending.remove()) {
-                pending.element().run();
+            while (!pending.isEmpty()) {
+                pending.remove().run();
             }
         } finally {
             pending.clear();

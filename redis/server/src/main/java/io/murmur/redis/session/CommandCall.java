@@ -130,6 +130,7 @@ public final class CommandCall implements AtomicExecutor.Caller {
     public Reply runStaged(StagingArea area, Command.Handler handler) {
         Reply[] holder = {null};
         handler.run(new CommandCall(request, session, levels, cache, null, area, reply -> holder[0] = reply));
+        area.awaitListings();
         return holder[0] == null
                 ? Reply.error("ERR " + request.name() + " is not allowed in a transaction or a script")
                 : holder[0];

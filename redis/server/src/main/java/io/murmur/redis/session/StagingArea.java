@@ -14,6 +14,9 @@ public interface StagingArea {
      */
     void requireWorkerThread();
 
+    /** Blocks until the requests to list or count keys have completed, and runs their callbacks. */
+    void awaitListings();
+
     /** Returns a generator that repeats its sequence in each attempt, so that a retry selects the same keys. */
     RandomGenerator random();
 

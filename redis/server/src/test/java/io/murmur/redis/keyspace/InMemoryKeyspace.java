@@ -31,6 +31,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** An in-memory keyspace for tests, with one cache, synchronous callbacks and a manual clock. */
@@ -42,6 +43,8 @@ public final class InMemoryKeyspace implements Keyspace {
     private int initialKeyCount;
     private int dryRuns;
     private int workerRuns;
+    private int concurrentReads;
+    private int maxConcurrentReads;
     private final Map<String, Cell.Live> cells = new TreeMap<>();
     private long wallMillis = 1_700_000_000_000L;
     private final Map<List<String>, Key> listedKeys = new HashMap<>();
@@ -95,6 +98,11 @@ public final class InMemoryKeyspace implements Keyspace {
     /** Returns the number of runs that have asked for a worker thread. */
     public int workerRuns() {
         return workerRuns;
+    }
+
+    /** Returns the highest number of listing requests that a script has had in flight. */
+    public int maxConcurrentReads() {
+        return maxConcurrentReads;
     }
 
     /** Advances the clock. */
@@ -292,10 +300,14 @@ public final class InMemoryKeyspace implements Keyspace {
         }
 
         @Override
-        public <T> T await(CommandCall call, BiConsumer<CommandCall, Consumer<T>> request) {
+        public <T> Supplier<T> startRead(CommandCall call, BiConsumer<CommandCall, Consumer<T>> request) {
             List<T> results = new ArrayList<>();
             request.accept(call, results::add);
-            return results.getFirst();
+            maxConcurrentReads = Math.max(maxConcurrentReads, ++concurrentReads);
+            return () -> {
+                concurrentReads--;
+                return results.getFirst();
+            };
         }
 
         @Override

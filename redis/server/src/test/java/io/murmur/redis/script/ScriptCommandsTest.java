@@ -18,6 +18,7 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 final class ScriptCommandsTest {
@@ -264,5 +265,12 @@ final class ScriptCommandsTest {
     @Test
     void errorNamesTheLine() {
         assertThat(eval("local a\nreturn redis.call('LSET', 'k', 0, 'a')", "0")).endsWith(", on @user_script:2.");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'DBSIZE'", "'KEYS', '*'", "'SCAN', 0", "'RANDOMKEY'"})
+    void listsPartitionsConcurrently(String command) {
+        assertThat(eval("redis.call(" + command + ") return 1", "0")).isEqualTo("1");
+        assertThat(commands.keyspace.maxConcurrentReads()).isGreaterThan(1);
     }
 }
