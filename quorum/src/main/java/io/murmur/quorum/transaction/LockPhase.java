@@ -232,6 +232,10 @@ final class LockPhase {
                 transaction.fail(keys.getFirst().key(), ((CasOutcome.Failed<Boolean>) outcome).failure());
                 return;
             }
+            if (!keys.stream().allMatch(key -> canReplace(key, first))) {
+                releaseSeparately(keys, first, done.result());
+                return;
+            }
             for (KeyState key : keys) {
                 Version lastChange = Objects.requireNonNull(key.found()).lastChange();
                 key.propose(intentOf(key).resolve(done.result(), key.ballot(), lastChange));
@@ -239,6 +243,34 @@ final class LockPhase {
             replaced.addAll(keys);
             onAnswer.run();
         });
+    }
+
+    /**
+     * Returns whether this transaction's majority has seen all steps of an intent's transaction. Otherwise the intent
+     * may be a stale copy, and its replacement would overwrite a newer value in another region.
+     */
+    private boolean canReplace(KeyState key, TransactionLock intent) {
+        return key.plan().isWithinLocalRegion()
+                || intent.levelFrom(context.plans().localRegion()).equals(transaction.level());
+    }
+
+    /** Aborts, and lets the {@link LockResolver} replace intents at their own level before the requests run again. */
+    private void releaseSeparately(List<KeyState> keys, TransactionLock intent, boolean isCommitted) {
+        LockResolver resolver = coordinator.resolver();
+        Key awaited = keys.getFirst().key();
+        transaction.abortWithout(awaited, call -> {
+            call.setTransaction(null);
+            resolver.release(awaited, intent, isCommitted, outcome -> {
+                if (outcome instanceof CasOutcome.Failed<Boolean> failed) {
+                    call.fail(failed.failure());
+                } else {
+                    transaction.resubmit(List.of(call), Duration.ZERO);
+                }
+            });
+        });
+        for (KeyState key : keys.subList(1, Math.min(keys.size(), LockResolver.MAX_CONCURRENT_RELEASES))) {
+            resolver.release(key.key(), intent, isCommitted, outcome -> {});
+        }
     }
 
     private static TransactionLock intentOf(KeyState key) {

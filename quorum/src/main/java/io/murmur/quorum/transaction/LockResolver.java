@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LockResolver {
 
+    /** Maximum number of keys that a transaction releases one by one. Their next user releases the others. */
+    static final int MAX_CONCURRENT_RELEASES = 1024;
+
     private final TransactionCoordinator coordinator;
     private final Set<Key> resolving = new HashSet<>();
 
@@ -32,7 +35,7 @@ public final class LockResolver {
         if (resolving.add(key)) {
             coordinator.decisions().abortIfUndecided(intent, outcome -> {
                 if (outcome instanceof CasOutcome.Done<Boolean> done) {
-                    release(key, intent, done.result(), isDone -> resolving.remove(key));
+                    release(key, intent, done.result(), released -> resolving.remove(key));
                 } else {
                     resolving.remove(key);
                 }
@@ -40,13 +43,13 @@ public final class LockResolver {
         }
     }
 
-    /** Replaces the intent of a decided transaction, and reports whether the key is certain not to hold it. */
-    void release(Key key, TransactionLock intent, boolean isCommitted, Consumer<Boolean> callback) {
+    /** Replaces the intent of a decided transaction. After a success, the key is certain not to hold it. */
+    void release(Key key, TransactionLock intent, boolean isCommitted, Consumer<CasOutcome<Boolean>> callback) {
         coordinator.update(
                 key,
                 intent.levelFrom(coordinator.context().plans().localRegion()),
                 new Release(intent.transactionId(), isCommitted),
-                outcome -> callback.accept(outcome instanceof CasOutcome.Done<Boolean>));
+                callback);
     }
 
     /** Replaces a transaction's intent with the final value, if the key still holds it. */

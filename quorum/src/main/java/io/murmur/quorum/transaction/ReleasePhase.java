@@ -1,6 +1,7 @@
 package io.murmur.quorum.transaction;
 
 import com.google.common.collect.Iterables;
+import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage.LockAction;
 import io.murmur.cluster.message.TransactionMessage.Status;
@@ -23,9 +24,6 @@ import org.jspecify.annotations.Nullable;
  * intent has prepared the ballot for this, so one round trip suffices. Replicas that miss a value get a hint.
  */
 final class ReleasePhase implements Round.Exchange {
-
-    /** Maximum number of keys that are released one by one if the round fails. Their next user releases the others. */
-    private static final int MAX_SEPARATE_RELEASES = 1024;
 
     private final Transaction transaction;
     private final TransactionCoordinator coordinator;
@@ -125,9 +123,10 @@ final class ReleasePhase implements Round.Exchange {
             transaction.report(Status.RELEASED);
         }
         int[] outstanding = {unconfirmed.size()};
-        for (KeyState key : Iterables.limit(unconfirmed, MAX_SEPARATE_RELEASES)) {
-            coordinator.resolver().release(key.key(), Objects.requireNonNull(intents.get(key)), isCommitted, isDone -> {
-                if (isDone && --outstanding[0] == 0 && isCommitted) {
+        for (KeyState key : Iterables.limit(unconfirmed, LockResolver.MAX_CONCURRENT_RELEASES)) {
+            TransactionLock intent = Objects.requireNonNull(intents.get(key));
+            coordinator.resolver().release(key.key(), intent, isCommitted, outcome -> {
+                if (outcome instanceof CasOutcome.Done<Boolean> && --outstanding[0] == 0 && isCommitted) {
                     transaction.report(Status.RELEASED);
                 }
             });

@@ -363,7 +363,8 @@ final class Transaction implements PeerCalls.ReplyHandler {
         abortWithout(key, call -> coordinator.awaitPartition(needed, call));
     }
 
-    private void abortWithout(Key key, Consumer<TransactionCall<?>> action) {
+    /** Aborts, and passes the requests that use a key to {@code action}. The others run again. */
+    void abortWithout(Key key, Consumer<TransactionCall<?>> action) {
         if (!isOver) {
             List<TransactionCall<?>> users =
                     calls.stream().filter(call -> call.keys().contains(key)).toList();

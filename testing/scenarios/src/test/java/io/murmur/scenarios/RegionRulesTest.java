@@ -238,6 +238,25 @@ class RegionRulesTest {
                 .isEqualTo("3");
     }
 
+    @Test
+    void transactionDoesNotRestoreAnOldValueFromAnotherRegionsLock() {
+        Cluster cluster = withAbandonedLocks(Consistency.LOCAL_SERIAL, Mutant.NONE);
+        cluster.isLost = (from, to) -> NODES.indexOf(from) < 3 && NODES.indexOf(to) >= 3;
+        assertThat(cluster.increment(EAST_2, KEY)).isEqualTo("3");
+        cluster.isLost = (from, to) -> false;
+
+        List<CasOutcome<Boolean>> outcomes =
+                cluster.start(WEST, List.of(KEY, OTHER), Consistency.LOCAL_SERIAL, view -> {
+                    view.put(OTHER, view.get(KEY));
+                    return CompletableFuture.completedFuture(true);
+                });
+        cluster.heal();
+
+        assertThat(outcomes).singleElement().isInstanceOf(CasOutcome.Done.class);
+        assertThat(cluster.get(EAST_2, KEY, null)).isEqualTo("3");
+        assertThat(cluster.get(EAST_2, OTHER, null)).isEqualTo("3");
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"NONE", "OMIT_REGION_FROM_LOCKS"})
     void regionFinishesItsOwnTransactionDuringACut(Mutant mutant) {
@@ -453,12 +472,16 @@ class RegionRulesTest {
         }
 
         List<CasOutcome<Boolean>> startIncrement(List<Key> keys, Consistency level) {
-            List<CasOutcome<Boolean>> outcomes = new ArrayList<>();
-            TransactionFunction<Boolean> function = view -> {
+            return start(EAST, keys, level, view -> {
                 keys.forEach(key -> view.put(key, incremented(view.get(key))));
                 return CompletableFuture.completedFuture(true);
-            };
-            world.runInProcess(EAST, process -> {
+            });
+        }
+
+        List<CasOutcome<Boolean>> start(
+                NodeId coordinator, List<Key> keys, Consistency level, TransactionFunction<Boolean> function) {
+            List<CasOutcome<Boolean>> outcomes = new ArrayList<>();
+            world.runInProcess(coordinator, process -> {
                 MurmurProcess node = (MurmurProcess) process;
                 long now = node.monotonicNanos();
                 node.engine()
