@@ -3,7 +3,6 @@ package io.murmur.quorum.transaction;
 import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.TransactionView;
-import io.murmur.cluster.atomic.TransactionView.TooManyKeysException;
 import io.murmur.cluster.message.TransactionMessage.LockedKey;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
@@ -195,7 +194,6 @@ final class ExecutionPhase {
         private final List<Key> guessed = new ArrayList<>();
         private final Set<Key> untagged = new HashSet<>();
         private long bytes;
-        private boolean hasTooManyKeys;
         private boolean isStarting = true;
         private boolean hasEnded;
 
@@ -217,8 +215,9 @@ final class ExecutionPhase {
                 return;
             }
             elapsedNanos += context.now() - startNanos;
-            Failure rejection = hasTooManyKeys ? TransactionCall.TOO_MANY_KEYS : null;
-            if (hasTooManyKeys) {
+            Failure rejection = null;
+            if (used.size() > TransactionFunction.MAX_KEYS) {
+                rejection = TransactionCall.TOO_MANY_KEYS;
                 dropGuesses(call.wrongRuns() == 0 ? MAX_GUESSES_OF_OVERSIZED_RUN : 0);
             }
             for (Key key : guessed) {
@@ -304,14 +303,6 @@ final class ExecutionPhase {
             return local == null || TypedValue.dependsOnOtherKeys(local.cell()) ? null : local.cell();
         }
 
-        private void use(Key key) {
-            if (used.size() == TransactionFunction.MAX_KEYS && !used.contains(key)) {
-                hasTooManyKeys = true;
-                throw new TooManyKeysException();
-            }
-            used.add(key);
-        }
-
         @Override
         public long wallMillis() {
             return wallMillis;
@@ -323,13 +314,13 @@ final class ExecutionPhase {
             if (written != null) {
                 return Cell.valueOrTombstone(written, wallMillis);
             }
-            use(key);
+            used.add(key);
             return TagEnvelope.unwrap(Cell.valueOrTombstone(stored(key), wallMillis));
         }
 
         @Override
         public void put(Key key, Cell cell) {
-            use(key);
+            used.add(key);
             stored(key);
             writes.put(key, cell);
         }
@@ -346,7 +337,7 @@ final class ExecutionPhase {
 
         @Override
         public CompletableFuture<Void> lock(Key key) {
-            use(key);
+            used.add(key);
             CompletableFuture<Void> locked = new CompletableFuture<>();
             coordinator.router().execute(() -> {
                 awaitedLock = locked;

@@ -157,9 +157,7 @@ final class TransactionCall<R> {
             rejection = result == null
                     ? new Failure.BadRequest("internal error in a transaction; see the node's log")
                     : null;
-            if (future.state() == Future.State.FAILED
-                    && !(future.exceptionNow() instanceof TransactionView.TooManyKeysException)
-                    && !(future.exceptionNow() instanceof CancellationException)) {
+            if (future.state() == Future.State.FAILED && !(future.exceptionNow() instanceof CancellationException)) {
                 LOG.error("the function of a transaction failed; failing only its request", future.exceptionNow());
             }
             afterRun = null;

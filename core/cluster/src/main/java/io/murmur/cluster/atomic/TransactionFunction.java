@@ -11,7 +11,10 @@ import java.util.concurrent.CompletableFuture;
 @FunctionalInterface
 public interface TransactionFunction<R> {
 
-    /** Maximum number of keys that one run may use. Leaves a margin above 100,000 for internal keys. */
+    /**
+     * Maximum number of keys that one run may use. Leaves a margin above 100,000 for internal keys. A run that has used
+     * more is rejected, whatever it returns.
+     */
     int MAX_KEYS = 1 << 17;
 
     /** Maximum total size of the values that one run writes, in bytes. Leaves a margin above 64 MiB for encoding. */

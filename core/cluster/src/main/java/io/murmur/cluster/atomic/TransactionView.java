@@ -19,16 +19,12 @@ public interface TransactionView {
     /**
      * Returns the {@linkplain Cell#valueOrTombstone value or tombstone} of a key, without its tags. The {@link
      * Cell#lastChange} of an absent key is reliable only if the request declared the key.
-     *
-     * @throws TooManyKeysException if this run has already used {@link TransactionFunction#MAX_KEYS} other keys
      */
     Cell get(Key key);
 
     /**
      * Stores a value, or deletes the key if {@code cell} is a tombstone. Clients see this as a change even if the value
      * stays the same. The cell's version is ignored.
-     *
-     * @throws TooManyKeysException as for {@link #get}
      */
     void put(Key key, Cell cell);
 
@@ -48,14 +44,4 @@ public interface TransactionView {
 
     /** Returns how many earlier runs of this request were discarded because of a wrong guess. */
     int wrongRuns();
-
-    /** Ends a run that uses too many keys. The coordinator reports the error, whatever the function returns. */
-    final class TooManyKeysException extends RuntimeException {
-
-        private static final long serialVersionUID = 1L;
-
-        public TooManyKeysException() {
-            super(null, null, false, false);
-        }
-    }
 }
