@@ -171,8 +171,7 @@ public final class Engine implements Receiver {
                     index, settings, environment, testHooks, rings, clocks, shares, store, pages, waiters));
         }
         for (EngineShard shard : shards) {
-            shard.quorum().setRouter(testHooks.tagRouter(router.from(shard)));
-            shard.quorum().setTransactionRouter(testHooks.transactionRouter(router.transactionsFrom(shard)));
+            shard.quorum().setRouter(testHooks.router(router.from(shard)));
             shard.quorum().setClearListener(this::onPartitionCleared);
         }
         this.membership = environment.control().ring() == null ? membership(environment, testHooks, ringStore) : null;

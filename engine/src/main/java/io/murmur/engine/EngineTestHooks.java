@@ -7,7 +7,6 @@ import io.murmur.cluster.Storage;
 import io.murmur.datatypes.page.AtomicBackend;
 import io.murmur.membership.PartitionSyncs;
 import io.murmur.model.Clock;
-import io.murmur.quorum.call.RequestRouter;
 import io.murmur.quorum.transaction.TransactionRouter;
 
 /**
@@ -34,13 +33,8 @@ public interface EngineTestHooks {
         return rings;
     }
 
-    /** Wraps the router through which a shard reads and extends tag records. */
-    default RequestRouter tagRouter(RequestRouter router) {
-        return router;
-    }
-
-    /** Wraps the router through which a shard runs the steps of transactions. */
-    default TransactionRouter transactionRouter(TransactionRouter router) {
+    /** Wraps the router through which a shard uses tag records and runs the steps of transactions. */
+    default TransactionRouter router(TransactionRouter router) {
         return router;
     }
 

@@ -16,7 +16,6 @@ import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.wire.MessageCodec;
-import io.murmur.quorum.call.RequestRouter;
 import io.murmur.quorum.read.KeysCall;
 import io.murmur.quorum.read.KeysOutcome;
 import io.murmur.quorum.transaction.TransactionRouter;
@@ -91,18 +90,16 @@ final class ShardRouter {
     }
 
     /** Returns the router for a shard's internal requests, which are excluded from the latency metrics. */
-    RequestRouter from(EngineShard caller) {
-        return (key, request, callback) -> {
-            EngineShard shard = shardOf(key);
-            shard.loop()
-                    .run(() -> shard.quorum()
-                            .coordinate(request, reply -> caller.loop().run(() -> callback.accept(reply))));
-        };
-    }
-
-    /** Returns the router for a shard's transactions. */
-    TransactionRouter transactionsFrom(EngineShard caller) {
+    TransactionRouter from(EngineShard caller) {
         return new TransactionRouter() {
+            @Override
+            public void route(Key key, ClientRequest request, Consumer<ClientReply> callback) {
+                EngineShard shard = shardOf(key);
+                shard.loop()
+                        .run(() -> shard.quorum()
+                                .coordinate(request, reply -> caller.loop().run(() -> callback.accept(reply))));
+            }
+
             @Override
             public <R> void submit(Key key, AtomicRequest<R> request, Consumer<CasOutcome<R>> callback) {
                 EngineShard shard = shardOf(key);

@@ -26,7 +26,6 @@ import io.murmur.quorum.call.AccessListener;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.ClockGate;
 import io.murmur.quorum.call.PendingOperation;
-import io.murmur.quorum.call.RequestRouter;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumEnvironment;
@@ -67,8 +66,7 @@ public final class QuorumShard {
     private final WriteCoordinator writes;
     private final Coordinator coordinator;
     private final KeyScanner keyScanner;
-    private RequestRouter router = (key, request, callback) -> coordinate(request, callback);
-    private @Nullable TransactionRouter transactionRouter;
+    private @Nullable TransactionRouter router;
     private int backgroundChanges;
 
     /**
@@ -92,28 +90,23 @@ public final class QuorumShard {
                 hybridClock,
                 replica,
                 counters,
-                (key, request, callback) -> router.route(key, request, callback));
+                (key, request, callback) -> router().route(key, request, callback));
         this.clockGate = context.clockGate();
         this.atomics = new CasCoordinator(context, this::sendBatches, this::resolveLock);
-        this.transactions = new TransactionCoordinator(context, this::transactionRouter, this::sendBatches);
+        this.transactions = new TransactionCoordinator(context, this::router, this::sendBatches);
         ReadCoordinator reads = new ReadCoordinator(context, replica, atomics, this::sendWritesOf);
         this.writes = new WriteCoordinator(context, replica, atomics, reads::sendBatches);
         this.coordinator = new Coordinator(context, reads, writes, atomics);
         this.keyScanner = new KeyScanner(context, this::coordinate);
     }
 
-    /** Sets the route to the tag records of other shards. A node with a single shard does not need one. */
-    public void setRouter(RequestRouter router) {
+    /** Sets the route to the shards of this node. Call it before the first request. */
+    public void setRouter(TransactionRouter router) {
         this.router = router;
     }
 
-    /** Sets the route of transactions to the shards of this node. Call it before the first request. */
-    public void setTransactionRouter(TransactionRouter router) {
-        transactionRouter = router;
-    }
-
-    private TransactionRouter transactionRouter() {
-        return Objects.requireNonNull(transactionRouter, "no transaction router is set");
+    private TransactionRouter router() {
+        return Objects.requireNonNull(router, "no router is set");
     }
 
     private void sendBatches() {
@@ -217,7 +210,7 @@ public final class QuorumShard {
         if (contended == null) {
             run(request, callback);
         } else {
-            transactionRouter().submit(contended, request, callback);
+            router().submit(contended, request, callback);
         }
     }
 

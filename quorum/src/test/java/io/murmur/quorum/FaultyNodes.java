@@ -173,7 +173,7 @@ public abstract class FaultyNodes {
                     ShardTestBench.withBackgroundRepairShare(QuorumSettings.of(caches, 0, 1, minPurgeAge()), 0),
                     disk.timestamp,
                     disk.promise);
-            shard.setTransactionRouter(new SingleShardRouter(shard, environment));
+            shard.setRouter(new SingleShardRouter(shard, environment));
         }
 
         public void receive(NodeId from, Message message) {

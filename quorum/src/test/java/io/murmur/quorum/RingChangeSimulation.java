@@ -93,7 +93,7 @@ final class RingChangeSimulation {
             Caches caches = Caches.of(Map.of("cache", cache));
             caches.adoptInternalCaches(ring);
             shard = new QuorumShard(environment, QuorumSettings.of(caches, 0), 0, 0);
-            shard.setTransactionRouter(new SingleShardRouter(shard, environment));
+            shard.setRouter(new SingleShardRouter(shard, environment));
             shard.ringChanged();
         }
 

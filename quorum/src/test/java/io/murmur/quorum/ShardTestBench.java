@@ -294,7 +294,7 @@ public class ShardTestBench {
         Map<String, CacheSettings> caches = Map.of("cache", CACHE, "brief", BRIEF);
         settings = change.apply(withBackgroundRepairShare(QuorumSettings.of(caches, SHARD), 0));
         shard = new QuorumShard(environment, settings, greatestTimestamp, 0);
-        shard.setTransactionRouter(new SingleShardRouter(shard, environment));
+        shard.setRouter(new SingleShardRouter(shard, environment));
     }
 
     private void send(NodeId to, Message message) {

@@ -5,6 +5,8 @@ import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.transaction.TransactionRouter;
 import java.time.Duration;
@@ -16,6 +18,11 @@ record SingleShardRouter(QuorumShard shard, QuorumEnvironment environment) imple
     @Override
     public <R> void submit(Key key, AtomicRequest<R> request, Consumer<CasOutcome<R>> callback) {
         shard.run(request, callback);
+    }
+
+    @Override
+    public void route(Key key, ClientRequest request, Consumer<ClientReply> callback) {
+        shard.coordinate(request, callback);
     }
 
     @Override

@@ -5,10 +5,11 @@ import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.quorum.call.RequestRouter;
 import java.util.function.Consumer;
 
-/** Connects a shard's transactions to the other threads of its node. */
-public interface TransactionRouter {
+/** Connects a shard to the other threads of its node, for plain requests and for transactions. */
+public interface TransactionRouter extends RequestRouter {
 
     /** Runs a request on the shard of {@code key}. Calls back once on this shard, possibly synchronously. */
     <R> void submit(Key key, AtomicRequest<R> request, Consumer<CasOutcome<R>> callback);

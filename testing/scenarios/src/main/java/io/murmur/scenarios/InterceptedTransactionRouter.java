@@ -6,10 +6,12 @@ import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
 import io.murmur.quorum.transaction.TransactionRouter;
 import java.util.function.Consumer;
 
-/** Applies a mutant to the single-key steps and the hints of a shard's transactions. */
+/** Applies a mutant to a shard's requests for tag records, and to the single-key steps and hints of transactions. */
 record InterceptedTransactionRouter(TransactionRouter router, Mutant mutant) implements TransactionRouter {
 
     @Override
@@ -26,6 +28,11 @@ record InterceptedTransactionRouter(TransactionRouter router, Mutant mutant) imp
         } else {
             router.submit(key, request, callback);
         }
+    }
+
+    @Override
+    public void route(Key key, ClientRequest request, Consumer<ClientReply> callback) {
+        mutant.mutateTagRouter(router).route(key, request, callback);
     }
 
     @Override

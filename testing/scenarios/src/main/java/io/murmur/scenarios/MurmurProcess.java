@@ -55,7 +55,6 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
-import io.murmur.quorum.call.RequestRouter;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumSettings;
 import io.murmur.quorum.read.CountCall;
@@ -354,12 +353,7 @@ final class MurmurProcess implements SimulatedProcess {
         }
 
         @Override
-        public RequestRouter tagRouter(RequestRouter router) {
-            return mutant.mutateTagRouter(router);
-        }
-
-        @Override
-        public TransactionRouter transactionRouter(TransactionRouter router) {
+        public TransactionRouter router(TransactionRouter router) {
             return new InterceptedTransactionRouter(router, mutant);
         }
 
