@@ -374,8 +374,12 @@ final class KeyLocks {
         if (message.action() == TransactionMessage.LockAction.RENEW) {
             if (owner != null) {
                 owner.idleSweeps = 0;
+                owner.coordinator = new Attempt(from, message.id());
             }
             report(from, message.id(), owner == null ? Contention.NONE : contentionOf(owner));
+            if (owner != null && Iterables.any(owner.entries, entry -> entry.lock.queue.indexOf(entry) > 0)) {
+                report(from, message.id(), Contention.QUEUED);
+            }
             return;
         }
         endLocking(message.owner());

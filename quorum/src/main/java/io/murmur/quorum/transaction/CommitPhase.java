@@ -126,7 +126,7 @@ final class CommitPhase {
                 transaction.calls().forEach(call -> call.complete(coordinator.stamp(), 0));
             } else if (hasOldBallot()) {
                 transaction.retry();
-            } else if (transaction.arePending()) {
+            } else if (transaction.batch().arePending()) {
                 decide(record);
             } else {
                 // A request has already failed without effect, so its changes must not commit.
@@ -142,7 +142,7 @@ final class CommitPhase {
     }
 
     private void decide(DecisionRecords.Lease lease) {
-        transaction.setInDoubt(true);
+        transaction.batch().setInDoubt(true);
         if (transaction.keys().size() > intents.size()) {
             transaction.participants().changeLocks(LockAction.UNLOCK_UNCHANGED);
         }
@@ -173,8 +173,8 @@ final class CommitPhase {
 
     private void onDecisionFailed(Failure failure) {
         if (failure.effect() == Effect.NONE) {
-            transaction.setInDoubt(false);
-            transaction.calls().forEach(call -> call.fail(failure));
+            transaction.batch().setInDoubt(false);
+            transaction.batch().fail(failure);
             transaction.abort(Duration.ZERO);
         } else {
             transaction.onOutcomeUnknown(failure);

@@ -132,7 +132,7 @@ final class ExecutionPhase {
     private void deferRemaining() {
         List<TransactionCall<?>> remaining =
                 transaction.calls().subList(runs.size(), transaction.calls().size());
-        transaction.resubmit(List.copyOf(remaining), Duration.ZERO);
+        coordinator.resubmit(List.copyOf(remaining), Duration.ZERO, false);
         remaining.clear();
     }
 

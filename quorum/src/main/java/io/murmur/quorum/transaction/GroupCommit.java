@@ -1,6 +1,5 @@
 package io.murmur.quorum.transaction;
 
-import com.google.common.collect.Lists;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import java.time.Duration;
@@ -45,13 +44,13 @@ final class GroupCommit {
         }
         Transaction group = groups.get(replicas);
         if (group != null) {
-            call.setGrouped(group.tryAdd(call));
+            call.setGrouped(group.batch().tryAdd(call));
             return call.isGrouped();
         }
         if (groups.isEmpty()) {
             coordinator.context().timers().after(MAX_DELAY, this::startGroups);
         }
-        groups.put(replicas, new Transaction(coordinator, Lists.newArrayList(call), true));
+        groups.put(replicas, new Transaction(coordinator, List.of(call), true));
         return true;
     }
 

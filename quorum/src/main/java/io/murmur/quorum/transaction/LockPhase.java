@@ -37,6 +37,7 @@ final class LockPhase {
     private final List<KeyState> undetermined = new ArrayList<>();
 
     private long readBytes;
+    private long waitStartNanos;
     private boolean isWaiting;
     private boolean hasProposed;
 
@@ -49,6 +50,11 @@ final class LockPhase {
     /** Returns whether locks have been requested and not yet granted. */
     boolean isWaiting() {
         return isWaiting;
+    }
+
+    /** Returns whether locks have been awaited for at least this time. */
+    boolean hasWaited(Duration time) {
+        return isWaiting && context.now() - waitStartNanos >= time.toNanos();
     }
 
     /** Returns whether this phase has asked replicas to accept a cell. */
@@ -98,15 +104,17 @@ final class LockPhase {
         Version ballot = coordinator.stamp();
         keys.forEach(key -> key.prepare(ballot));
         isWaiting = true;
+        waitStartNanos = context.now();
         transaction.exchange(keys, new Prepare(next));
-        transaction.yieldIfWounded();
+        if (isWaiting) {
+            transaction.onLocksRequested();
+        }
     }
 
     /** A preempted key keeps its lock, so the next ballot has no competitor. */
     private final class Prepare implements Round.Exchange {
         private final Runnable next;
         private final List<KeyState> preempted = new ArrayList<>();
-        private final long startNanos = context.now();
 
         Prepare(Runnable next) {
             this.next = next;
@@ -159,7 +167,7 @@ final class LockPhase {
         @Override
         public void onDone() {
             isWaiting = false;
-            context.counters().add(QuorumCounter.TRANSACTION_WAIT_MICROS, (context.now() - startNanos) / 1000);
+            context.counters().add(QuorumCounter.TRANSACTION_WAIT_MICROS, (context.now() - waitStartNanos) / 1000);
             prepare(preempted, next);
         }
     }

@@ -1,5 +1,6 @@
 package io.murmur.quorum.transaction;
 
+import com.google.common.collect.Collections2;
 import com.google.common.collect.Lists;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.PeerCalls;
@@ -20,13 +21,10 @@ import io.murmur.protocol.Message;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.common.QuorumCounter;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -46,11 +44,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Transaction implements PeerCalls.ReplyHandler {
 
-    /** A transaction takes no further requests beyond this number of requests or declared keys. */
-    private static final int MAX_CALLS = 256;
-
-    private static final int MAX_JOINED_KEYS = 2048;
-
     /** The interval at which locks are renewed and rounds check their progress. */
     private static final Duration TICK = Duration.ofMillis(100);
 
@@ -61,10 +54,8 @@ final class Transaction implements PeerCalls.ReplyHandler {
 
     private final TransactionCoordinator coordinator;
     private final CallContext context;
-    private final Consistency level;
-    private final List<TransactionCall<?>> calls;
+    private final TransactionBatch batch;
     private final Map<Key, KeyState> keys = new LinkedHashMap<>();
-    private final Set<Key> declaredKeys = new LinkedHashSet<>();
     private final long callId;
     private final Version priority;
     private final Participants participants;
@@ -83,18 +74,16 @@ final class Transaction implements PeerCalls.ReplyHandler {
     private Timer tick;
     private int holders;
 
-    /** Whether this attempt may send or accept a transfer. Only a first attempt may, so that no request starves. */
+    /** Whether this attempt may send or accept a transfer. */
     private boolean mayTransfer;
 
-    private boolean isJoinable = true;
     private boolean isWounded;
     private boolean isBlocking;
-    private boolean isInDoubt;
     private boolean isOver;
 
-    Transaction(TransactionCoordinator coordinator, List<TransactionCall<?>> calls, boolean isFirstAttempt) {
+    Transaction(TransactionCoordinator coordinator, List<TransactionCall<?>> calls, boolean mayTransfer) {
         this(coordinator, calls, null, null);
-        mayTransfer = isFirstAttempt;
+        this.mayTransfer = mayTransfer;
     }
 
     private Transaction(
@@ -104,8 +93,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
             @Nullable Transfer received) {
         this.coordinator = coordinator;
         this.context = coordinator.context();
-        this.level = calls.getFirst().level();
-        this.calls = calls;
+        this.batch = new TransactionBatch(coordinator, this, calls);
         this.sender = sender;
         this.callId = context.calls().open(this);
         this.priority = received != null
@@ -116,60 +104,28 @@ final class Transaction implements PeerCalls.ReplyHandler {
         this.locks = new LockPhase(this);
         this.execution = new ExecutionPhase(this, locks, received != null ? received.keys() : List.of());
         this.tick = context.timers().after(TICK, this::tick);
-        calls.forEach(this::register);
         coordinator.groups().onTransactionCreated();
     }
 
     void start() {
-        locks.acquire(declaredKeys, () -> {
-            stopJoining();
-            locks.acquireAndRead(declaredKeys, () -> execution.start(this::commit));
+        locks.acquire(batch.declaredKeys(), () -> {
+            batch.stopJoining();
+            locks.acquireAndRead(batch.declaredKeys(), () -> execution.start(this::commit));
         });
-    }
-
-    /** Adds a request while this transaction waits for its first locks. Returns false if it does not fit. */
-    boolean tryAdd(TransactionCall<?> call) {
-        if (!isJoinable
-                || !call.level().equals(level)
-                || calls.size() >= MAX_CALLS
-                || declaredKeys.size() + call.keys().size() > MAX_JOINED_KEYS) {
-            return false;
-        }
-        calls.add(call);
-        register(call);
-        return true;
-    }
-
-    private void register(TransactionCall<?> call) {
-        call.setTransaction(this);
-        declaredKeys.addAll(call.keys());
-        if (declaredKeys.size() <= MAX_JOINED_KEYS) {
-            coordinator.markJoinable(call.keys(), this);
-        }
-    }
-
-    private void stopJoining() {
-        isJoinable = false;
-        coordinator.unmarkJoinable(declaredKeys, this);
     }
 
     private void commit() {
         Map<Key, Cell> changes = execution.changes();
         if (record == null && !changes.isEmpty()) {
-            record = coordinator.decisions().acquire(calls, changes.keySet());
+            record = coordinator.decisions().acquire(batch.calls(), changes.keySet());
         }
-        if (record != null && mayTransfer && !waiters.isEmpty() && arePending()) {
+        if (record != null && mayTransfer && !waiters.isEmpty() && batch.arePending()) {
             transfer = TransferPhase.start(this, changes, record, waiters);
         }
         if (transfer == null) {
             commit = new CommitPhase(this, changes, execution.usedKeys(), record);
             commit.start();
         }
-    }
-
-    /** Returns whether all requests may still take effect. */
-    boolean arePending() {
-        return calls.stream().allMatch(TransactionCall::isPending);
     }
 
     // ---- transfers
@@ -183,39 +139,38 @@ final class Transaction implements PeerCalls.ReplyHandler {
             return;
         }
         context.counters().increment(QuorumCounter.TRANSACTION_TRANSFERS);
-        List<TransactionCall<?>> own = new ArrayList<>(calls);
-        calls.clear();
+        List<TransactionCall<?>> own = batch.remove(call -> true);
         abort(Duration.ZERO);
         coordinator.close(callId, from);
         Transaction merged = new Transaction(coordinator, own, from, message);
         merged.mayTransfer = true;
         merged.waiters = message.waiters();
-        merged.record = new DecisionRecords.Lease(message.decisionKey(), level, message.transactionId());
+        merged.record = new DecisionRecords.Lease(message.decisionKey(), level(), message.transactionId());
         message.keys().forEach(merged.locks::adopt);
-        merged.stopJoining();
+        merged.batch.stopJoining();
         merged.start();
     }
 
     private boolean canAccept(Transfer message) {
         int partition = coordinator.plan(message.decisionKey()).partition();
-        return isJoinable
+        return batch.isJoinable()
                 && mayTransfer
-                && message.level().equals(level)
-                && declaredKeys.stream().anyMatch(key -> coordinator.plan(key).partition() == partition)
+                && message.level().equals(level())
+                && batch.declaredKeys().stream().anyMatch(key -> coordinator.plan(key).partition() == partition)
                 && message.keys().stream().allMatch(this::canAdopt)
                 && observe(context, message.transactionId()) == null;
     }
 
     /** Returns whether this node uses the same replicas for a key as the sender, for which it must know the cache. */
     private boolean canAdopt(TransactionMessage.LockedKey key) {
-        return coordinator.rejection(key.key(), level) == null
+        return coordinator.rejection(key.key(), level()) == null
                 && coordinator.plan(key.key()).epoch() == key.epoch();
     }
 
     /** Tries the next waiter, or commits. */
     void onTransferRejected() {
         transfer = null;
-        setInDoubt(false);
+        batch.setInDoubt(false);
         waiters = waiters.subList(1, waiters.size());
         commit();
     }
@@ -270,14 +225,34 @@ final class Transaction implements PeerCalls.ReplyHandler {
         } else if (contention == Contention.WOUNDED && !isWounded) {
             isWounded = true;
             yieldIfWounded();
+        } else if (contention == Contention.QUEUED && locks.hasWaited(TICK.dividedBy(2))) {
+            stopSharing();
         }
+    }
+
+    /** Frees the requests of a group or a sender, which may not need the lock that this attempt is waiting for. */
+    private void stopSharing() {
+        if (batch.isGroup()) {
+            split(true);
+        } else if (sender != null) {
+            abort(Duration.ZERO);
+        }
+    }
+
+    /** Called when this attempt has requested locks. */
+    void onLocksRequested() {
+        if (sender != null) {
+            // The replicas have reported any wound to the sender.
+            participants.changeLocks(LockAction.RENEW);
+        }
+        yieldIfWounded();
     }
 
     /**
      * Gives way to an older transaction if this one waits for locks. First waits as long as the functions have run,
      * because their work would be lost, and the locks may be free.
      */
-    void yieldIfWounded() {
+    private void yieldIfWounded() {
         Round waiting = round;
         if (isWounded && locks.isWaiting() && waiting != null) {
             context.timers().after(Duration.ofNanos(execution.elapsedNanos()), () -> {
@@ -304,13 +279,13 @@ final class Transaction implements PeerCalls.ReplyHandler {
         }
         if (release != null) {
             release.tick();
-        } else if (!isOver && !isInDoubt) {
+        } else if (!isOver && !batch.isInDoubt()) {
             KeyState silent = silentKey();
-            if (calls.stream().allMatch(TransactionCall::isCompleted)) {
+            if (calls().stream().allMatch(TransactionCall::isCompleted)) {
                 abort(Duration.ZERO);
-            } else if (silent != null && (isBlocking || calls.size() > 1 || sender != null)) {
+            } else if (silent != null && (isBlocking || calls().size() > 1 || sender != null)) {
                 awaitPartition(silent.key(), silent.key());
-            } else if (commit == null && calls.size() > 1 && calls.stream().anyMatch(TransactionCall::isGrouped)) {
+            } else if (commit == null && !locks.isWaiting() && batch.isGroup()) {
                 split(true);
             }
         } else if (isBlocking && !keys.values().stream().allMatch(participants::hasResponsiveMajority)) {
@@ -366,9 +341,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
     /** Aborts, and passes the requests that use a key to {@code action}. The others run again. */
     void abortWithout(Key key, Consumer<TransactionCall<?>> action) {
         if (!isOver) {
-            List<TransactionCall<?>> users =
-                    calls.stream().filter(call -> call.keys().contains(key)).toList();
-            calls.removeAll(users);
+            List<TransactionCall<?>> users = batch.remove(call -> call.keys().contains(key));
             abort(Duration.ZERO);
             users.forEach(call -> call.whenIdle(() -> action.accept(call)));
         }
@@ -377,16 +350,16 @@ final class Transaction implements PeerCalls.ReplyHandler {
     /**
      * Aborts, and runs each request again separately.
      *
-     * @param mayJoin whether requests with a common key may share a transaction again
+     * @param mayShare whether requests with a common key may share a transaction again
      */
-    void split(boolean mayJoin) {
-        List<TransactionCall<?>> all = List.copyOf(calls);
-        calls.clear();
-        abort(Duration.ZERO);
-        for (TransactionCall<?> call : all) {
-            call.setGrouped(false);
-            call.whenIdle(() ->
-                    context.timers().after(Duration.ZERO, () -> coordinator.submit(List.of(call), mayJoin)));
+    void split(boolean mayShare) {
+        if (!isOver) {
+            List<TransactionCall<?>> all = batch.remove(call -> true);
+            abort(Duration.ZERO);
+            for (TransactionCall<?> call : all) {
+                call.setGrouped(false);
+                coordinator.resubmit(List.of(call), Duration.ZERO, mayShare);
+            }
         }
     }
 
@@ -394,7 +367,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
     void retry() {
         if (!isOver) {
             context.counters().increment(QuorumCounter.TRANSACTION_CONFLICTS);
-            int failures = calls.stream()
+            int failures = calls().stream()
                     .mapToInt(TransactionCall::countFailedAttempt)
                     .max()
                     .orElse(1);
@@ -408,7 +381,8 @@ final class Transaction implements PeerCalls.ReplyHandler {
             return;
         }
         end();
-        stopJoining();
+        batch.stopJoining();
+        batch.setInDoubt(false);
         execution.cancel();
         report(Status.ABORTED);
         if (transfer != null) {
@@ -419,20 +393,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
         } else {
             commit.rollBack();
         }
-        resubmit(List.copyOf(calls), delay);
-    }
-
-    /** Runs requests in a new transaction, once none of their functions is running. */
-    void resubmit(List<TransactionCall<?>> group, Duration delay) {
-        int[] running = {group.size()};
-        for (TransactionCall<?> call : group) {
-            call.setInDoubt(false);
-            call.whenIdle(() -> {
-                if (--running[0] == 0) {
-                    context.timers().after(delay, () -> coordinator.submit(group, false));
-                }
-            });
-        }
+        coordinator.resubmit(List.copyOf(calls()), delay, false);
     }
 
     // ---- the end
@@ -446,31 +407,26 @@ final class Transaction implements PeerCalls.ReplyHandler {
         }
     }
 
-    /** Sets whether the changes may take effect without a further step of this coordinator. */
-    void setInDoubt(boolean inDoubt) {
-        isInDoubt = inDoubt;
-        calls.forEach(call -> call.setInDoubt(inDoubt && !call.isRejected()));
-    }
-
     /** Ends a committed attempt, whose decision this number of replicas are known to have. */
     void onCommitted(int decisionHolders) {
         holders = decisionHolders;
         end();
         report(Status.COMMITTED);
-        calls.forEach(TransactionCall::cancelDeadline);
+        calls().forEach(TransactionCall::cancelDeadline);
     }
 
     /** Completes the requests of a committed attempt. */
     void reply() {
-        // All ballots are higher than this version, so WAIT finds it in each key.
-        calls.forEach(call -> call.complete(priority, holders));
+        // WAIT looks for this version, or a higher one, in each written key.
+        Version lowest = Collections.min(Collections2.transform(keys.values(), KeyState::ballot));
+        calls().forEach(call -> call.complete(lowest, holders));
     }
 
     /** Fails the requests. The next user of each key determines the outcome, and the record is never used again. */
     void onOutcomeUnknown(Failure failure) {
         end();
         unlock(LockAction.UNLOCK_ALL);
-        calls.forEach(call -> call.fail(failure));
+        batch.fail(failure);
     }
 
     boolean isOver() {
@@ -507,13 +463,17 @@ final class Transaction implements PeerCalls.ReplyHandler {
         return priority;
     }
 
+    TransactionBatch batch() {
+        return batch;
+    }
+
     Consistency level() {
-        return level;
+        return batch.level();
     }
 
     /** Returns the requests, in the order in which they run. The caller may remove some. */
     List<TransactionCall<?>> calls() {
-        return calls;
+        return batch.calls();
     }
 
     /** Returns the keys whose locks have been requested. The caller may add some. */

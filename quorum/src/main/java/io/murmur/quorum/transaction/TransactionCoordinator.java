@@ -1,7 +1,6 @@
 package io.murmur.quorum.transaction;
 
 import com.google.common.base.Suppliers;
-import com.google.common.collect.Lists;
 import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
@@ -21,7 +20,6 @@ import io.murmur.quorum.paxos.TransactionStep;
 import io.murmur.quorum.plan.ReplicaPlan;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -58,8 +56,8 @@ public final class TransactionCoordinator {
     /** Distinguishes this shard's versions from those that other shards issue for the same key at the same time. */
     private final Supplier<NodeId> identity;
 
-    /** The transactions that requests can still join, by key. */
-    private final Map<Key, Transaction> joinable = new HashMap<>();
+    /** The batches that requests can still join, by key. */
+    private final Map<Key, TransactionBatch> joinable = new HashMap<>();
 
     /** The requests that wait until a partition responds, by partition. */
     private final Map<Integer, List<TransactionCall<?>>> awaitingPartition = new HashMap<>();
@@ -108,7 +106,7 @@ public final class TransactionCoordinator {
         sendBatches.run();
         TransactionCall<R> call = new TransactionCall<>(context, request, level, stamp(), callback);
         if (admit(call) && !tryJoin(call) && !groups.tryAdd(call)) {
-            new Transaction(this, Lists.newArrayList(call), true).start();
+            new Transaction(this, List.of(call), true).start();
         }
     }
 
@@ -134,19 +132,30 @@ public final class TransactionCoordinator {
     }
 
     /**
-     * Runs requests of one level that are in no transaction.
+     * Runs requests of one level again after a delay, once none of their functions is running.
      *
-     * @param mayJoin false for requests that an earlier attempt has run; they keep their age, and share no commit
+     * @param mayShare whether they may share a commit with other requests; false keeps those from starving them
      */
-    void submit(List<TransactionCall<?>> calls, boolean mayJoin) {
+    void resubmit(List<TransactionCall<?>> calls, Duration delay, boolean mayShare) {
+        int[] running = {calls.size()};
+        for (TransactionCall<?> call : calls) {
+            call.whenIdle(() -> {
+                if (--running[0] == 0) {
+                    context.timers().after(delay, () -> submit(calls, mayShare));
+                }
+            });
+        }
+    }
+
+    private void submit(List<TransactionCall<?>> calls, boolean mayShare) {
         List<TransactionCall<?>> remaining = new ArrayList<>();
         for (TransactionCall<?> call : calls) {
-            if (!call.isCompleted() && admit(call) && !(mayJoin && tryJoin(call))) {
+            if (!call.isCompleted() && admit(call) && !(mayShare && tryJoin(call))) {
                 remaining.add(call);
             }
         }
         if (!remaining.isEmpty()) {
-            new Transaction(this, remaining, mayJoin).start();
+            new Transaction(this, remaining, mayShare).start();
         }
     }
 
@@ -185,7 +194,7 @@ public final class TransactionCoordinator {
 
     private boolean tryJoin(TransactionCall<?> call) {
         for (Key key : call.keys()) {
-            Transaction open = joinable.get(key);
+            TransactionBatch open = joinable.get(key);
             if (open != null && open.tryAdd(call)) {
                 return true;
             }
@@ -215,19 +224,10 @@ public final class TransactionCoordinator {
                         && each.level().equals(call.level())) {
                     each.fail(failed.failure());
                 } else {
-                    // Deferred, because the probe can complete synchronously.
-                    context.timers().after(Duration.ZERO, () -> submit(List.of(each), true));
+                    resubmit(List.of(each), Duration.ZERO, true);
                 }
             }
         });
-    }
-
-    void markJoinable(Collection<Key> keys, Transaction transaction) {
-        keys.forEach(key -> joinable.put(key, transaction));
-    }
-
-    void unmarkJoinable(Collection<Key> keys, Transaction transaction) {
-        keys.forEach(key -> joinable.remove(key, transaction));
     }
 
     /** Runs an atomic operation on the shard of its key, within the write timeout. */
@@ -266,6 +266,10 @@ public final class TransactionCoordinator {
 
     TransactionRouter router() {
         return router.get();
+    }
+
+    Map<Key, TransactionBatch> joinable() {
+        return joinable;
     }
 
     GroupCommit groups() {

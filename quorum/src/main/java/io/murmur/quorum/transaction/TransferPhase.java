@@ -70,7 +70,7 @@ final class TransferPhase {
             return null;
         }
         TransferPhase phase = new TransferPhase(transaction, record, waiters.getFirst());
-        transaction.setInDoubt(true);
+        transaction.batch().setInDoubt(true);
         phase.send(keys, waiters.subList(1, waiters.size()));
         return phase;
     }
@@ -115,7 +115,7 @@ final class TransferPhase {
      */
     void tick() {
         boolean isSilent = ++silentTicks >= Participants.MAX_SILENT_TICKS;
-        if (isClosed || (!isSilent && (transaction.isOver() || transaction.arePending()))) {
+        if (isClosed || (!isSilent && (transaction.isOver() || transaction.batch().arePending()))) {
             return;
         }
         // From now on only this phase can report the outcome, so the record cannot be reused before it is read.

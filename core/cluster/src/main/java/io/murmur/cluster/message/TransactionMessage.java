@@ -143,6 +143,8 @@ public sealed interface TransactionMessage extends PeerMessage {
         /** Other requests wait for a lock of this attempt. */
         BLOCKING,
         /** An older transaction waits for a lock of this attempt, which must therefore not wait for others. */
-        WOUNDED
+        WOUNDED,
+        /** This attempt still waits for a lock. */
+        QUEUED
     }
 }

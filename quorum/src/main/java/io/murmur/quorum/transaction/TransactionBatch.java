@@ -1,0 +1,111 @@
+package io.murmur.quorum.transaction;
+
+import io.murmur.model.Consistency;
+import io.murmur.model.Key;
+import io.murmur.protocol.Failure;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** The requests that one {@link Transaction} runs, in order. Further requests can join until it has its first locks. */
+final class TransactionBatch {
+
+    /** A batch takes no further requests beyond this number of requests or declared keys. */
+    private static final int MAX_CALLS = 256;
+
+    private static final int MAX_JOINED_KEYS = 2048;
+
+    private final TransactionCoordinator coordinator;
+    private final Transaction transaction;
+    private final Consistency level;
+    private final List<TransactionCall<?>> calls = new ArrayList<>();
+    private final Set<Key> declaredKeys = new LinkedHashSet<>();
+    private boolean isJoinable = true;
+    private boolean isInDoubt;
+
+    TransactionBatch(TransactionCoordinator coordinator, Transaction transaction, List<TransactionCall<?>> first) {
+        this.coordinator = coordinator;
+        this.transaction = transaction;
+        this.level = first.getFirst().level();
+        first.forEach(this::add);
+    }
+
+    /** Adds a request, or returns false if it is too late or does not fit. */
+    boolean tryAdd(TransactionCall<?> call) {
+        boolean fits = isJoinable
+                && call.level().equals(level)
+                && calls.size() < MAX_CALLS
+                && declaredKeys.size() + call.keys().size() <= MAX_JOINED_KEYS;
+        if (fits) {
+            add(call);
+        }
+        return fits;
+    }
+
+    private void add(TransactionCall<?> call) {
+        calls.add(call);
+        call.setTransaction(transaction);
+        declaredKeys.addAll(call.keys());
+        if (declaredKeys.size() <= MAX_JOINED_KEYS) {
+            call.keys().forEach(key -> coordinator.joinable().put(key, this));
+        }
+    }
+
+    boolean isJoinable() {
+        return isJoinable;
+    }
+
+    void stopJoining() {
+        if (isJoinable) {
+            isJoinable = false;
+            declaredKeys.forEach(key -> coordinator.joinable().remove(key, this));
+        }
+    }
+
+    Consistency level() {
+        return level;
+    }
+
+    /** Returns the requests. The caller may remove some. */
+    List<TransactionCall<?>> calls() {
+        return calls;
+    }
+
+    /** Returns the keys that the requests were known to use when they joined. */
+    Set<Key> declaredKeys() {
+        return declaredKeys;
+    }
+
+    /** Returns whether the batch has unrelated requests; see {@link GroupCommit}. */
+    boolean isGroup() {
+        return calls.size() > 1 && calls.stream().anyMatch(TransactionCall::isGrouped);
+    }
+
+    /** Returns whether all requests may still take effect. */
+    boolean arePending() {
+        return calls.stream().allMatch(TransactionCall::isPending);
+    }
+
+    boolean isInDoubt() {
+        return isInDoubt;
+    }
+
+    /** Sets whether the changes may take effect without a further step of this coordinator. */
+    void setInDoubt(boolean inDoubt) {
+        isInDoubt = inDoubt;
+        calls.forEach(call -> call.setInDoubt(inDoubt && !call.isRejected()));
+    }
+
+    void fail(Failure failure) {
+        calls.forEach(call -> call.fail(failure));
+    }
+
+    /** Removes and returns the matching requests. */
+    List<TransactionCall<?>> remove(Predicate<TransactionCall<?>> filter) {
+        List<TransactionCall<?>> removed = calls.stream().filter(filter).toList();
+        calls.removeAll(removed);
+        return removed;
+    }
+}
