@@ -383,6 +383,20 @@ class KeyEventsTest {
     }
 
     @Test
+    void defaultTtlPublishesNoExpireEventAloneOrInATransaction() throws Exception {
+        cluster.node("a").cacheAdmin().create("carts", List.of("ttl=1h")).get();
+        cacheName = "carts";
+        stop();
+        writer = client("a");
+        listener = client("b");
+
+        assertEvents("""
+                set a 1      | new a, set a
+                mset b 1 c 1 | new b, set b, new c, set c
+                """, "EAn");
+    }
+
+    @Test
     void publishesFieldExpirationOnce() throws Exception {
         writer.run("CONFIG SET notify-keyspace-events Eh");
         writer.run("HSET h a 1 large " + "x".repeat(2000));

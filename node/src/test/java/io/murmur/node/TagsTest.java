@@ -143,6 +143,7 @@ class TagsTest {
             strings = {
                 "SET k 2",
                 "SET k 2 EXAT 4102444800",
+                "CONFIG SET notify-keyspace-events EAn; SET k 2",
                 "MSET k 2 other 2",
                 "INCR k; SET k 1; INCR k",
                 "INCR k; DEL k; INCRBY k 2",

@@ -307,13 +307,11 @@ public final class ClusterKeyspace implements Keyspace {
             // The enabled notifications depend on the previous value, which only an atomic operation can provide.
             long expiresAtMillis = StagedKeyspace.expiresAtMillis(call, timeToLiveMillis, wallMillis());
             call.session().tracking().wrote(key(call, key), timeToLiveMillis, clock);
-            update(
-                    call,
-                    key,
-                    unconditionalLevel(call),
-                    (current, now) ->
-                            new UpdateFunction.Update.Put<>(TypedValue.string(value), expiresAtMillis, value, false),
-                    done -> callback.run());
+            TypedValue string = TypedValue.string(value);
+            boolean hasTtl = timeToLiveMillis > 0;
+            UpdateFunction<KeyChange> replace = (current, now) -> new UpdateFunction.Update.Put<>(
+                    string, expiresAtMillis, KeyChange.written(current, string, hasTtl, List.of()), false);
+            update(call, key, unconditionalLevel(call), replace, done -> callback.run());
             return;
         }
         Key to = key(call, key);

@@ -44,6 +44,9 @@ public record KeyChange(
 
     /** Describes the effect of an atomic operation, or returns null if it leaves the key unchanged. */
     public static @Nullable KeyChange of(Cell.@Nullable Live before, Update<?> step) {
+        if (step.result() instanceof KeyChange described) {
+            return described;
+        }
         List<FieldChange> fieldChanges =
                 step.result() instanceof ReplyWithFieldChanges reply ? reply.fieldChanges() : List.of();
         return switch (step) {
