@@ -272,7 +272,7 @@ final class LockPhase {
                 if (outcome instanceof CasOutcome.Failed<Boolean> failed) {
                     call.fail(failed.failure());
                 } else {
-                    transaction.resubmit(List.of(call), Duration.ZERO);
+                    coordinator.resubmit(List.of(call), Duration.ZERO, false);
                 }
             });
         });
