@@ -56,6 +56,8 @@ public enum QuorumCounter {
     TRANSACTIONS,
     /** Failed transaction requests. */
     TRANSACTIONS_FAILED,
+    /** Transaction requests that joined a group of requests for unrelated keys. */
+    TRANSACTIONS_GROUPED,
     /** Stored commit decisions. Each commits a batch of requests. */
     TRANSACTION_COMMITS,
     /** Batches that this node took over from another coordinator, to commit them with its own. */

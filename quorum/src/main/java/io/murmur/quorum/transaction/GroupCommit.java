@@ -2,6 +2,7 @@ package io.murmur.quorum.transaction;
 
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.quorum.common.QuorumCounter;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,6 +46,7 @@ final class GroupCommit {
         Transaction group = groups.get(replicas);
         if (group != null) {
             call.setGrouped(group.batch().tryAdd(call));
+            coordinator.context().counters().add(QuorumCounter.TRANSACTIONS_GROUPED, call.isGrouped() ? 1 : 0);
             return call.isGrouped();
         }
         if (groups.isEmpty()) {

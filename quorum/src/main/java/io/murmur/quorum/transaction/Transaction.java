@@ -50,6 +50,9 @@ final class Transaction implements PeerCalls.ReplyHandler {
     /** Number of ticks after which a round that waits for no lock counts as stalled. */
     static final int MAX_IDLE_TICKS = 10;
 
+    /** Number of ticks for which the functions of a recipient may delay the senders. */
+    private static final int MAX_TICKS_OF_RECIPIENT = 4;
+
     private static final Duration BACKOFF_STEP = Duration.ofMillis(2);
 
     private final TransactionCoordinator coordinator;
@@ -73,6 +76,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
     private @Nullable Round round;
     private Timer tick;
     private int holders;
+    private int executionTicks;
 
     /** Whether this attempt may send or accept a transfer. */
     private boolean mayTransfer;
@@ -230,7 +234,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
         }
     }
 
-    /** Frees the requests of a group or a sender, which may not need the lock that this attempt is waiting for. */
+    /** Frees the requests of a group or a sender, which may not need the lock or function that delays them. */
     private void stopSharing() {
         if (batch.isGroup()) {
             split(true);
@@ -285,8 +289,10 @@ final class Transaction implements PeerCalls.ReplyHandler {
                 abort(Duration.ZERO);
             } else if (silent != null && (isBlocking || calls().size() > 1 || sender != null)) {
                 awaitPartition(silent.key(), silent.key());
-            } else if (commit == null && !locks.isWaiting() && batch.isGroup()) {
-                split(true);
+            } else if (commit == null
+                    && !locks.isWaiting()
+                    && (batch.isGroup() || ++executionTicks >= MAX_TICKS_OF_RECIPIENT)) {
+                stopSharing();
             }
         } else if (isBlocking && !keys.values().stream().allMatch(participants::hasResponsiveMajority)) {
             // The decision may take until its timeout, and a write within one region does not need it.

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 final class LedgerWorkload extends FaultyNodes {
 
     private static final Duration OPERATION_TIMEOUT = Duration.ofSeconds(1);
-    private static final int MAX_IN_FLIGHT = 5;
+    private static final int MAX_IN_FLIGHT = 8;
 
     private static final List<Key> KEYS =
             List.of(Key.of("cache", "{a}1"), Key.of("cache", "{a}2"), Key.of("cache", "{a}3"), Key.of("cache", "{a}4"));
@@ -99,17 +99,22 @@ final class LedgerWorkload extends FaultyNodes {
             return;
         }
         long deadline = time.nanos() + OPERATION_TIMEOUT.toNanos();
+        if (random.nextInt(8) == 0) {
+            // Transactions for unrelated keys form a group.
+            for (Key key : KEYS.subList(0, 3)) {
+                Call call = newCall(node, List.of(key));
+                node.shard.submit(transaction(call, deadline), outcome -> end(call, outcome));
+            }
+            return;
+        }
         List<Key> keys = new ArrayList<>(KEYS);
         for (int left = 1 + random.nextInt(3); keys.size() > left; ) {
             keys.remove(random.nextInt(keys.size()));
         }
-        boolean isRead = random.nextInt(4) == 0;
-        Call call = new Call((isRead ? "read" : "add") + calls.size(), keys, logicalTime++);
-        calls.add(call);
-        waiting.put(call, node);
+        Call call = newCall(node, keys);
         if (keys.size() > 1) {
             node.shard.submit(transaction(call, deadline), outcome -> end(call, outcome));
-        } else if (isRead) {
+        } else if (call.isRead()) {
             read(node, call, deadline);
         } else {
             Key key = keys.get(0);
@@ -120,6 +125,14 @@ final class LedgerWorkload extends FaultyNodes {
             };
             node.shard.update(key, deadline, add, outcome -> end(call, outcome));
         }
+    }
+
+    private Call newCall(Node node, List<Key> keys) {
+        boolean isRead = random.nextInt(4) == 0;
+        Call call = new Call((isRead ? "read" : "add") + calls.size(), keys, logicalTime++);
+        calls.add(call);
+        waiting.put(call, node);
+        return call;
     }
 
     /** Returns the transaction of an operation. It may declare only some keys, and then discovers the others. */

@@ -15,6 +15,7 @@ import io.murmur.protocol.Failure;
 import io.murmur.quorum.FaultyNodes;
 import io.murmur.quorum.ShardTestBench;
 import io.murmur.quorum.Transactions;
+import io.murmur.quorum.common.QuorumCounter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -32,21 +33,24 @@ class TransactionPropertyTest {
         return 40;
     }
 
-    private static int run(long seed, double faultRate, boolean withCrashes) {
-        LedgerWorkload ledgers = new LedgerWorkload(seed, faultRate);
-        try {
-            ledgers.run(STEPS, withCrashes);
-            return ledgers.check();
-        } catch (AssertionError e) {
-            throw new AssertionError("seed " + seed, e);
-        }
-    }
-
+    /** Returns the number of successful operations, and verifies that some have shared a commit in each way. */
     private int run(double faultRate, boolean withCrashes) {
         int done = 0;
+        long transfers = 0;
+        long grouped = 0;
         for (int seed = 0; seed < seeds(); seed++) {
-            done += run(seed, faultRate, withCrashes);
+            LedgerWorkload ledgers = new LedgerWorkload(seed, faultRate);
+            try {
+                ledgers.run(STEPS, withCrashes);
+                done += ledgers.check();
+            } catch (AssertionError e) {
+                throw new AssertionError("seed " + seed, e);
+            }
+            transfers += ledgers.sum(QuorumCounter.TRANSACTION_TRANSFERS);
+            grouped += ledgers.sum(QuorumCounter.TRANSACTIONS_GROUPED);
         }
+        assertThat(transfers).isGreaterThan(seeds() / 4);
+        assertThat(grouped).isPositive();
         return done;
     }
 

@@ -586,9 +586,11 @@ final class MurmurProcess implements SimulatedProcess {
     public Map<String, Long> counts() {
         return Map.of(
                 "reads that joined a repair",
-                engine.shards().stream()
-                        .mapToLong(shard -> shard.quorum().statistics().get(QuorumCounter.REPAIRS_SHARED))
-                        .sum(),
+                total(QuorumCounter.REPAIRS_SHARED),
+                "transactions transferred",
+                total(QuorumCounter.TRANSACTION_TRANSFERS),
+                "transactions grouped",
+                total(QuorumCounter.TRANSACTIONS_GROUPED),
                 "processes that removed unowned data",
                 Math.min(1, engine.cleanup().freedBytes()),
                 "pages fetched",
@@ -600,6 +602,13 @@ final class MurmurProcess implements SimulatedProcess {
                         .flatMap(shard -> shard.cache().usageByCache().values().stream())
                         .mapToLong(CacheUsage::evicted)
                         .sum());
+    }
+
+    /** Returns the sum of a counter over all shards. */
+    long total(QuorumCounter counter) {
+        return engine.shards().stream()
+                .mapToLong(shard -> shard.quorum().statistics().get(counter))
+                .sum();
     }
 
     @Override

@@ -24,9 +24,14 @@ import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TrackingMessage.AsOf;
 import io.murmur.cluster.message.TransactionMessage;
+import io.murmur.cluster.message.TransactionMessage.Attempt;
 import io.murmur.cluster.message.TransactionMessage.ChangeLocks;
 import io.murmur.cluster.message.TransactionMessage.Contention;
 import io.murmur.cluster.message.TransactionMessage.LockAction;
+import io.murmur.cluster.message.TransactionMessage.LockedKey;
+import io.murmur.cluster.message.TransactionMessage.Progress;
+import io.murmur.cluster.message.TransactionMessage.Status;
+import io.murmur.cluster.message.TransactionMessage.Transfer;
 import io.murmur.cluster.message.VersionMessage;
 import io.murmur.cluster.message.WritesStored;
 import io.murmur.datatypes.page.OwnerRecord;
@@ -77,6 +82,7 @@ import io.murmur.protocol.ViewOperation;
 import io.murmur.protocol.lock.Permits;
 import io.murmur.protocol.wire.ViewCodec;
 import io.murmur.quorum.call.RequestRouter;
+import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.quorum.paxos.TransactionLock;
 import io.murmur.quorum.transaction.Decide;
 import io.murmur.quorum.transaction.LockResolver;
@@ -1230,11 +1236,225 @@ enum Mutant {
         }
     },
 
+    /** A coordinator rejects the second copy of a transfer that it has accepted. */
+    REJECT_DUPLICATE_TRANSFER("TransactionTransferTest#duplicateOfAcceptedTransferIsIgnored") {
+        @Override
+        TransactionInbox newInbox(Engine engine, NodeEnvironment environment) {
+            return new TransactionInbox(engine, environment) {
+                private final Set<Attempt> senders = new HashSet<>();
+
+                @Override
+                void transfer(NodeId from, Transfer message) {
+                    if (senders.add(new Attempt(from, message.senderId()))) {
+                        super.transfer(from, message);
+                    } else {
+                        reject(from, message);
+                    }
+                }
+            };
+        }
+    },
+
+    /** A coordinator that has rejected a transfer because of its epoch can still accept a copy. */
+    FORGET_REJECTED_TRANSFER("TransactionTransferTest#rejectionIsFinal") {
+        @Override
+        TransactionInbox newInbox(Engine engine, NodeEnvironment environment) {
+            return new TransactionInbox(engine, environment) {
+                @Override
+                void transfer(NodeId from, Transfer message) {
+                    if (message.keys().getFirst().epoch() == environment.ring().get().epoch()) {
+                        super.transfer(from, message);
+                    } else {
+                        reject(from, message);
+                    }
+                }
+            };
+        }
+    },
+
+    /** The recipient of a transfer uses promises that the replicas of an earlier ring have made. */
+    TRANSFER_ACROSS_EPOCHS("TransactionTransferTest#promisesOfPreviousReplicasAreNotUsed") {
+        @Override
+        TransactionInbox newInbox(Engine engine, NodeEnvironment environment) {
+            return new TransactionInbox(engine, environment) {
+                @Override
+                void transfer(NodeId from, Transfer message) {
+                    super.transfer(from, withEpoch(message, environment.ring().get().epoch()));
+                }
+            };
+        }
+    },
+
+    /** The sender of a transfer assumes an abort if no outcome arrives, without reading the decision record. */
+    ASSUME_ABORT_OF_SILENT_TRANSFER("TransactionTransferTest#senderReadsTheOutcomeThatItMissed") {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return environment.withNetwork((to, message) -> {
+                if (message instanceof Transfer it) {
+                    Progress abort = new Progress(it.senderId(), it.epoch(), Status.ABORTED, 0);
+                    environment.timers().after(Duration.ofMillis(250), () -> process.receive(to, abort));
+                }
+                environment.network().send(to, message);
+            });
+        }
+    },
+
+    /** The sender of a transfer reuses the decision record as soon as it learns of the commit. */
+    REUSE_RECORD_AFTER_TRANSFER("TransactionTransferTest#recordIsNotReusedBeforeTheRelease") {
+        @Override
+        TransactionInbox newInbox(Engine engine, NodeEnvironment environment) {
+            return new TransactionInbox(engine, environment) {
+                @Override
+                void progress(NodeId from, Progress it) {
+                    Status status = it.status() == Status.COMMITTED ? Status.RELEASED : it.status();
+                    super.progress(from, new Progress(it.id(), it.epoch(), status, it.holders()));
+                }
+            };
+        }
+    },
+
+    /** The recipient of a transfer does not report that it is alive. */
+    SKIP_TRANSFER_HEARTBEAT("TransactionTransferTest#senderWaitsForASlowCommit") {
+        @Override
+        TransactionInbox newInbox(Engine engine, NodeEnvironment environment) {
+            return new TransactionInbox(engine, environment) {
+                @Override
+                void progress(NodeId from, Progress message) {
+                    if (message.status() != Status.PENDING) {
+                        super.progress(from, message);
+                    }
+                }
+            };
+        }
+    },
+
+    /** A transaction is transferred to a waiter that has stopped renewing its requests. */
+    TRANSFER_TO_SILENT_WAITER("TransactionTransferTest#deadWaiterGetsNoTransfer") {
+        @Override
+        TransactionInbox newInbox(Engine engine, NodeEnvironment environment) {
+            return new TransactionInbox(engine, environment) {
+                private List<Attempt> lastOfOtherNode = List.of();
+
+                @Override
+                void serve(NodeId from, TransactionMessage.Requests message) {
+                    if (!from.equals(environment.id())) {
+                        lastOfOtherNode = List.of(new Attempt(from, message.id()));
+                    }
+                    super.serve(from, message);
+                }
+
+                @Override
+                List<Attempt> waiters(List<Attempt> named) {
+                    return named.isEmpty() ? lastOfOtherNode : named;
+                }
+            };
+        }
+    },
+
+    /** A transaction that has been restarted still sends and accepts transfers. */
+    TRANSFER_AFTER_RESTART("TransactionTransferTest#restartedBatchAcceptsNoTransfer") {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return TransactionMutator.ALWAYS_FIRST_ATTEMPT.applyTo(environment, process);
+        }
+    },
+
+    /** The recipient of a transfer does not validate the tags of its keys again. */
+    TRUST_TAGS_OF_SENDER("TransactionTransferTest#requestThatJoinsAfterAnInvalidationDoesNotSeeTheTaggedValue") {
+        @Override
+        TransactionInbox newInbox(Engine engine, NodeEnvironment environment) {
+            return new TransactionInbox(engine, environment) {
+                @Override
+                void transfer(NodeId from, Transfer message) {
+                    super.transfer(from, withKeys(message, this::withoutTags));
+                }
+
+                private LockedKey withoutTags(LockedKey it) {
+                    Cell found = it.found() instanceof Cell.Live live ? TagEnvelope.unwrap(live) : it.found();
+                    return new LockedKey(it.key(), it.epoch(), it.ballot(), found, it.isSettled(), it.change());
+                }
+            };
+        }
+    },
+
+    /** The senders of a transfer wait for the recipient's functions, however long these take. */
+    WAIT_FOR_SLOW_RECIPIENT("TransactionTransferTest#slowFunctionOfTheRecipientDelaysTheSendersOnlyBriefly") {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return TransactionMutator.UNTIMED_RECIPIENT.applyTo(environment, process);
+        }
+    },
+
+    /** The sender of a transfer stores no abort when its request times out. */
+    COMMIT_AFTER_SENDER_TIMEOUT("TransactionTransferTest#requestThatHasTimedOutDoesNotCommitMuchLater") {
+        @Override
+        UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
+            UpdateFunction<Boolean> unstored = (current, wallMillis) -> new UpdateFunction.Update.Keep<>(false);
+            return step instanceof Decide it && !it.isCommit() ? unstored : step;
+        }
+    },
+
+    /** A group, or the senders of a transfer, wait for a lock that only one request needs. */
+    SHARE_WAIT_FOR_LOCK("TransactionTransferTest#lockThatOnlyTheRecipientNeedsDelaysTheSenderOnlyBriefly") {
+        @Override
+        TransactionInbox newInbox(Engine engine, NodeEnvironment environment) {
+            return new TransactionInbox(engine, environment) {
+                @Override
+                Contention contention(Contention reported) {
+                    return reported == Contention.QUEUED ? Contention.NONE : reported;
+                }
+            };
+        }
+    },
+
+    /** The recipient of a transfer learns of a wound only at its first regular renewal. */
+    FORGET_WOUND_IN_TRANSFER("TransactionTransferTest#recipientGivesWayToTheTransactionThatWoundedTheSender") {
+        @Override
+        TransactionInbox newInbox(Engine engine, NodeEnvironment environment) {
+            return new TransactionInbox(engine, environment) {
+                private boolean isNewRecipient;
+
+                @Override
+                void transfer(NodeId from, Transfer message) {
+                    isNewRecipient = true;
+                    environment.timers().after(Duration.ofMillis(90), () -> isNewRecipient = false);
+                    super.transfer(from, message);
+                }
+
+                @Override
+                Contention contention(Contention reported) {
+                    return isNewRecipient ? Contention.NONE : reported;
+                }
+            };
+        }
+    },
+
+    /** A group takes a slow round trip for a wait in a queue, and splits. */
+    SPLIT_GROUP_ON_SLOW_NETWORK("GroupCommitTest#slowRoundTripsDoNotSplitAGroup") {
+        @Override
+        TransactionInbox newInbox(Engine engine, NodeEnvironment environment) {
+            return new TransactionInbox(engine, environment) {
+                @Override
+                Contention contention(Contention reported) {
+                    return reported == Contention.NONE ? Contention.QUEUED : reported;
+                }
+            };
+        }
+    },
+
+    /** Requests for unrelated keys stay in their group, however long one of them takes. */
+    NEVER_SPLIT_GROUP("GroupCommitTest#slowRequestDelaysItsGroupOnlyBriefly") {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return TransactionMutator.UNMARKED_GROUPS.applyTo(environment, process);
+        }
+    },
+
     /** A transaction does not limit its keys in flight. */
     SEND_ALL_KEYS_AT_ONCE("TransactionFlowControlTest#limitsKeysInFlight") {
         @Override
         NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
-            return RoundMutator.UNCOUNTED_KEYS.applyTo(environment, process);
+            return TransactionMutator.UNCOUNTED_KEYS.applyTo(environment, process);
         }
     },
 
@@ -1242,7 +1462,7 @@ enum Mutant {
     SEND_ALL_BYTES_AT_ONCE("TransactionFlowControlTest#limitsBytesInFlight") {
         @Override
         NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
-            return RoundMutator.UNCOUNTED_BYTES.applyTo(environment, process);
+            return TransactionMutator.UNCOUNTED_BYTES.applyTo(environment, process);
         }
     },
 
@@ -1250,7 +1470,7 @@ enum Mutant {
     RESEND_LARGE_CELLS_EARLY("TransactionFlowControlTest#waitsLongerBeforeItResendsLargeCells") {
         @Override
         NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
-            return RoundMutator.UNSCALED_TICKS.applyTo(environment, process);
+            return TransactionMutator.UNSCALED_TICKS.applyTo(environment, process);
         }
     },
 

@@ -9,11 +9,16 @@ import io.murmur.cluster.Storage;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage;
+import io.murmur.cluster.message.TransactionMessage.Attempt;
 import io.murmur.cluster.message.TransactionMessage.ChangeLocks;
 import io.murmur.cluster.message.TransactionMessage.Contention;
 import io.murmur.cluster.message.TransactionMessage.LockAction;
+import io.murmur.cluster.message.TransactionMessage.LockedKey;
+import io.murmur.cluster.message.TransactionMessage.Progress;
 import io.murmur.cluster.message.TransactionMessage.Replies;
 import io.murmur.cluster.message.TransactionMessage.Requests;
+import io.murmur.cluster.message.TransactionMessage.Status;
+import io.murmur.cluster.message.TransactionMessage.Transfer;
 import io.murmur.engine.Engine;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
@@ -28,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -50,9 +56,13 @@ class TransactionInbox {
                 engine.receive(
                         from,
                         new Replies(
-                                it.id(), it.epoch(), replies(it.replies()), contention(it.contention()), it.waiters()));
-            case TransactionMessage.Transfer it -> engine.receive(from, it);
-            case TransactionMessage.Progress it -> engine.receive(from, it);
+                                it.id(),
+                                it.epoch(),
+                                replies(it.replies()),
+                                contention(it.contention()),
+                                waiters(it.waiters())));
+            case Transfer it -> transfer(from, it);
+            case Progress it -> progress(from, it);
         }
     }
 
@@ -93,6 +103,24 @@ class TransactionInbox {
         return reported;
     }
 
+    /** Returns the waiting attempts that the coordinator learns of. */
+    List<Attempt> waiters(List<Attempt> named) {
+        return named;
+    }
+
+    void transfer(NodeId from, Transfer message) {
+        engine.receive(from, message);
+    }
+
+    void progress(NodeId from, Progress message) {
+        engine.receive(from, message);
+    }
+
+    /** Rejects a transfer that the engine has not seen. */
+    final void reject(NodeId from, Transfer message) {
+        environment.network().send(from, new Progress(message.senderId(), message.epoch(), Status.REJECTED, 0));
+    }
+
     /** Applies an action to the locks on the keys of a message, although the coordinator has not asked for it. */
     final void changeLocks(NodeId from, Requests message, LockAction action) {
         List<Integer> slots =
@@ -103,6 +131,26 @@ class TransactionInbox {
 
     static Requests withRequests(Requests it, List<PeerRequest> requests) {
         return new Requests(it.id(), it.epoch(), it.deadlineNanos(), it.owner(), it.priority(), requests);
+    }
+
+    /** Returns a copy of a transfer whose promises are valid for the given epoch. */
+    static Transfer withEpoch(Transfer it, long epoch) {
+        return withKeys(
+                it, key -> new LockedKey(key.key(), epoch, key.ballot(), key.found(), key.isSettled(), key.change()));
+    }
+
+    static Transfer withKeys(Transfer it, UnaryOperator<LockedKey> mapping) {
+        return new Transfer(
+                it.id(),
+                it.epoch(),
+                it.senderId(),
+                it.owner(),
+                it.priority(),
+                it.level(),
+                it.decisionKey(),
+                it.transactionId(),
+                it.keys().stream().map(mapping).toList(),
+                it.waiters());
     }
 
     /** Loses locks at random. Locks hide most races, but the data must stay correct without them. */

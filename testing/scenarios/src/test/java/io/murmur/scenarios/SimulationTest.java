@@ -4,6 +4,8 @@ import static io.murmur.scenarios.Mutant.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.simulation.SeedRunner;
+import io.murmur.simulation.SimulationResult;
+import io.murmur.simulation.Transcript;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -82,6 +84,21 @@ class SimulationTest {
     @Test
     void previousReplicaServesNoStaleDataBeforeCatchingUp() {
         assertPasses(CHANGES, 251, 251);
+    }
+
+    /** A node's counters start at zero after each crash, so one seed can show very few. */
+    @Test
+    @Tag("slow")
+    void transactionWorkloadExercisesTransfersAndGroups() {
+        int transferred = 0;
+        int grouped = 0;
+        for (int seed = 1; seed <= 10 && Math.min(transferred, grouped) < 20; seed++) {
+            SimulationResult result = Scenario.TRANSACTIONS.with(NONE).run(seed, Transcript.NONE);
+            transferred += result.count("transactions transferred");
+            grouped += result.count("transactions grouped");
+        }
+
+        assertThat(List.of(transferred, grouped)).allMatch(count -> count >= 20);
     }
 
     private static void assertPasses(Run run, int firstSeed, int lastSeed) {

@@ -45,6 +45,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -143,8 +144,7 @@ final class TransactionCluster {
     /** Returns the sum of a counter over all shards of all nodes. */
     long total(QuorumCounter counter) {
         return processes.values().stream()
-                .flatMap(process -> process.engine().shards().stream())
-                .mapToLong(shard -> shard.quorum().statistics().get(counter))
+                .mapToLong(process -> process.total(counter))
                 .sum();
     }
 
@@ -177,6 +177,14 @@ final class TransactionCluster {
 
         boolean is(TransactionMessage.LockAction action) {
             return message instanceof TransactionMessage.ChangeLocks it && it.action() == action;
+        }
+
+        boolean is(TransactionMessage.Status status) {
+            return message instanceof TransactionMessage.Progress it && it.status() == status;
+        }
+
+        boolean isTransfer() {
+            return message instanceof TransactionMessage.Transfer;
         }
 
         boolean hasReply(Class<? extends PeerReply> type) {
@@ -225,9 +233,13 @@ final class TransactionCluster {
         /** Delivers the messages held so far, and lets further ones pass. */
         void release() {
             drop();
-            held.forEach(
-                    sent -> Objects.requireNonNull(networks.get(sent.from())).send(sent.to(), sent.message()));
+            held.forEach(TransactionCluster.this::deliver);
         }
+    }
+
+    /** Sends a message past all holds. */
+    void deliver(Sent sent) {
+        Objects.requireNonNull(networks.get(sent.from())).send(sent.to(), sent.message());
     }
 
     Hold hold(Predicate<Sent> filter) {
@@ -398,6 +410,17 @@ final class TransactionCluster {
                                                         ? Failure.Effect.NONE
                                                         : Failure.Effect.UNKNOWN)))));
         return pending;
+    }
+
+    /** Runs a client's request, which is created from its deadline, until it has a result. */
+    ClientReply.Result call(NodeId node, LongFunction<ClientRequest> request) {
+        List<ClientReply> replies = new ArrayList<>();
+        world.runInProcess(node, process -> {
+            long now = ((MurmurProcess) process).monotonicNanos();
+            engine(node).call(request.apply(now + TIMEOUT.toNanos()), now, Runnable::run, replies::add);
+        });
+        await(() -> !replies.isEmpty());
+        return ((ClientReply.One) replies.getFirst()).result();
     }
 
     /** Starts a plain read at QUORUM. */

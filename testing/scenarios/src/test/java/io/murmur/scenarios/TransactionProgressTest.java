@@ -137,7 +137,10 @@ class TransactionProgressTest {
                 .isEqualTo(250 + clients.stream().mapToInt(List::size).sum());
     }
 
-    /** The large transaction needs many round trips, because it learns of its keys one by one. */
+    /**
+     * The large transaction needs many round trips, because it learns of its keys one by one. It computes for a while
+     * first, so that all its competitors are younger.
+     */
     @ParameterizedTest
     @EnumSource(names = {"NONE", "PREFER_YOUNGER_TRANSACTIONS"})
     void largeTransactionCompletesAmongSmallOnes(Mutant mutant) {
@@ -152,7 +155,8 @@ class TransactionProgressTest {
         cluster.world.run(Duration.ofMillis(50));
 
         Pending<List<Integer>> large = cluster.transactAsync(FIRST, List.of(), view -> {
-            CompletableFuture<Void> locked = CompletableFuture.completedFuture(null);
+            CompletableFuture<?> locked =
+                    cluster.slowly(Duration.ofMillis(40), List.of(), List.of()).run(view);
             for (Key key : keys) {
                 locked = locked.thenCompose(ignored -> view.lock(key));
             }

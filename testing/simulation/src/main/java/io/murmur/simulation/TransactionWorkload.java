@@ -70,15 +70,20 @@ public final class TransactionWorkload extends AbstractWorkload {
             new Call(node, delete, isCommitted -> onDone.run()).change(new RegisterAction.Clear());
             return;
         }
+        // These requests come through several nodes, which then transfer their batches.
+        boolean isContending = choice == 4 || choice == 5;
         List<Request> requests = switch (choice) {
             case 1 -> generator.nextOnOneKey(random.nextInt(2, 8));
             case 2, 3 ->
                 Stream.generate(generator::next).limit(random.nextInt(2, 6)).toList();
+            case 4, 5 -> Stream.generate(generator::nextContending).limit(5).toList();
+            case 6, 7 -> generator.nextUnrelated();
             default -> List.of(generator.next());
         };
         int[] inFlight = {requests.size()};
         for (Request request : requests) {
-            new Call(node, request, isCommitted -> {
+            NodeId other = isContending ? pickCoordinator() : node;
+            new Call(world.isUp(other) ? other : node, request, isCommitted -> {
                         if (--inFlight[0] == 0) {
                             onDone.run();
                         }
@@ -89,6 +94,7 @@ public final class TransactionWorkload extends AbstractWorkload {
 
     @Override
     public void startFinalReads(List<NodeId> coordinators) {
+        world.collectProcessCounters();
         List<String> keys = generator.usedKeys();
         unreadKeys = keys.size();
         for (int from = 0; from < keys.size(); from += KEYS_PER_FINAL_READ) {

@@ -108,6 +108,20 @@ public final class TransactionGenerator {
                 .toList();
     }
 
+    /** Returns a transaction that reads and writes the first hot key, and then accesses another key of its slot. */
+    public synchronized Request nextContending() {
+        List<ListOperation> operations = new ArrayList<>(List.of(read(key(0)), write(0)));
+        addAccess(random.nextInt(KEYS_IN_ONE_SLOT), operations);
+        return request(Shape.ONE_SLOT, operations);
+    }
+
+    /** Returns transactions that each read and write a different key of one slot. */
+    public synchronized List<Request> nextUnrelated() {
+        return IntStream.range(0, KEYS_IN_ONE_SLOT)
+                .mapToObj(number -> request(Shape.ONE_SLOT, List.of(read(key(number)), write(number))))
+                .toList();
+    }
+
     private Request request(Shape shape, List<ListOperation> operations) {
         requests++;
         operations.forEach(operation -> usedKeys.add(operation.key()));

@@ -13,14 +13,14 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Disables one rule of flow control in the rounds of transactions, for a {@link Mutant}. These rules depend on no
- * message or timer that a mutant could intercept, so this class changes private fields of {@code Round}.
+ * Disables one rule of transactions, for a {@link Mutant}. These rules depend on no message or timer that a mutant
+ * could intercept, so this class changes private fields.
  */
-enum RoundMutator {
+enum TransactionMutator {
     /** The keys in flight do not count. */
     UNCOUNTED_KEYS {
         @Override
-        void mutate(Object round) throws ReflectiveOperationException {
+        void mutateRound(Object round) throws ReflectiveOperationException {
             Set<Object> uncounted = new LinkedHashSet<>((Collection<?>) get(round, "inFlight")) {
                 private static final long serialVersionUID = 1;
 
@@ -36,7 +36,7 @@ enum RoundMutator {
     /** The bytes in flight do not count. */
     UNCOUNTED_BYTES {
         @Override
-        void mutate(Object round) throws ReflectiveOperationException {
+        void mutateRound(Object round) throws ReflectiveOperationException {
             field(round, "bytesInFlight").set(round, 0L);
             for (Object votes : (Collection<?>) get(round, "inFlight")) {
                 field(votes, "bytes").set(votes, 0);
@@ -47,28 +47,61 @@ enum RoundMutator {
     /** Every tick counts as idle, because the renewal that precedes it resets the number of ticks. */
     UNSCALED_TICKS {
         @Override
-        void mutate(Object round) throws ReflectiveOperationException {
+        void mutateRound(Object round) throws ReflectiveOperationException {
             field(round, "ticks").set(round, -1L);
+        }
+    },
+
+    /** A restart is forgotten. */
+    ALWAYS_FIRST_ATTEMPT {
+        @Override
+        void mutate(Object transaction) throws ReflectiveOperationException {
+            field(transaction, "mayTransfer").set(transaction, true);
+        }
+    },
+
+    /** The time that the recipient of a transfer takes does not count. */
+    UNTIMED_RECIPIENT {
+        @Override
+        void mutate(Object transaction) throws ReflectiveOperationException {
+            field(transaction, "executionTicks").set(transaction, 0);
+        }
+    },
+
+    /** The requests of a group appear to have a common key. */
+    UNMARKED_GROUPS {
+        @Override
+        void mutate(Object transaction) throws ReflectiveOperationException {
+            for (Object call : (Collection<?>) get(get(transaction, "batch"), "calls")) {
+                field(call, "isGrouped").set(call, false);
+            }
         }
     };
 
-    abstract void mutate(Object round) throws ReflectiveOperationException;
+    void mutate(Object transaction) throws ReflectiveOperationException {
+        Object round = field(transaction, "round").get(transaction);
+        if (round != null) {
+            mutateRound(round);
+        }
+    }
 
-    /** Returns an environment that mutates the current rounds whenever the node sends a message of a transaction. */
+    void mutateRound(Object round) throws ReflectiveOperationException {}
+
+    /** Returns an environment that mutates all transactions whenever the node sends a message of one. */
     NodeEnvironment applyTo(NodeEnvironment environment, SimulatedProcess process) {
         return environment.withNetwork((to, message) -> {
             if (message instanceof TransactionMessage) {
                 try {
-                    mutateRounds((MurmurProcess) process);
+                    mutateAll((MurmurProcess) process);
                 } catch (ReflectiveOperationException e) {
-                    throw new IllegalStateException("a field has changed; update RoundMutator", e);
+                    throw new IllegalStateException("a field has changed; update TransactionMutator", e);
                 }
             }
             environment.network().send(to, message);
         });
     }
 
-    private void mutateRounds(MurmurProcess process) throws ReflectiveOperationException {
+    private void mutateAll(MurmurProcess process) throws ReflectiveOperationException {
         Class<? extends PeerCalls.ReplyHandler> type =
                 Class.forName("io.murmur.quorum.transaction.Transaction").asSubclass(PeerCalls.ReplyHandler.class);
         CallContext context =
@@ -76,10 +109,7 @@ enum RoundMutator {
         List<Object> transactions = new ArrayList<>();
         context.calls().forEach(type, transactions::add);
         for (Object transaction : transactions) {
-            Object round = field(transaction, "round").get(transaction);
-            if (round != null) {
-                mutate(round);
-            }
+            mutate(transaction);
         }
     }
 

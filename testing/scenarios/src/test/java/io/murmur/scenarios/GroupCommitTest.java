@@ -1,0 +1,116 @@
+package io.murmur.scenarios;
+
+import static io.murmur.scenarios.TransactionCluster.FIRST;
+import static io.murmur.scenarios.TransactionCluster.SECOND;
+import static io.murmur.scenarios.TransactionCluster.key;
+import static io.murmur.scenarios.TransactionCluster.keys;
+import static io.murmur.scenarios.TransactionCluster.slowest;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.quorum.common.QuorumCounter;
+import io.murmur.scenarios.TransactionCluster.Pending;
+import io.murmur.simulation.NetworkConditions;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Verifies that requests for unrelated keys share a commit, but not each other's delays and failures. */
+class GroupCommitTest {
+
+    /** The keys have the same slot, and thus the same shard. */
+    private static final List<Key> KEYS =
+            IntStream.range(0, 10).mapToObj(index -> key("{group}" + index)).toList();
+
+    private static final List<Key> OTHER = List.of(key("{group}other"));
+    private static final List<Key> SLOW = List.of(key("{group}slow"));
+    private static final Duration LONG = Duration.ofSeconds(1);
+
+    private static List<Pending<List<Integer>>> incrementEach(TransactionCluster cluster, List<Key> keys) {
+        return keys.stream().map(key -> cluster.increment(FIRST, List.of(key))).toList();
+    }
+
+    /** The first request finds the shard idle, and starts alone. */
+    @Test
+    void unrelatedRequestsShareACommit() {
+        TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
+
+        incrementEach(cluster, KEYS)
+                .forEach(request -> assertThat(request.result()).containsExactly(0));
+
+        assertThat(cluster.total(QuorumCounter.TRANSACTION_COMMITS)).isEqualTo(2);
+        assertThat(cluster.read(KEYS)).containsOnly(1);
+        cluster.finish();
+    }
+
+    @Test
+    void groupDoesNotWaitForALongTransactionOfItsShard() {
+        TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
+        cluster.transactAsync(FIRST, SLOW, cluster.slowly(LONG, SLOW, SLOW));
+
+        assertThat(slowest(incrementEach(cluster, KEYS))).isLessThan(Duration.ofMillis(50));
+        cluster.finish();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NONE, true", "NONE, false", "NEVER_SPLIT_GROUP, true", "NEVER_SPLIT_GROUP, false"})
+    void slowRequestDelaysItsGroupOnlyBriefly(Mutant mutant, boolean waitsForLock) {
+        TransactionCluster cluster = new TransactionCluster(mutant);
+        if (waitsForLock) {
+            cluster.transactAsync(SECOND, SLOW, cluster.slowly(LONG, SLOW, SLOW));
+            cluster.world.run(Duration.ofMillis(30));
+        }
+        cluster.increment(FIRST, OTHER);
+
+        List<Pending<List<Integer>>> before = incrementEach(cluster, KEYS.subList(0, 5));
+        Pending<List<Integer>> slow = waitsForLock
+                ? cluster.increment(FIRST, SLOW)
+                : cluster.transactAsync(FIRST, SLOW, cluster.slowly(LONG, SLOW, SLOW));
+        List<Pending<List<Integer>>> after = incrementEach(cluster, KEYS.subList(5, 10));
+
+        assertThat(List.of(slowest(before), slowest(after)))
+                .allMatch(latency -> (latency.toMillis() < 150) == (mutant == Mutant.NONE));
+        assertThat(slow.result()).containsExactly(waitsForLock ? 1 : 0);
+        assertThat(cluster.total(QuorumCounter.TRANSACTIONS_GROUPED)).isEqualTo(KEYS.size());
+        assertThat(cluster.read(KEYS)).containsOnly(1);
+        cluster.finish();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "SPLIT_GROUP_ON_SLOW_NETWORK"})
+    void slowRoundTripsDoNotSplitAGroup(Mutant mutant) {
+        TransactionCluster cluster = new TransactionCluster(mutant);
+        cluster.world.conditions(new NetworkConditions(0, 0, 75_000, 75_000, 0, 75_000));
+
+        incrementEach(cluster, KEYS).forEach(Pending::result);
+
+        assertThat(cluster.total(QuorumCounter.TRANSACTION_COMMITS)).isEqualTo(mutant == Mutant.NONE ? 2 : KEYS.size());
+        cluster.finish();
+    }
+
+    @Test
+    void requestsWithDifferentReplicasAreNotGrouped() {
+        TransactionCluster cluster = new TransactionCluster(Mutant.NONE, 6, 1);
+        int shard = cluster.engine(FIRST).shardOf(OTHER.getFirst()).index();
+        Map<Set<NodeId>, Key> byReplicas = new LinkedHashMap<>();
+        keys(200).stream()
+                .filter(key -> cluster.engine(FIRST).shardOf(key).index() == shard)
+                .forEach(key -> byReplicas.put(Set.copyOf(cluster.replicasOf(key)), key));
+        assertThat(byReplicas).hasSizeGreaterThan(1);
+        Pending<List<Integer>> first = cluster.increment(FIRST, OTHER);
+
+        incrementEach(cluster, List.copyOf(byReplicas.values())).forEach(Pending::result);
+
+        first.result();
+        assertThat(cluster.total(QuorumCounter.TRANSACTION_COMMITS)).isEqualTo(1 + byReplicas.size());
+        cluster.finish();
+    }
+}
