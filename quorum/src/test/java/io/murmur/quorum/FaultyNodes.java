@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -203,6 +204,7 @@ public abstract class FaultyNodes {
     private double faultRate;
     private final Map<NodeId, Disk> disks = new HashMap<>();
     private final Map<NodeId, Long> skews = new HashMap<>();
+    private final List<Node> crashed = new ArrayList<>();
     private final List<Runnable> inFlight = new ArrayList<>();
 
     /** @param faultRate the probability that a message is subject to loss or duplication, 0 to 1 */
@@ -259,7 +261,10 @@ public abstract class FaultyNodes {
         node.isDown = true;
         onCrash(node);
         // The delay moves the clock past every version that the node issued, which a non-replica does not persist.
-        time.after(RESTART, () -> nodes.put(node.id, new Node(node.id)));
+        time.after(RESTART, () -> {
+            crashed.add(node);
+            nodes.put(node.id, new Node(node.id));
+        });
     }
 
     /** Stops losing and duplicating messages. */
@@ -288,8 +293,9 @@ public abstract class FaultyNodes {
         }
     }
 
+    /** Returns the sum of a counter over all runs of all nodes. */
     public long sum(QuorumCounter counter) {
-        return nodes.values().stream()
+        return Stream.concat(crashed.stream(), nodes.values().stream())
                 .mapToLong(node -> node.shard.statistics().get(counter))
                 .sum();
     }

@@ -99,14 +99,26 @@ final class LedgerWorkload extends FaultyNodes {
             return;
         }
         long deadline = time.nanos() + OPERATION_TIMEOUT.toNanos();
-        if (random.nextInt(8) == 0) {
+        int choice = random.nextInt(8);
+        if (choice == 0) {
             // Transactions for unrelated keys form a group.
-            for (Key key : KEYS.subList(0, 3)) {
-                Call call = newCall(node, List.of(key));
-                node.shard.submit(transaction(call, deadline), outcome -> end(call, outcome));
-            }
-            return;
+            KEYS.subList(0, 3).forEach(key -> submitDeclared(node, List.of(key), deadline));
+        } else if (choice < 4) {
+            // Coordinators that wait for the same keys transfer their batches.
+            nodes.values().stream()
+                    .filter(each -> !each.isDown)
+                    .forEach(each -> submitDeclared(each, KEYS.subList(0, 2), deadline));
+        } else {
+            submitOnRandomKeys(node, deadline);
         }
+    }
+
+    private void submitDeclared(Node node, List<Key> keys, long deadline) {
+        Call call = newCall(node, keys);
+        node.shard.submit(transaction(call, keys, deadline), outcome -> end(call, outcome));
+    }
+
+    private void submitOnRandomKeys(Node node, long deadline) {
         List<Key> keys = new ArrayList<>(KEYS);
         for (int left = 1 + random.nextInt(3); keys.size() > left; ) {
             keys.remove(random.nextInt(keys.size()));
@@ -137,7 +149,10 @@ final class LedgerWorkload extends FaultyNodes {
 
     /** Returns the transaction of an operation. It may declare only some keys, and then discovers the others. */
     private AtomicRequest<List<List<String>>> transaction(Call call, long deadline) {
-        List<Key> declared = call.keys.subList(0, random.nextInt(call.keys.size() + 1));
+        return transaction(call, call.keys.subList(0, random.nextInt(call.keys.size() + 1)), deadline);
+    }
+
+    private AtomicRequest<List<List<String>>> transaction(Call call, List<Key> declared, long deadline) {
         return Transactions.of(declared, time.nanos(), deadline, view -> {
             List<List<String>> before = new ArrayList<>();
             for (Key key : call.keys) {
