@@ -160,7 +160,8 @@ final class Transaction implements PeerCalls.ReplyHandler {
         return batch.isJoinable()
                 && mayTransfer
                 && message.level().equals(level())
-                && batch.declaredKeys().stream().anyMatch(key -> coordinator.plan(key).partition() == partition)
+                && batch.declaredKeys().stream()
+                        .anyMatch(key -> coordinator.plan(key).partition() == partition)
                 && message.keys().stream().allMatch(this::canAdopt)
                 && observe(context, message.transactionId()) == null;
     }

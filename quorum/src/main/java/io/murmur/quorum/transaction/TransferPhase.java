@@ -115,7 +115,8 @@ final class TransferPhase {
      */
     void tick() {
         boolean isSilent = ++silentTicks >= Participants.MAX_SILENT_TICKS;
-        if (isClosed || (!isSilent && (transaction.isOver() || transaction.batch().arePending()))) {
+        if (isClosed
+                || (!isSilent && (transaction.isOver() || transaction.batch().arePending()))) {
             return;
         }
         // From now on only this phase can report the outcome, so the record cannot be reused before it is read.

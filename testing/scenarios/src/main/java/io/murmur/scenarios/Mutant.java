@@ -1262,7 +1262,8 @@ enum Mutant {
             return new TransactionInbox(engine, environment) {
                 @Override
                 void transfer(NodeId from, Transfer message) {
-                    if (message.keys().getFirst().epoch() == environment.ring().get().epoch()) {
+                    if (message.keys().getFirst().epoch()
+                            == environment.ring().get().epoch()) {
                         super.transfer(from, message);
                     } else {
                         reject(from, message);
@@ -1279,7 +1280,8 @@ enum Mutant {
             return new TransactionInbox(engine, environment) {
                 @Override
                 void transfer(NodeId from, Transfer message) {
-                    super.transfer(from, withEpoch(message, environment.ring().get().epoch()));
+                    super.transfer(
+                            from, withEpoch(message, environment.ring().get().epoch()));
                 }
             };
         }

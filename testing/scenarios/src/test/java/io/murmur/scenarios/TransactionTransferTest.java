@@ -164,15 +164,14 @@ class TransactionTransferTest {
         LONG_DELAY;
 
         void apply(TransactionCluster cluster, Sent sent) {
-            List<Integer> arrivalMillis =
-                    switch (this) {
-                        case LOSS -> List.of();
-                        case DUPLICATE -> List.of(0, 1);
-                        case LATE_DUPLICATE -> List.of(0, 30, 300);
-                        case DELAY -> List.of(150);
-                        case DELAY_UNTIL_TIMEOUT -> List.of(370);
-                        case LONG_DELAY -> List.of(700);
-                    };
+            List<Integer> arrivalMillis = switch (this) {
+                case LOSS -> List.of();
+                case DUPLICATE -> List.of(0, 1);
+                case LATE_DUPLICATE -> List.of(0, 30, 300);
+                case DELAY -> List.of(150);
+                case DELAY_UNTIL_TIMEOUT -> List.of(370);
+                case LONG_DELAY -> List.of(700);
+            };
             arrivalMillis.forEach(
                     millis -> cluster.world.after(Duration.ofMillis(millis), () -> cluster.deliver(sent)));
         }
@@ -193,7 +192,8 @@ class TransactionTransferTest {
 
         List<Pending<List<Integer>>> start(TransactionCluster cluster) {
             if (this == SLOW_COMMIT || this == ABORT) {
-                Hold validation = cluster.hold(sent -> sent.is(VALIDATE) && sent.from().equals(THIRD));
+                Hold validation =
+                        cluster.hold(sent -> sent.is(VALIDATE) && sent.from().equals(THIRD));
                 cluster.world.after(Duration.ofMillis(180), () -> {
                     if (this == ABORT) {
                         validation.refuse(new Failure.StaleRing(1, Failure.Effect.NONE));
@@ -638,10 +638,13 @@ class TransactionTransferTest {
         missed.drop();
         Key common = key("common");
 
-        List<Pending<List<Integer>>> requests = chain(cluster, THREE, node -> cluster.transact(node, BOTH, view -> {
-            List<Key> used = List.of(A, B, common, jobs.get(count(view.get(A))));
-            return increment(view, used, used);
-        }));
+        List<Pending<List<Integer>>> requests = chain(
+                cluster,
+                THREE,
+                node -> cluster.transact(node, BOTH, view -> {
+                    List<Key> used = List.of(A, B, common, jobs.get(count(view.get(A))));
+                    return increment(view, used, used);
+                }));
 
         assertThat(requests.stream().map(Pending::result))
                 .containsExactly(List.of(0, 0, 0, 10), List.of(1, 1, 1, 10), List.of(2, 2, 2, 10));
