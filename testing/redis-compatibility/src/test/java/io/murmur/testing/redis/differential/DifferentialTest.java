@@ -2,12 +2,14 @@ package io.murmur.testing.redis.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.primitives.Ints;
 import io.murmur.fixtures.OriginalRedis;
 import io.murmur.testing.redis.differential.ServerDriver.Outcome;
 import io.murmur.testsupport.EmbeddedMurmur;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -150,7 +152,9 @@ class DifferentialTest {
             Outcome murmur = servers.get(0).receive(step);
             Outcome redis = servers.get(1).receive(step);
             Outcome valkey = servers.get(2).receive(step);
-            check(step, murmur, redis, valkey);
+            if (hasReference(step)) {
+                check(step, murmur, redis, valkey);
+            }
             murmur.state().forEach((key, state) -> {
                 boolean isEqual = state.equals(redis.state().get(key))
                         && state.equals(valkey.state().get(key));
@@ -165,6 +169,28 @@ class DifferentialTest {
                 server.call(delete.toArray(String[]::new));
             }
         }
+    }
+
+    /** Returns false for the steps for which Redis and Valkey are known to give a wrong result. */
+    private static boolean hasReference(Step step) {
+        List<List<String>> commands = step.commands();
+        // Neither aborts EXEC, although the watched string has changed.
+        boolean convertsWatchedKey = commands.getFirst().getFirst().equals("WATCH")
+                && commands.get(1).contains("TODENSE");
+        return !convertsWatchedKey && !isWiderThanHemisphere(commands.getFirst());
+    }
+
+    /** Valkey can miss the members of such a polygon; see findings/valkey-misses-members-of-wide-polygons.sh. */
+    private static boolean isWiderThanHemisphere(List<String> command) {
+        int option = command.indexOf("BYPOLYGON");
+        Integer vertices = option == 2 ? Ints.tryParse(command.get(option + 1)) : null;
+        if (vertices == null || command.size() < option + 2 + 2 * vertices) {
+            return false;
+        }
+        DoubleSummaryStatistics longitudes = IntStream.range(0, vertices)
+                .mapToDouble(vertex -> Double.parseDouble(command.get(option + 2 + 2 * vertex)))
+                .summaryStatistics();
+        return longitudes.getMax() - longitudes.getMin() > 180;
     }
 
     private void check(Step step, Outcome murmur, Outcome redis, Outcome valkey) {

@@ -64,6 +64,9 @@ final class ServerDriver implements AutoCloseable {
         List<Resp> replies = new ArrayList<>();
         for (List<String> command : step.commands()) {
             Resp reply = connection.read();
+            if (step.commands().size() == 1 && command.getFirst().equals("SCAN")) {
+                reply = completeScan(connection, command, reply);
+            }
             if (command.getFirst().equals("EXEC")) {
                 int count = reply.items().size();
                 replies.subList(replies.size() - count, replies.size())
@@ -83,6 +86,19 @@ final class ServerDriver implements AutoCloseable {
             state.put(key, value.type() == Resp.NULL ? Outcome.ABSENT : value.text() + " expires " + expiry.text());
         }
         return new Outcome(replies, state);
+    }
+
+    /** Follows the cursor of a SCAN, which may return early whatever its COUNT. No other reply may be pending. */
+    private static Resp completeScan(Pipeline connection, List<String> command, Resp first) throws IOException {
+        Resp page = first;
+        List<Resp> keys = new ArrayList<>(page.items().get(1).items());
+        while (!page.items().getFirst().text().equals("0")) {
+            String[] next = command.toArray(String[]::new);
+            next[1] = page.items().getFirst().text();
+            page = connection.call(next);
+            keys.addAll(page.items().get(1).items());
+        }
+        return page.withItems(List.of(page.items().getFirst(), page.items().get(1).withItems(keys)));
     }
 
     @Override
