@@ -98,7 +98,8 @@ final class ServerDriver implements AutoCloseable {
             page = connection.call(next);
             keys.addAll(page.items().get(1).items());
         }
-        return page.withItems(List.of(page.items().getFirst(), page.items().get(1).withItems(keys)));
+        return page.withItems(
+                List.of(page.items().getFirst(), page.items().get(1).withItems(keys)));
     }
 
     @Override
