@@ -73,6 +73,7 @@
                 <include>io/murmur/quorum/ShardTestBench*</include>
                 <include>io/murmur/quorum/ManualShardTime*</include>
                 <include>io/murmur/quorum/Layouts*</include>
+                <include>io/murmur/quorum/SingleShardRouter*</include>
               </includes>
             </configuration>
           </execution>
