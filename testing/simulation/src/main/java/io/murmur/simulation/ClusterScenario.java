@@ -111,6 +111,7 @@ public final class ClusterScenario {
         world.healAndAwaitNodes();
         new ConvergenceCheck(world, topology::ring).await(CONVERGENCE_TIMEOUT);
         if (!settings.areValuesEvicted()) {
+            world.runUntil(faults::hasRecovered, CONVERGENCE_TIMEOUT);
             new KeyCountCheck(world).run();
         }
         world.run(settings.finalReadDelay());

@@ -50,6 +50,7 @@ final class FaultSchedule {
     private final long meanIntervalNanos;
     private boolean hasClockSteps;
     private boolean isStopped;
+    private int pendingRecoveries;
 
     /**
      * Creates a schedule that injects a random subset of the fault kinds.
@@ -210,7 +211,16 @@ final class FaultSchedule {
     }
 
     private void scheduleRecovery(Runnable end) {
-        world.after(Duration.ofMillis(random.nextLong(20, 3_000)), end);
+        pendingRecoveries++;
+        world.after(Duration.ofMillis(random.nextLong(20, 3_000)), () -> {
+            pendingRecoveries--;
+            end.run();
+        });
+    }
+
+    /** Returns whether every scheduled recovery has run. One can still restart a node after the faults have ended. */
+    boolean hasRecovered() {
+        return pendingRecoveries == 0;
     }
 
     private long skew() {
