@@ -177,6 +177,27 @@ class RespTest {
     }
 
     @Test
+    void oversizedValueFailsOnlyItsCommandOrTransaction() throws Exception {
+        String value = "x".repeat((8 << 20) + 1);
+        String error = "(error) ERR bad request: value too large: 8388609 bytes; at most 8388608 are allowed"
+                + " (limits.max-value-bytes)";
+
+        client.send("SET", "a", "before");
+        client.send("MSET", "a", "y".repeat(100_000), "b", value);
+        client.send("MULTI");
+        client.send("SET", "a", "queued");
+        client.send("RPUSH", "list", value, "small");
+        client.send("EXEC");
+        client.send("GET", "a");
+
+        for (String reply : List.of("OK", error, "OK", "QUEUED", error)) {
+            assertThat(client.receive()).isEqualTo(reply);
+        }
+        assertThat(client.receive()).startsWith("(error) EXECABORT");
+        assertThat(client.receive()).isEqualTo("\"before\"");
+    }
+
+    @Test
     void rejectsUnknownAndUnsupportedCommands() throws Exception {
         assertThat(client.run("XDELEX s IDS 1 1-0"))
                 .isEqualTo("(error) ERR unknown command 'xdelex': the stream commands added in Redis 8 are not"

@@ -5,6 +5,7 @@ import io.murmur.model.Glob;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A parsed Redis command: a non-empty list of arguments, where argument 0 is the command name. Immutable; the arrays
@@ -16,28 +17,28 @@ public final class CommandRequest {
     public static final int MAX_ECHOED_BYTES = 128;
 
     private final byte[][] arguments;
-    private final boolean isTruncated;
+    private final @Nullable String rejection;
 
     public CommandRequest(byte[]... arguments) {
-        this(false, arguments);
+        this(null, arguments);
     }
 
     /**
      * Creates a request.
      *
-     * @param isTruncated whether large arguments were discarded for lack of memory
+     * @param rejection see {@link #rejection()}
      */
-    CommandRequest(boolean isTruncated, byte[]... arguments) {
+    CommandRequest(@Nullable String rejection, byte[]... arguments) {
         if (arguments.length == 0) {
             throw new IllegalArgumentException("a request must contain a command name");
         }
         this.arguments = arguments;
-        this.isTruncated = isTruncated;
+        this.rejection = rejection;
     }
 
-    /** Returns whether large arguments were discarded for lack of memory. Such a request must be rejected. */
-    public boolean isTruncated() {
-        return isTruncated;
+    /** Returns the error text for a request that must not run because arguments were discarded, or else null. */
+    public @Nullable String rejection() {
+        return rejection;
     }
 
     /** Returns the total size of the large arguments, which are charged to the request memory budget. */

@@ -1,5 +1,6 @@
 package io.murmur.redis.resp;
 
+import io.murmur.model.Limits;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -13,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Memory is not allocated for announced lengths alone. The argument list grows as arguments arrive, and a large
  * argument is allocated only after its first {@value #LARGE_VALUE_BYTES} bytes have arrived and {@link MemoryBudget}
- * has granted its full size. A request is limited to {@link Bounds#requestBytes}.
+ * has granted its full size.
+ *
+ * <p>The rest of a request that exceeds its {@link Bounds} is skipped, and the request is returned with a
+ * {@linkplain CommandRequest#rejection rejection}, so that the connection stays usable.
  *
  * <p>Netty's {@code RedisDecoder} is not used because it allocates an object per token, limits neither request size nor
  * argument count, and does not support RESP3. Not thread-safe.
@@ -24,7 +28,8 @@ public final class RequestDecoder {
      * The size limits of a request.
      *
      * @param arguments the maximum number of arguments, including the command name
-     * @param argumentBytes the maximum size of one argument
+     * @param argumentBytes the maximum size of one argument; an authenticated client may always send as much as a key
+     *     can have
      * @param requestBytes the maximum total size, including {@link #ARGUMENT_OVERHEAD} per argument
      */
     public record Bounds(int arguments, int argumentBytes, long requestBytes) {
@@ -52,6 +57,9 @@ public final class RequestDecoder {
     /** Arguments and replies above this size count as large, and are charged to a memory budget. */
     public static final int LARGE_VALUE_BYTES = 64 << 10;
 
+    /** Redis' default {@code proto-max-bulk-len}. A greater length is treated as corrupt input, and is not skipped. */
+    private static final int MAX_SKIPPED_BYTES = 512 << 20;
+
     private static final int MAX_NUMBER_LENGTH = 20;
     private static final byte[] EMPTY = {};
 
@@ -70,8 +78,11 @@ public final class RequestDecoder {
     private int argumentLength;
     private int argumentBytesRead;
 
-    /** Whether the large arguments of the current request are being discarded. */
-    private boolean isTruncated;
+    /** Whether the current argument is skipped. */
+    private boolean isSkipping;
+
+    /** The error text for the current request, or null if it has not been rejected. */
+    private @Nullable String rejection;
 
     RequestDecoder(Bounds bounds, MemoryBudget budget) {
         this.bounds = bounds;
@@ -79,13 +90,14 @@ public final class RequestDecoder {
     }
 
     /**
-     * Discards the large arguments of the current request for lack of memory. The request is still returned, marked
-     * with {@link CommandRequest#isTruncated}.
+     * Discards the large arguments of the current request for lack of memory. The request is still returned, with a
+     * {@link CommandRequest#rejection}.
      *
      * @return the number of reserved bytes that the caller must release
      */
     long discardLargeArguments() {
-        isTruncated = true;
+        rejection = "TRYAGAIN overloaded: not enough memory for this large request; the command was not run";
+        isSkipping = true;
         argument = EMPTY;
         List<byte[]> before = arguments == null ? List.of() : arguments;
         long held = largeArgumentBytes(before);
@@ -139,9 +151,9 @@ public final class RequestDecoder {
                 return null;
             }
             if (remainingArguments == 0) {
-                boolean wasTruncated = isTruncated;
-                isTruncated = false;
-                return new CommandRequest(wasTruncated, toArray(end()));
+                String error = rejection;
+                rejection = null;
+                return new CommandRequest(error, toArray(end()));
             }
         }
         return null;
@@ -173,10 +185,14 @@ public final class RequestDecoder {
             return false;
         }
         if (count > bounds.arguments()) {
-            throw new ProtocolException(
-                    bounds.equals(Bounds.UNAUTHENTICATED)
-                            ? UNAUTHENTICATED_PREFIX + "multibulk length"
-                            : "invalid multibulk length");
+            if (bounds.equals(Bounds.UNAUTHENTICATED)) {
+                throw new ProtocolException(UNAUTHENTICATED_PREFIX + "multibulk length");
+            }
+            if (count > Integer.MAX_VALUE) {
+                throw new ProtocolException("invalid multibulk length");
+            }
+            rejection = "ERR bad request: too many arguments: " + count + "; at most " + bounds.arguments()
+                    + " are allowed, so split the command";
         }
         if (count > 0) {
             arguments = new ArrayList<>((int) Math.min(count, 16));
@@ -196,21 +212,37 @@ public final class RequestDecoder {
         if (length == Long.MIN_VALUE) {
             return false;
         }
-        if (length < 0 || length > bounds.argumentBytes()) {
-            boolean isUnauthenticated = length > 0 && bounds.equals(Bounds.UNAUTHENTICATED);
-            throw new ProtocolException(
-                    isUnauthenticated ? UNAUTHENTICATED_PREFIX + "bulk length" : "invalid bulk length");
+        if (length < 0) {
+            throw new ProtocolException("invalid bulk length");
         }
-        bytes += length + ARGUMENT_OVERHEAD;
-        if (bytes > bounds.requestBytes()) {
-            throw new ProtocolException("request of more than " + bounds.requestBytes() + " bytes");
+        if (length > bounds.argumentBytes() || bytes + length + ARGUMENT_OVERHEAD > bounds.requestBytes()) {
+            checkSize(length);
         }
         argumentLength = (int) length;
         argumentBytesRead = 0;
-        argument = argumentLength == 0 || (isTruncated && argumentLength > LARGE_VALUE_BYTES)
-                ? EMPTY
-                : new byte[Math.min(argumentLength, LARGE_VALUE_BYTES)];
+        // A rejected request keeps its command name.
+        isSkipping = rejection != null && (bytes > 0 || length > LARGE_VALUE_BYTES);
+        bytes += isSkipping ? 0 : length + ARGUMENT_OVERHEAD;
+        argument = length == 0 || isSkipping ? EMPTY : new byte[Math.min(argumentLength, LARGE_VALUE_BYTES)];
         return true;
+    }
+
+    /** Rejects the current request if its next argument is too large, or makes the request too large. */
+    private void checkSize(long length) throws ProtocolException {
+        if (bounds.equals(Bounds.UNAUTHENTICATED)) {
+            throw new ProtocolException(UNAUTHENTICATED_PREFIX + "bulk length");
+        }
+        if (length > Math.max(bounds.argumentBytes(), Limits.KEY_CEILING_BYTES)) {
+            String sizes =
+                    length + " bytes; at most " + bounds.argumentBytes() + " are allowed (limits.max-value-bytes)";
+            if (length > MAX_SKIPPED_BYTES) {
+                throw new ProtocolException("invalid bulk length: " + sizes);
+            }
+            rejection = "ERR bad request: value too large: " + sizes;
+        } else if (rejection == null && bytes + length + ARGUMENT_OVERHEAD > bounds.requestBytes()) {
+            rejection = "ERR bad request: request too large: more than " + bounds.requestBytes()
+                    + " bytes, which is the limit for this node's heap size; split the command";
+        }
     }
 
     /** Consumes the available bytes of the current argument, and returns whether it is complete. */
@@ -220,7 +252,7 @@ public final class RequestDecoder {
             return true;
         }
         while (argumentBytesRead < argumentLength && in.isReadable()) {
-            if (isTruncated && argumentLength > LARGE_VALUE_BYTES) {
+            if (isSkipping) {
                 int count = Math.min(in.readableBytes(), argumentLength - argumentBytesRead);
                 in.skipBytes(count);
                 argumentBytesRead += count;
@@ -243,7 +275,8 @@ public final class RequestDecoder {
         if (in.readByte() != '\r' || in.readByte() != '\n') {
             throw new ProtocolException("expected CRLF after a bulk string");
         }
-        if (arguments != null) {
+        // Even a request whose name was skipped needs an argument.
+        if (arguments != null && (!isSkipping || arguments.isEmpty())) {
             arguments.add(part);
         }
         argument = null;

@@ -33,9 +33,9 @@ final class CommandResolver {
 
     /** Returns the command to run, or throws a {@link CommandException} with the error reply. */
     ResolvedCommand resolve(CommandRequest request) {
-        if (request.isTruncated()) {
-            throw new CommandException(
-                    "TRYAGAIN overloaded: not enough memory for this large request; the command was not run");
+        String rejection = request.rejection();
+        if (rejection != null) {
+            throw new CommandException(rejection);
         }
         if (server.security() != null && session.user() == null) {
             return resolveUnauthenticated(request);

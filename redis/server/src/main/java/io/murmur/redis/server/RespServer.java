@@ -2,7 +2,6 @@ package io.murmur.redis.server;
 
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.model.CacheSettings;
-import io.murmur.model.Limits;
 import io.murmur.redis.backend.ChangeBackend;
 import io.murmur.redis.command.CommandPermissions;
 import io.murmur.redis.command.Commands;
@@ -331,7 +330,7 @@ public final class RespServer implements Clients {
                 ? RequestDecoder.Bounds.UNAUTHENTICATED
                 : new RequestDecoder.Bounds(
                         MAX_ARGUMENTS,
-                        Math.max(host.maxValueBytes(), Limits.KEY_CEILING_BYTES),
+                        host.maxValueBytes(),
                         Math.min(
                                 MAX_REQUEST_BYTES,
                                 Math.max(requestBytes.maxBytes(), host.maxValueBytes() + (1 << 20))));

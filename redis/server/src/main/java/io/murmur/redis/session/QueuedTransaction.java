@@ -128,7 +128,7 @@ public final class QueuedTransaction {
         // As in Redis, a WATCH that is invalid, forbidden or redirected has no effect.
         if (request.name().equals("watch")
                 && error instanceof Reply.Failed failed
-                && (failed.text().startsWith("LOADING") || failed.text().startsWith("TRYAGAIN"))) {
+                && (failed.text().startsWith("LOADING") || request.rejection() != null)) {
             beginWatch();
         }
     }

@@ -25,7 +25,7 @@ class RequestDecoderTest {
         in.writeBytes(text.getBytes(ISO_8859_1));
         List<String> requests = new ArrayList<>();
         for (CommandRequest request = decoder.next(in); request != null; request = decoder.next(in)) {
-            requests.add(text(request));
+            requests.add(request.rejection() == null ? text(request) : request.name() + ": " + request.rejection());
         }
         return requests;
     }
@@ -76,15 +76,12 @@ class RequestDecoderTest {
             delimiter = ';',
             value = {
                 "*3000000000; invalid multibulk length",
-                "*1001; invalid multibulk length",
                 "*foo; invalid multibulk length",
                 "*; invalid multibulk length",
                 "*99999999999999999999999999; invalid multibulk length",
                 "*1|foo; expected '$', got 'f'",
                 "*3|$3|SET|$1|x|fooz; expected '$', got 'f'",
                 "*3|$3|SET|$1|x|$-10; invalid bulk length",
-                "*3|$3|SET|$1|x|$2000000000; invalid bulk length",
-                "*3|$3|SET|$1|x|$1048577; invalid bulk length",
                 "*3|$3|SET|$1|x|$blabla; invalid bulk length",
                 "*1|$1|ab; expected CRLF after a bulk string",
                 "set \"\"\"test-key\"\"\" test-value; unbalanced quotes in request",
@@ -115,10 +112,59 @@ class RequestDecoderTest {
     }
 
     @Test
-    void limitsTotalRequestSize() {
-        byte[] argument = new byte[1 << 20];
-        assertThatThrownBy(() -> decode(frame(argument, argument, argument, argument, argument)))
-                .hasMessageContaining("more than 4194304 bytes");
+    void skipsOversizedValueWithoutHoldingIt() throws Exception {
+        assertThat(decode("*4\r\n$3\r\nSET\r\n$1\r\nk\r\n$8000000\r\n")).isEmpty();
+        for (int part = 0; part < 8; part++) {
+            assertThat(decode("x".repeat(1_000_000))).isEmpty();
+            assertThat(in.readableBytes() + decoder.heldBytes()).isLessThan(100);
+            in.discardReadBytes();
+        }
+
+        assertThat(decode("\r\n$2\r\nNX\r\n*1\r\n$4\r\nPING\r\n"))
+                .containsExactly(
+                        "set: ERR bad request: value too large: 8000000 bytes; at most 1048576 are allowed"
+                                + " (limits.max-value-bytes)",
+                        "PING");
+    }
+
+    @Test
+    void skipsOversizedCommandName() throws Exception {
+        assertThat(decode(frame(new byte[(1 << 20) + 1]) + "PING\r\n"))
+                .satisfiesExactly(
+                        error -> assertThat(error).startsWith(": ERR bad request: value too large: 1048577 bytes"),
+                        next -> assertThat(next).isEqualTo("PING"));
+    }
+
+    @Test
+    void skipsOversizedRequest() throws Exception {
+        byte[] value = new byte[1 << 20];
+
+        assertThat(decode(frame("RPUSH".getBytes(ISO_8859_1), value, value, value, value, value) + "PING\r\n"))
+                .satisfiesExactly(
+                        error -> assertThat(error).contains("rpush: ERR", "too large: more than 4194304 bytes"),
+                        next -> assertThat(next).isEqualTo("PING"));
+    }
+
+    @Test
+    void skipsRequestWithTooManyArguments() throws Exception {
+        assertThat(decode("*1001\r\n$3\r\nDEL\r\n" + "$1\r\nk\r\n".repeat(1000) + "PING\r\n"))
+                .satisfiesExactly(
+                        error -> assertThat(error).contains("del: ERR", "too many arguments: 1001; at most 1000"),
+                        next -> assertThat(next).isEqualTo("PING"));
+    }
+
+    @Test
+    void acceptsKeyAboveTheValueLimit() throws Exception {
+        decoder.setBounds(new RequestDecoder.Bounds(10, 4, 1 << 20));
+
+        assertThat(decode("*2\r\n$3\r\nGET\r\n$8\r\nlong-key\r\n")).containsExactly("GET|long-key");
+    }
+
+    @Test
+    void treatsLengthThatRedisRejectsAsCorruptInput() {
+        assertThatThrownBy(() -> decode("*2\r\n$3\r\nGET\r\n$2000000000\r\n"))
+                .isInstanceOf(ProtocolException.class)
+                .hasMessageContainingAll("invalid bulk length", "2000000000 bytes", "limits.max-value-bytes");
     }
 
     @Test
