@@ -2,6 +2,7 @@ package io.murmur.redis.keyspace;
 
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.Key;
+import io.murmur.redis.resp.ClusterErrors;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.SessionErrors;
 import io.murmur.redis.session.CommandCall;
@@ -13,11 +14,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A command that waits until one of its keys can serve it. It makes another attempt whenever {@link KeyWaiters} wakes
- * it, and never waits in a transaction or script. Confined to the connection's event loop.
+ * it, and never waits in a transaction or script. An attempt that fails without effect is repeated, because many
+ * clients stop consuming after one error. Confined to the connection's event loop.
  */
 public abstract class BlockingCall {
 
-    /** How often a blocked command checks whether its client has disconnected. */
+    /** How often a blocked command checks whether its client has disconnected, and repeats a failed attempt. */
     private static final long TICK_MILLIS = 100;
 
     private final CommandCall call;
@@ -32,6 +34,8 @@ public abstract class BlockingCall {
     @SuppressWarnings("this-escape") // Runs only after start().
     private final Runnable wakeUp = this::wake;
 
+    private boolean isBlocked;
+    private boolean isQueued;
     private boolean isPolling;
     private boolean shouldPollAgain;
     private @Nullable Future<?> nextTick;
@@ -69,16 +73,20 @@ public abstract class BlockingCall {
         pollNow();
     }
 
-    /** Returns whether the first attempt has found nothing. */
+    /** Returns whether an earlier attempt has found nothing. A failed attempt does not count. */
     protected final boolean isBlocked() {
-        return nextTick != null;
+        return isBlocked;
     }
 
     /**
      * Returns whether taking elements from a key is fair to clients that have waited longer. Commands that cannot block skip the queue.
      */
     protected final boolean mayTake(int keyIndex, long elements) {
-        return timeoutMillis == 0 || call.isStaged() || waiters.mayTake(queue, keys.get(keyIndex), wakeUp, elements);
+        return !canBlock() || waiters.mayTake(queue, keys.get(keyIndex), wakeUp, elements);
+    }
+
+    private boolean canBlock() {
+        return timeoutMillis != 0 && !call.isStaged();
     }
 
     /** Requests another attempt, which starts after any attempt in flight. Thread-safe. */
@@ -94,28 +102,45 @@ public abstract class BlockingCall {
     private void pollNow() {
         isPolling = true;
         shouldPollAgain = false;
-        poll(call.child(reply -> {
+        poll(call.attempt(reply -> {
             if (reply instanceof Reply.Nil) {
-                pollLater();
+                pollLater(false);
+            } else if (canBlock() && ClusterErrors.isTransientWithoutEffect(reply)) {
+                pollLater(true);
             } else {
                 complete(reply);
             }
         }));
     }
 
-    private void pollLater() {
+    private void pollLater(boolean hasFailed) {
         isPolling = false;
         if (unblockReply != null || call.isStaged() || remainingMillis() <= 0) {
             complete(Objects.requireNonNullElse(unblockReply, emptyReply));
             return;
         }
         if (nextTick == null) {
+            call.session().block(this::unblock);
+        }
+        if (hasFailed) {
+            // The failure may concern only one of the keys, and must not hold up the waiters of the others.
+            leaveQueues();
+            shouldPollAgain = true;
+        } else if (!isQueued) {
             // Poll again immediately, because a write may have occurred between the read and this registration.
             waiters.add(queue, keys, wakeUp, minElements);
-            call.session().block(this::unblock);
+            isQueued = true;
+            isBlocked = true;
             shouldPollAgain = true;
         }
-        schedule(shouldPollAgain ? 0 : TICK_MILLIS);
+        schedule(shouldPollAgain && !hasFailed ? 0 : TICK_MILLIS);
+    }
+
+    private void leaveQueues() {
+        if (isQueued) {
+            isQueued = false;
+            waiters.remove(queue, keys, wakeUp);
+        }
     }
 
     private long remainingMillis() {
@@ -148,8 +173,8 @@ public abstract class BlockingCall {
     }
 
     private void complete(Reply reply) {
+        leaveQueues();
         if (nextTick != null) {
-            waiters.remove(queue, keys, wakeUp);
             call.session().block(null);
         }
         call.reply(reply);

@@ -1,6 +1,7 @@
 package io.murmur.redis.resp;
 
 import io.murmur.protocol.Failure;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +67,14 @@ public final class ClusterErrors {
     /** Returns whether a reply reports a failure that may have taken effect. */
     public static boolean isOutcomeUnknown(Reply reply) {
         return reply instanceof Reply.Failed failed && failed.text().endsWith(UNKNOWN_OUTCOME_SUFFIX);
+    }
+
+    /** Returns whether a reply reports a failure that had no effect and may soon pass. */
+    public static boolean isTransientWithoutEffect(Reply reply) {
+        return reply instanceof Reply.Failed failed
+                && Stream.of("TIMEOUT ", "CLUSTERDOWN ", "TRYAGAIN ").anyMatch(failed.text()::startsWith)
+                && !failed.text().endsWith("partially applied")
+                && !isOutcomeUnknown(reply);
     }
 
     private static String code(Failure failure) {

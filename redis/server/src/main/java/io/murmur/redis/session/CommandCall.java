@@ -215,6 +215,11 @@ public final class CommandCall implements AtomicExecutor.Caller {
         return child;
     }
 
+    /** Creates an execution for one attempt of a blocking command. Its errors ignore what earlier attempts changed. */
+    public CommandCall attempt(Consumer<Reply> onReply) {
+        return new CommandCall(request, session, levels, cache, isStaged() ? this : null, staged, onReply);
+    }
+
     /** Creates a detached execution whose reply, including any error, is discarded. */
     public CommandCall detached() {
         return new CommandCall(request, session, levels, cache, null, staged, ignored -> {});

@@ -5,14 +5,109 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.Key;
+import io.murmur.protocol.Failure;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.data.CommandLine;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class BlockingCallTest {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Failure TIMEOUT = new Failure.Timeout(1, 2, Failure.Effect.NONE);
+
+    @ParameterizedTest
+    @CsvSource({
+        "RPUSH k job, BLPOP k 0",
+        "RPUSH k job, BLMOVE k to LEFT RIGHT 0",
+        "ZADD k 1 job, BZPOPMIN k 0",
+        "XADD s 1 f job, XREAD BLOCK 0 STREAMS s 0",
+        "XADD s 1 f job, XREADGROUP GROUP g c BLOCK 0 STREAMS s >"
+    })
+    void keepsWaitingAfterAttemptsThatFailWithoutEffect(String write, String read) {
+        CommandLine redis = new CommandLine();
+        redis.execute("XGROUP CREATE s g 0 MKSTREAM");
+        redis.execute(write);
+        redis.keyspace.failReads(1, TIMEOUT);
+        redis.keyspace.failReads(1, new Failure.Unavailable(1, 2));
+        redis.keyspace.failReads(1, new Failure.Overloaded("here"));
+
+        assertThat(redis.block(read)).succeedsWithin(PATIENCE).asString().contains("job");
+    }
+
+    @Test
+    void keepsWaitingAlthoughAnEarlierAttemptCreatedTheConsumer() {
+        CommandLine worker = new CommandLine();
+        worker.execute("XGROUP CREATE s g 0 MKSTREAM");
+        CompletableFuture<String> read = worker.block("XREADGROUP GROUP g new BLOCK 0 STREAMS s >");
+
+        new CommandLine(worker.keyspace).execute("XADD s 1 f job");
+        worker.keyspace.failReads(1, TIMEOUT);
+        worker.waiters.wake(Key.of("test", "s"));
+
+        assertThat(read).succeedsWithin(PATIENCE).asString().contains("job");
+    }
+
+    @Test
+    void firstSuccessfulAttemptResolvesThePosition() {
+        CommandLine redis = new CommandLine();
+        redis.execute("XADD s 1 f old");
+        redis.execute("XADD s 2 f newest");
+        redis.keyspace.failReads(1, TIMEOUT);
+
+        assertThat(redis.block("XREAD BLOCK 0 STREAMS s +"))
+                .succeedsWithin(PATIENCE)
+                .asString()
+                .contains("newest")
+                .doesNotContain("old");
+    }
+
+    @Test
+    void failingCommandDoesNotHoldUpLaterWaiters() {
+        CommandLine redis = new CommandLine();
+        CompletableFuture<String> popped = redis.block("BLPOP k other 0");
+        redis.keyspace.failReads(1000, TIMEOUT);
+        CompletableFuture<Boolean> nextWaiterIsWoken = new CompletableFuture<>();
+        redis.waiters.add(
+                CommandFamily.LIST, List.of(Key.of("test", "k")), () -> nextWaiterIsWoken.complete(true), 1);
+
+        redis.waiters.wake(Key.of("test", "k"));
+
+        assertThat(nextWaiterIsWoken).succeedsWithin(PATIENCE);
+        assertThat(popped).isNotDone();
+    }
+
+    @Test
+    void failingCommandEndsAtItsOwnTimeout() {
+        CommandLine redis = new CommandLine();
+        redis.keyspace.failReads(1000, TIMEOUT);
+
+        assertThat(redis.block("BLPOP k 0.2")).succeedsWithin(PATIENCE).isEqualTo("nil");
+    }
+
+    @Test
+    void reportsFailureThatMayHaveTakenEffectOrNeedsAnOperator() {
+        CommandLine redis = new CommandLine();
+        redis.keyspace.failReads(1, new Failure.Timeout(1, 2, Failure.Effect.UNKNOWN));
+        redis.keyspace.failReads(1, new Failure.StorageFailed("damaged", Failure.Effect.NONE));
+
+        assertThat(redis.execute("BLPOP k 0")).endsWith("the outcome is unknown");
+        assertThat(redis.execute("BLPOP k 0")).startsWith("(error) IOERR");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"XREAD STREAMS s 0", "XREADGROUP GROUP g c BLOCK 10 STREAMS s 0"})
+    void commandThatCannotBlockReportsTheFailure(String read) {
+        CommandLine redis = new CommandLine();
+        redis.keyspace.failReads(1, TIMEOUT);
+
+        assertThat(redis.execute(read)).startsWith("(error) TIMEOUT");
+    }
 
     @Test
     void popTriesAgainIfAnEarlierKeyAppearsForAnotherWaiter() {

@@ -14,19 +14,23 @@ import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.protocol.Failure;
 import io.murmur.redis.pubsub.KeyspaceNotifier;
 import io.murmur.redis.session.CommandCall;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -50,6 +54,7 @@ public final class InMemoryKeyspace implements Keyspace {
     private final Map<List<String>, Key> listedKeys = new HashMap<>();
     private long versionCounter;
     private @Nullable String listError;
+    private final Queue<Failure> readFailures = new ConcurrentLinkedQueue<>();
     private Runnable beforeTransaction = () -> {};
 
     /** The size of each page of keys that was listed. */
@@ -73,6 +78,11 @@ public final class InMemoryKeyspace implements Keyspace {
     /** Makes all later list and clear operations fail with this error. */
     public void failListsWith(String error) {
         listError = error;
+    }
+
+    /** Makes the next calls of {@link #readAll} fail as they would in a cluster. */
+    public void failReads(int count, Failure failure) {
+        readFailures.addAll(Collections.nCopies(count, failure));
     }
 
     /** Splits even small collections into pages. */
@@ -156,6 +166,11 @@ public final class InMemoryKeyspace implements Keyspace {
     @Override
     public <R> void readAll(
             CommandCall call, List<byte[]> keys, Function<List<Cell.@Nullable Live>, R> reader, Consumer<R> callback) {
+        Failure failure = readFailures.poll();
+        if (failure != null) {
+            ClusterKeyspace.fail(call, failure);
+            return;
+        }
         List<Cell.@Nullable Live> found = new ArrayList<>();
         keys.forEach(key -> found.add(liveCell(key)));
         callback.accept(pageStore.run(() -> reader.apply(found)));
@@ -213,7 +228,9 @@ public final class InMemoryKeyspace implements Keyspace {
 
     @Override
     public <R> void update(CommandCall call, byte[] key, UpdateFunction<R> change, Consumer<R> callback) {
-        callback.accept(changed(key, change));
+        R result = changed(key, change);
+        call.markChanged();
+        callback.accept(result);
     }
 
     @Override

@@ -83,6 +83,12 @@ final class ReadCommands {
         }
     }
 
+    /** Returns whether an XREADGROUP asks for pending entries, in which case it never blocks. */
+    private static boolean readsHistory(ReadArguments arguments) {
+        return IntStream.range(0, arguments.streamCount())
+                .anyMatch(index -> !arguments.position(index).equals(">"));
+    }
+
     /** An XREADGROUP in progress. Each attempt starts with a plain read, so that polling an idle stream writes nothing. */
     private final class GroupRead extends BlockingCall {
         private final ReadArguments arguments;
@@ -95,7 +101,7 @@ final class ReadCommands {
                     new BinaryString(arguments.group()),
                     arguments.keys(),
                     1,
-                    arguments.timeoutMillis(),
+                    readsHistory(arguments) ? 0 : arguments.timeoutMillis(),
                     Reply.NIL_ARRAY);
             this.arguments = arguments;
             this.consumer = StreamArguments.name(call.request(), arguments.groupIndex() + 1);
