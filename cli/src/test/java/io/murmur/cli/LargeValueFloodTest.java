@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cli.demo.LocalCluster;
 import io.murmur.fixtures.RespClient;
+import io.murmur.protocol.Failure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,9 +30,10 @@ class LargeValueFloodTest {
 
     /**
      * The reply to a write that a node did not start because it had stalled for 1.5 s (decision 0030). A busy machine
-     * can cause this at any time. A write that times out after it was sent gets a longer message, which fails the test.
+     * can cause this at any time. A write that times out after it was sent gets another message, which fails the test.
      */
-    private static final String NOT_STARTED = "(error) TIMEOUT timeout: 0 of 2 replicas responded before the deadline";
+    private static final String NOT_STARTED =
+            "(error) TIMEOUT " + Failure.Timeout.notStarted(2).message() + "; the command had no effect";
 
     @TempDir
     Path folder = Path.of("");

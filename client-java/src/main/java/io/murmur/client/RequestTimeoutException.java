@@ -28,7 +28,10 @@ public final class RequestTimeoutException extends MurmurException {
         return received;
     }
 
-    /** Returns the number of replicas that the level required, or 0 if the coordinator did not respond. */
+    /**
+     * Returns the number of replicas that the level required. It is 0 if the coordinator did not respond, or was not
+     * waiting for the replicas of one key.
+     */
     public int required() {
         return required;
     }

@@ -223,7 +223,7 @@ final class ShardRouter {
         Ring currentRing = ring.get();
         if (currentRing == null || request.slot() >= Slots.COUNT) {
             Failure failure = currentRing == null
-                    ? new Failure.Unavailable(0, 1)
+                    ? Failure.Unavailable.NODE
                     : new Failure.BadRequest("slot must be less than " + Slots.COUNT + ", but was " + request.slot());
             reply.accept(new ClientReply.One(request.id(), 0, new ClientReply.Failed(failure)));
             return;

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class StalledCoordinatorTest {
 
-    private static final Failure NOT_DONE = new Failure.Timeout(0, 2, Failure.Effect.NONE);
+    private static final Failure NOT_DONE = Failure.Timeout.notStarted(2);
 
     private final ShardTestBench bench =
             new ShardTestBench(Layouts.ring(3), settings -> settings.withTimeouts(Duration.ofSeconds(10)));

@@ -2,6 +2,7 @@ package io.murmur.protocol;
 
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** The reason why a request failed. A failed write may still have been applied; see {@link #effect()}. */
 public sealed interface Failure {
@@ -65,6 +66,10 @@ public sealed interface Failure {
 
     /** The request was not sent, because fewer replicas are alive than the consistency level requires. */
     record Unavailable(int alive, int required) implements Failure {
+
+        /** The failure of a node that cannot serve the request at any level until it has heard from its peers. */
+        public static final Unavailable NODE = new Unavailable(0, 0);
+
         @Override
         public Effect effect() {
             return Effect.NONE;
@@ -72,26 +77,84 @@ public sealed interface Failure {
 
         @Override
         public String message() {
-            return messageForMajority() + ", or use a lower level for plain reads and writes; atomic operations need a"
-                    + " majority of all replicas, or of one region's at LOCAL_SERIAL";
+            return message("use a lower level for plain reads and writes; atomic operations need a majority of all"
+                    + " replicas, or of one region's at LOCAL_SERIAL");
         }
 
-        /** Returns the message for a request that needs a majority, so that no lower level would help. */
-        public String messageForMajority() {
+        /**
+         * Returns the message with other advice.
+         *
+         * @param advice what the client can do instead of restoring nodes, or null if nothing else helps
+         */
+        public String message(@Nullable String advice) {
+            if (equals(NODE)) {
+                return "unavailable: this node has just started or is cut off from its peers; try another node";
+            }
             return "unavailable: the consistency level needs " + required + " replicas and only " + alive
-                    + " are alive; restore the nodes that are down";
+                    + " are alive; restore the nodes that are down" + (advice == null ? "" : ", or " + advice);
         }
     }
 
-    /** Too few replicas responded before the deadline. */
-    record Timeout(int acknowledged, int required, Effect effect) implements Failure {
+    /**
+     * The request did not complete before its deadline.
+     *
+     * @param acknowledged the number of replicas that had replied
+     * @param required the number of replies needed, or 0 if the request was not waiting for the replicas of one key
+     * @param cause not part of the wire format, so a receiver derives it from {@code required}
+     */
+    record Timeout(int acknowledged, int required, Effect effect, Cause cause) implements Failure {
+
+        /** What a request was waiting for at its deadline. */
+        public enum Cause {
+            /** The replicas of one key. The message adds the counts. */
+            REPLICAS("the request needed replies from"),
+            START("the node could not start the request in time, because it was busy or paused, or the key had a long"
+                    + " queue"),
+            MAJORITY("the transaction was waiting for a majority of the replicas of one of its keys"),
+            LOCKS("the transaction was waiting for other operations on the same keys"),
+            EXECUTION("the transaction was still reading, running or storing its changes"),
+            COMMIT("the transaction was waiting for replicas to confirm its commit"),
+            PAGES("the request was waiting for pages of a large collection, or for a worker thread"),
+            UNSPECIFIED("the coordinator could not complete the request in time");
+
+            private final String text;
+
+            Cause(String text) {
+                this.text = text;
+            }
+        }
+
+        /** Creates a timeout that is described by its reply counts. */
+        public Timeout(int acknowledged, int required, Effect effect) {
+            this(acknowledged, required, effect, required == 0 ? Cause.UNSPECIFIED : Cause.REPLICAS);
+        }
+
+        /** Returns a timeout without reply counts or effect. */
+        public static Timeout of(Cause cause) {
+            return new Timeout(0, 0, Effect.NONE, cause);
+        }
+
+        /** Returns the timeout of a request that was never attempted, and would have needed this number of replies. */
+        public static Timeout notStarted(int required) {
+            return new Timeout(0, required, Effect.NONE, Cause.START);
+        }
+
+        /** Returns this timeout with another effect. */
+        public Timeout withEffect(Effect other) {
+            return new Timeout(acknowledged, required, other, cause);
+        }
+
         @Override
         public String message() {
-            if (acknowledged >= required && effect == Effect.UNKNOWN) {
-                return "timeout: the replicas answered, but could not determine whether"
-                        + " the operation took effect; read the key before you retry";
+            if (cause == Cause.REPLICAS && acknowledged >= required) {
+                return effect == Effect.UNKNOWN
+                        ? "timeout: the replicas answered, but could not determine whether the operation took effect;"
+                                + " read the key before you retry"
+                        : "timeout: the replicas answered, but the request needed another round, for example because"
+                                + " of competing writes";
             }
-            return "timeout: " + acknowledged + " of " + required + " replicas responded before the deadline"
+            String counts = " " + required + (required == 1 ? " replica" : " replicas") + " and got " + acknowledged;
+            return "timeout: " + cause.text + (cause == Cause.REPLICAS ? counts : "")
                     + (effect == Effect.UNKNOWN ? "; the write may still take effect" : "");
         }
     }

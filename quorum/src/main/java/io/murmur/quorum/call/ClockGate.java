@@ -67,7 +67,7 @@ public final class ClockGate {
         return switch (status.state()) {
             case TRUSTED, OUTVOTED -> null;
             case DISPUTED -> drift();
-            case STARTING, UNCHECKED -> isAwaitingComparison() ? new Failure.Unavailable(0, 1) : null;
+            case STARTING, UNCHECKED -> isAwaitingComparison() ? Failure.Unavailable.NODE : null;
         };
     }
 

@@ -23,7 +23,7 @@ public final class QuorumFailures {
             case Failure.StorageFailed f -> new Failure.StorageFailed(f.detail(), Effect.NONE);
             case Failure.ClockDrift f -> new Failure.ClockDrift(f.millisTooFarAhead(), Effect.NONE);
             case Failure.StaleRing f -> new Failure.StaleRing(f.epoch(), Effect.NONE);
-            case Failure.Timeout f -> new Failure.Timeout(f.acknowledged(), f.required(), Effect.NONE);
+            case Failure.Timeout f -> f.withEffect(Effect.NONE);
             case Failure.Overloaded f -> f;
             case Failure.BadRequest f -> f;
             case Failure.Forbidden f -> f;

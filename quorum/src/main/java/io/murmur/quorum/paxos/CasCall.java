@@ -134,7 +134,7 @@ public final class CasCall<R> {
 
         void complete(@Nullable Version version, int holders, int required) {
             if (isTooLate) {
-                call.fail(new Failure.Timeout(0, required, Failure.Effect.NONE));
+                call.fail(Failure.Timeout.notStarted(required));
             } else if (call.markCompleted()) {
                 runSafely(() -> call.callback.onSuccess(step.result(), version, holders, required));
                 call.completionListeners.forEach(Runnable::run);

@@ -118,7 +118,7 @@ final class PendingRead implements PendingOperation, HedgedRead.Read {
         call.trace().recordUnreachable(plan, failed);
         startedNanos = context.now();
         if (call.trace().deadlineNanos() - startedNanos <= 0) {
-            fail(call.timeout(0));
+            fail(Failure.Timeout.notStarted(rule.required(0, plan)));
             return;
         }
         call.hedgeLimiter().recordRead();

@@ -9,6 +9,7 @@ import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.protocol.Failure;
 import io.murmur.quorum.plan.QuorumRule;
 import io.murmur.quorum.plan.ReplicaPlan;
 import java.util.List;
@@ -64,6 +65,11 @@ final class KeyState {
 
     boolean isMajority(int replicas) {
         return rule.isMetBy(replicas & acceptors, plan);
+    }
+
+    /** Returns the failure for a set of live replicas that is not a majority. */
+    Failure unavailable(int alive) {
+        return new Failure.Unavailable(rule.counted(alive & acceptors, plan), rule.required(alive & acceptors, plan));
     }
 
     /** Starts a prepare phase. */

@@ -117,7 +117,7 @@ final class Round {
                 bytesInFlight += votes.bytes;
                 bytesSent += votes.bytes;
             } else {
-                giveUp(votes, unavailable());
+                giveUp(votes, votes.key.unavailable(alive));
             }
         }
         participants.flush();
@@ -219,7 +219,7 @@ final class Round {
             } else if (context.plans().isOutdated(votes.key.plan())) {
                 giveUp(votes, new Failure.StaleRing(votes.key.plan().epoch(), Effect.NONE));
             } else if (!votes.key.isMajority(alive | votes.succeeded)) {
-                giveUp(votes, unavailable());
+                giveUp(votes, votes.key.unavailable(alive | votes.succeeded));
             } else if (votes.failed != 0 && votes.failure == null && idleTicks > 1) {
                 // The deciding replica may be frozen, and another attempt does not need it.
                 giveUp(votes, null);
@@ -230,10 +230,6 @@ final class Round {
         if (!isOver) {
             advance();
         }
-    }
-
-    private static Failure unavailable() {
-        return new Failure.Unavailable(0, 1);
     }
 
     private void giveUp(Votes votes, @Nullable Failure failure) {

@@ -306,6 +306,10 @@ final class Transaction implements PeerCalls.ReplyHandler {
         return round == null || round.isOver() ? null : round.silentKey();
     }
 
+    boolean isWaitingForLocks() {
+        return locks.isWaiting();
+    }
+
     /** Returns whether a fault delays this transaction, as opposed to its own work or other transactions. */
     boolean isStalled() {
         return silentKey() != null

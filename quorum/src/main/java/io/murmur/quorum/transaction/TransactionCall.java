@@ -12,6 +12,7 @@ import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
+import io.murmur.protocol.Failure.Timeout.Cause;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.CallTimes;
 import io.murmur.quorum.common.QuorumCounter;
@@ -41,7 +42,7 @@ final class TransactionCall<R> {
     static final Failure TOO_MANY_KEYS = new Failure.BadRequest("a transaction or script can access at most "
             + TransactionFunction.MAX_KEYS + " keys; it had no effect, so split it into smaller steps");
 
-    private static final Failure TIMED_OUT = new Failure.Timeout(0, 1, Effect.NONE);
+    private static final Failure IN_DOUBT = Failure.Timeout.of(Cause.COMMIT).withEffect(Effect.UNKNOWN);
 
     /** The time after which even a request that makes progress fails. */
     private static final long MAX_NANOS = Duration.ofMinutes(1).toNanos();
@@ -71,6 +72,7 @@ final class TransactionCall<R> {
     private int failedAttemptsAtExtension;
     private boolean isGrouped;
     private boolean isInDoubt;
+    private boolean isAwaitingPartition;
     private boolean isCompleted;
 
     /** The tasks that wait for the end of the current run; null between runs. */
@@ -128,6 +130,13 @@ final class TransactionCall<R> {
 
     void setTransaction(@Nullable Transaction current) {
         transaction = current;
+        isAwaitingPartition = false;
+    }
+
+    /** Leaves the current transaction to wait until a partition responds. */
+    void awaitPartition() {
+        transaction = null;
+        isAwaitingPartition = true;
     }
 
     /** Returns whether the request shares its transaction with requests for unrelated keys. */
@@ -219,8 +228,20 @@ final class TransactionCall<R> {
             deadlineNanos = now + EXTENSION_NANOS;
             deadline = scheduleDeadline();
         } else {
-            fail(TIMED_OUT);
+            fail(Failure.Timeout.of(timeoutCause()));
         }
+    }
+
+    private Cause timeoutCause() {
+        if (transaction == null) {
+            return isAwaitingPartition ? Cause.MAJORITY : Cause.LOCKS;
+        }
+        if (transaction.isStalled()) {
+            return Cause.MAJORITY;
+        }
+        return transaction.isWaitingForLocks() || failedAttempts > failedAttemptsAtExtension
+                ? Cause.LOCKS
+                : Cause.EXECUTION;
     }
 
     /** Returns whether the request may still take effect. After a pause, its timer may not have run yet. */
@@ -255,7 +276,7 @@ final class TransactionCall<R> {
     void fail(Failure failure) {
         end(new CasOutcome.Failed<>(
                 isInDoubt
-                        ? QuorumFailures.withUnknownEffect(failure, new Failure.Timeout(0, 1, Effect.UNKNOWN))
+                        ? QuorumFailures.withUnknownEffect(failure, IN_DOUBT)
                         : QuorumFailures.withoutEffect(failure)));
     }
 

@@ -212,7 +212,7 @@ public final class TransactionCoordinator {
         int partition = context.environment().ring().current().partitionOf(key.slot());
         List<TransactionCall<?>> waiting = awaitingPartition.computeIfAbsent(partition, ignored -> new ArrayList<>());
         waiting.add(call);
-        call.setTransaction(null);
+        call.awaitPartition();
         if (waiting.size() > 1) {
             return;
         }

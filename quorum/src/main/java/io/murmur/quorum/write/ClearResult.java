@@ -65,8 +65,12 @@ public final class ClearResult {
     }
 
     private static Failure partialFailure(Failure failure) {
-        return failure instanceof Failure.Unavailable unavailable
-                ? new Failure.Timeout(unavailable.alive(), unavailable.required(), Failure.Effect.UNKNOWN)
-                : QuorumFailures.withUnknownEffect(failure, new Failure.Timeout(0, 1, Failure.Effect.UNKNOWN));
+        Failure.Timeout timeout =
+                switch (failure) {
+                    case Failure.Unavailable f -> new Failure.Timeout(f.alive(), f.required(), Failure.Effect.NONE);
+                    case Failure.Timeout f -> f;
+                    default -> Failure.Timeout.of(Failure.Timeout.Cause.UNSPECIFIED);
+                };
+        return QuorumFailures.withUnknownEffect(failure, timeout.withEffect(Failure.Effect.UNKNOWN));
     }
 }

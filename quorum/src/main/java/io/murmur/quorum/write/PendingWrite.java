@@ -176,7 +176,7 @@ final class PendingWrite implements PendingOperation {
                 && !RangeTombstone.isKey(trace.key())
                 && now - trace.startedNanos() > CallTimes.MAX_START_DELAY_NANOS;
         if (remainingNanos <= 0 || isTooDelayed) {
-            end(new Failed(new Failure.Timeout(0, round.responses.required(), Effect.NONE)));
+            end(new Failed(Failure.Timeout.notStarted(round.responses.required())));
             return;
         }
         scheduleResendOrExpiry();

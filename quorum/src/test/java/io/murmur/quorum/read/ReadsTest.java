@@ -249,7 +249,7 @@ class ReadsTest {
     void expiredReadSendsNothing() {
         bench.submit(new ClientRequest.Get(1, 1, bench.nanos(), KEY, Consistency.QUORUM));
 
-        assertThat(bench.failure(Failure.Timeout.class)).isEqualTo(new Failure.Timeout(0, 2, Effect.NONE));
+        assertThat(bench.failure(Failure.Timeout.class)).isEqualTo(Failure.Timeout.notStarted(2));
         assertThat(bench.sent).isEmpty();
         assertThat(bench.storage.reads).isZero();
     }

@@ -167,7 +167,7 @@ class WritesTest {
                 0,
                 Consistency.QUORUM));
 
-        assertThat(bench.failure(Failure.Timeout.class)).isEqualTo(new Failure.Timeout(0, 2, Effect.NONE));
+        assertThat(bench.failure(Failure.Timeout.class)).isEqualTo(Failure.Timeout.notStarted(2));
         assertThat(bench.sent).isEmpty();
         assertThat(bench.storage.writes).isZero();
     }

@@ -20,6 +20,7 @@ import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.Failure;
+import io.murmur.protocol.Failure.Timeout.Cause;
 import io.murmur.scenarios.TransactionCluster.Hold;
 import io.murmur.scenarios.TransactionCluster.Pending;
 import io.murmur.scenarios.TransactionCluster.Sent;
@@ -80,6 +81,41 @@ class TransactionFailureTest {
         int count = stage == RELEASE ? 1 : 0;
         assertThat(cluster.read(BOTH)).containsExactly(count, user == NextUser.PLAIN_WRITE ? 7 : count);
         cluster.finish();
+    }
+
+    @Test
+    void timeoutSaysWhetherTheTransactionWasRunningOrWaitingForLocks() {
+        TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
+        Duration work = Duration.ofSeconds(3);
+        Pending<?> running = cluster.submit(FIRST, BOTH, Duration.ofSeconds(2), cluster.slowly(work, BOTH, BOTH));
+        cluster.world.run(Duration.ofMillis(50));
+        Pending<?> waiting = cluster.submit(SECOND, BOTH, Duration.ofSeconds(1), cluster.slowly(work, BOTH, BOTH));
+
+        assertThat(waiting.failure()).isEqualTo(Failure.Timeout.of(Cause.LOCKS));
+        assertThat(running.failure()).isEqualTo(Failure.Timeout.of(Cause.EXECUTION));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"INTENT, MAJORITY, NONE", "DECIDE, COMMIT, UNKNOWN"})
+    void timeoutSaysWhichRepliesWereMissing(TransactionStage stage, Cause cause, Failure.Effect effect) {
+        TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
+        cluster.hold(sent -> sent.is(stage));
+
+        Pending<?> request =
+                cluster.submit(FIRST, BOTH, Duration.ofSeconds(2), cluster.slowly(Duration.ofMillis(1), BOTH, BOTH));
+
+        assertThat(request.failure()).isEqualTo(Failure.Timeout.of(cause).withEffect(effect));
+    }
+
+    @Test
+    void timeoutDoesNotBlameLocksIfReplicasAreSilent() {
+        TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
+        cluster.hold(sent -> sent.message() instanceof TransactionMessage);
+
+        Pending<?> request =
+                cluster.submit(FIRST, BOTH, Duration.ofSeconds(2), cluster.slowly(Duration.ofMillis(1), BOTH, BOTH));
+
+        assertThat(request.failure()).isEqualTo(Failure.Timeout.of(Cause.MAJORITY));
     }
 
     /** The failure detector does not notice the pause, and the coordinator continues afterwards. */

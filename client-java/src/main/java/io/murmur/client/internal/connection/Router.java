@@ -569,7 +569,11 @@ public final class Router implements Link.Listener {
             fail(
                     call,
                     new RequestTimeoutException(
-                            "timeout: " + link.address() + " did not respond in time", 0, 0, call.effect()));
+                            "timeout: " + link.address() + " did not respond in time"
+                                    + (call.effect() == Effect.NONE ? "" : "; the request may have taken effect"),
+                            0,
+                            0,
+                            call.effect()));
         }
     }
 

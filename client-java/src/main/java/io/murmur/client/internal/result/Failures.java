@@ -28,7 +28,9 @@ public final class Failures {
         Effect lastEffect = failure.effect() == Failure.Effect.NONE ? Effect.NONE : Effect.UNKNOWN;
         Effect effect = earlierEffect == Effect.UNKNOWN ? earlierEffect : lastEffect;
         String message = failure.message()
-                + (effect == lastEffect ? "" : "; an earlier attempt of this request may have taken effect");
+                + (effect == lastEffect
+                        ? effectSuffix(failure)
+                        : "; an earlier attempt of this request may have taken effect");
         if (failure instanceof Failure.Unavailable) {
             return new UnavailableException(message, effect, trace);
         }
@@ -57,5 +59,13 @@ public final class Failures {
             return new CacheFullException(message, effect, trace);
         }
         throw new IllegalStateException("unknown failure type: " + failure);
+    }
+
+    /** Returns the text that states the effect, unless the failure's own message makes it clear. */
+    private static String effectSuffix(Failure failure) {
+        if (failure instanceof Failure.Timeout) {
+            return failure.effect() == Failure.Effect.NONE ? "; the request had no effect" : "";
+        }
+        return failure.effect() == Failure.Effect.NONE ? "" : "; the request may have taken effect";
     }
 }

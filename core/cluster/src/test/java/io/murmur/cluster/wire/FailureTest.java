@@ -15,6 +15,25 @@ class FailureTest {
     }
 
     @Test
+    void unavailableNodeSuggestsAnotherNodeInsteadOfALevel() {
+        assertThat(Failure.Unavailable.NODE.message()).endsWith("try another node");
+    }
+
+    @Test
+    void timeoutCountsRepliesOnlyIfTheyWereMissing() {
+        assertThat(new Failure.Timeout(1, 2, Failure.Effect.NONE).message())
+                .isEqualTo("timeout: the request needed replies from 2 replicas and got 1");
+        assertThat(List.of(
+                        new Failure.Timeout(2, 2, Failure.Effect.NONE),
+                        new Failure.Timeout(0, 0, Failure.Effect.NONE),
+                        Failure.Timeout.notStarted(2),
+                        Failure.Timeout.of(Failure.Timeout.Cause.LOCKS)))
+                .extracting(Failure::message)
+                .doesNotHaveDuplicates()
+                .noneMatch(message -> message.matches(".*\\d.*"));
+    }
+
+    @Test
     void namesListCoversEveryFailureType() {
         List<String> names = Messages.failuresByKind().values().stream()
                 .map(failures -> failures.sample().name())

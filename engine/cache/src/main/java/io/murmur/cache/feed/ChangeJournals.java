@@ -77,7 +77,7 @@ public final class ChangeJournals {
         }
         feed.lastPollNanos = environment.clock().monotonicNanos();
         if (feed.tracker.isIsolated()) {
-            callback.accept(new ClientReply.Failed(new Failure.Unavailable(0, 1)));
+            callback.accept(new ClientReply.Failed(Failure.Unavailable.NODE));
             return;
         }
         if (feed.tracker.areAllReporting()) {

@@ -49,7 +49,7 @@ public final class InvalidationFeeds {
     /** Delay before waiting clients are answered, which merges the reports of a write and limits the reply rate. */
     private static final Duration BATCH_DELAY = Duration.ofMillis(1);
 
-    private static final ClientReply.Result UNAVAILABLE = new ClientReply.Failed(new Failure.Unavailable(0, 1));
+    private static final ClientReply.Result UNAVAILABLE = new ClientReply.Failed(Failure.Unavailable.NODE);
 
     /** Maximum memory for the retained changes of a cache. */
     static final int MAX_RETAINED_BYTES = 4 << 20;

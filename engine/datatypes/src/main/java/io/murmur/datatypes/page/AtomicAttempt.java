@@ -118,7 +118,7 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>> {
         if (deadlineNanos - now > 0) {
             submit();
         } else {
-            fail(new Failure.Timeout(0, 1, Failure.Effect.NONE));
+            fail(Failure.Timeout.of(Failure.Timeout.Cause.PAGES));
         }
     }
 

@@ -39,7 +39,7 @@ final class PageException extends RuntimeException {
     static Failure failureOf(Throwable thrown) {
         RuntimeException cause = unwrap(thrown);
         if (cause instanceof CancellationException) {
-            return new Failure.Timeout(0, 1, Failure.Effect.NONE);
+            return Failure.Timeout.of(Failure.Timeout.Cause.PAGES);
         }
         if (cause instanceof PageException exception) {
             return QuorumFailures.withoutEffect(exception.failure);

@@ -1,6 +1,7 @@
 package io.murmur.redis.resp;
 
 import io.murmur.protocol.Failure;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterErrors {
 
+    /** Codes that occur both with and without an effect, so that the message must say which. */
+    private static final Set<String> AMBIGUOUS_CODES = Set.of("TIMEOUT", "CLOCKDRIFT", "IOERR");
+
+    private static final String NO_EFFECT_SUFFIX = "; the command had no effect";
     private static final String PARTIAL_SUFFIX = "; the command was partially applied";
     private static final String UNKNOWN_OUTCOME_SUFFIX = "; the outcome is unknown";
 
@@ -30,8 +35,10 @@ public final class ClusterErrors {
     private static String of(Failure failure, String message, boolean hasChanged) {
         String code = code(failure);
         boolean isRetryable = code.equals("CLUSTERDOWN") || code.equals("TRYAGAIN");
-        return (isRetryable && (hasChanged || isOutcomeUnknown(failure)) ? "PARTIAL" : code)
+        boolean mayHaveEffect = hasChanged || isOutcomeUnknown(failure);
+        return (isRetryable && mayHaveEffect ? "PARTIAL" : code)
                 + " " + message
+                + (!mayHaveEffect && AMBIGUOUS_CODES.contains(code) ? NO_EFFECT_SUFFIX : "")
                 + (hasChanged ? PARTIAL_SUFFIX : "")
                 + (isOutcomeUnknown(failure) ? UNKNOWN_OUTCOME_SUFFIX : "");
     }
@@ -56,8 +63,7 @@ public final class ClusterErrors {
         if (!(failure instanceof Failure.Unavailable unavailable)) {
             return reply(failure, hasChanged);
         }
-        String message = unavailable.messageForMajority() + (advice == null ? "" : ", or " + advice);
-        return new Reply.Failed(of(failure, message, hasChanged), !hasChanged);
+        return new Reply.Failed(of(failure, unavailable.message(advice), hasChanged), !hasChanged);
     }
 
     public static boolean isOutcomeUnknown(Failure failure) {

@@ -25,6 +25,19 @@ class ClusterErrorsTest {
     }
 
     @Test
+    void timeoutStatesItsEffect() {
+        Failure.Timeout timeout = new Failure.Timeout(1, 2, Failure.Effect.NONE);
+
+        assertThat(ClusterErrors.of(timeout, false)).endsWith("; the command had no effect");
+        assertThat(ClusterErrors.of(timeout, true))
+                .endsWith("partially applied")
+                .doesNotContain("no effect");
+        assertThat(ClusterErrors.of(timeout.withEffect(Failure.Effect.UNKNOWN), false))
+                .endsWith("the outcome is unknown")
+                .doesNotContain("no effect");
+    }
+
+    @Test
     void changedFlagPropagatesToParentAndSiblings() {
         ClientSession session =
                 new ClientSession(1, new DefaultEventLoop(), CacheSettings.named("test"), new StubConnection());
