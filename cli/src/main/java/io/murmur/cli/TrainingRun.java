@@ -38,8 +38,8 @@ import java.util.stream.Collectors;
  * consistency levels, Redis commands, a restart, a join and a leave.
  *
  * <p>The JVM archives the loaded classes and, from Java 25, the method profiles (JEP 483 and 515). A node started with
- * the archive warms up faster, including the code for its first join (docs/decisions/0022). The launcher runs this once
- * per build; nothing else depends on it.
+ * the archive warms up faster, including the code for its first join (docs/decisions/0022). {@code murmur train} runs
+ * this once per build; nothing else depends on it.
  */
 public final class TrainingRun implements AutoCloseable {
 

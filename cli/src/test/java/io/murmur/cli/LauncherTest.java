@@ -34,6 +34,8 @@ final class LauncherTest {
 
     private static final String JAR = "murmur-cli.jar";
     private static final String LIBRARY = "lib/library-1.jar";
+    private static final String TRAINING = "training the JVM";
+    private static final String HINT = "run 'murmur train'";
     private static final FileTime BUILT = FileTime.from(Instant.parse("2026-01-01T00:00:00Z"));
 
     private static final String TRAINING_RUN = """
@@ -57,6 +59,7 @@ final class LauncherTest {
         Files.copy(Path.of("..", "murmur"), home.resolve("murmur"));
         buildLibrary(LIBRARY, "one");
         buildMain("one");
+        train();
         assertEquals("main one, library one", murmur(""));
         assertEquals(1, archives().size(), "the training run created no archive");
     }
@@ -68,6 +71,8 @@ final class LauncherTest {
         buildMain("two");
         assertEquals("main two, library one", murmur(""));
         buildLibrary(LIBRARY, "two");
+        assertEquals("main two, library two", murmur(""));
+        train();
         assertEquals("main two, library two", murmur(""));
 
         assertEquals(1, archives().size(), "old archives were not deleted");
@@ -89,23 +94,38 @@ final class LauncherTest {
     }
 
     @Test
-    void skipsTrainingWhenArchivesAreTurnedOff() throws IOException, InterruptedException {
+    void nodeUsesArchiveButNeverCreatesIt() throws IOException, InterruptedException {
+        String print = "-XX:+PrintCommandLineFlags";
+        String archive = archives().getFirst().getFileName().toString();
+        assertThat(murmur(print)).contains(archive);
+        assertEquals(0, countMessages(HINT));
+
+        buildMain("two");
+
+        assertThat(murmur(print)).endsWith("main two, library one").doesNotContain(archive);
+        assertEquals(1, countMessages(TRAINING));
+        assertEquals(1, countMessages(HINT));
+    }
+
+    @Test
+    void omitsHintWhenArchivesAreTurnedOff() throws IOException, InterruptedException {
         assertEquals("main one, library one", murmur("-Xshare:off"));
         buildMain("two");
 
         assertEquals("main two, library one", murmur("-Xshare:off"));
-        assertEquals(1, trainingRuns());
+        assertEquals(0, countMessages(HINT));
     }
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void concurrentlyStartedNodesCreateAotArchiveOnce() throws IOException, InterruptedException {
+    void concurrentCommandsCreateAotArchiveOnce() throws IOException, InterruptedException {
         buildMain("two");
 
-        for (Process node : List.of(start(""), start(""), start(""))) {
-            assertEquals("main two, library one", output(node));
+        for (Process training : List.of(start("train", ""), start("train", ""), start("train", ""))) {
+            assertEquals("", output(training));
         }
-        assertEquals(2, trainingRuns(), "one training run for each of the two builds");
+        assertEquals("main two, library one", murmur(""));
+        assertEquals(2, countMessages(TRAINING), "one training run for each of the two builds");
     }
 
     @Test
@@ -183,20 +203,24 @@ final class LauncherTest {
 
     // ---- Launcher
 
-    /** Runs the launcher with the current JDK and the given JVM options, and returns its output. */
+    /** Runs {@code murmur node} with the current JDK and the given JVM options, and returns its output. */
     private String murmur(String javaOptions) throws IOException, InterruptedException {
-        return output(start(javaOptions));
+        return output(start("node", javaOptions));
     }
 
-    private long trainingRuns() throws IOException {
+    private void train() throws IOException, InterruptedException {
+        output(start("train", ""));
+    }
+
+    private long countMessages(String text) throws IOException {
         return Files.readAllLines(home.resolve("errors")).stream()
-                .filter(line -> line.contains("training the JVM"))
+                .filter(line -> line.contains(text))
                 .count();
     }
 
-    private Process start(String javaOptions) throws IOException {
+    private Process start(String command, String javaOptions) throws IOException {
         ProcessBuilder launcher = new ProcessBuilder(
-                        "bash", home.resolve("murmur").toString(), "node")
+                        "bash", home.resolve("murmur").toString(), command)
                 .redirectError(
                         ProcessBuilder.Redirect.appendTo(home.resolve("errors").toFile()));
         launcher.environment().put("JAVA_HOME", System.getProperty("java.home"));

@@ -67,12 +67,19 @@ public final class ClusterOptions {
     }
 
     /**
-     * Starts the same number of nodes with the launcher of another checkout.
+     * Starts the same number of nodes with the launcher of another checkout, which is trained first.
      *
      * @param folder the name of their data directory, inside {@link #data()}
      * @param portOffset the distance of their ports from {@code --base-port}
      */
     public LocalCluster startBuild(Path home, String folder, int portOffset) throws IOException, InterruptedException {
+        Process training = new ProcessBuilder(
+                        home.resolve("murmur").toAbsolutePath().toString(), "train")
+                .inheritIO()
+                .start();
+        if (training.waitFor() != 0) {
+            throw new IOException("cannot train the build in " + home + "; run ./murmur train there");
+        }
         return start(home, data.resolve(folder), basePort + portOffset, List.of());
     }
 
