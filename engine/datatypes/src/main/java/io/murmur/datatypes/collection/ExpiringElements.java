@@ -95,6 +95,25 @@ public abstract class ExpiringElements<P> extends NamedElements {
         return existed;
     }
 
+    /**
+     * Returns the time from which {@link #deleteExpired} has work to do. It may be in the past. Always
+     * {@link Cell#NEVER} for a flat collection.
+     */
+    public final long firstExpiresAtMillis() {
+        return layout instanceof PagedTable<P> table ? table.firstExpiresAtMillis() : Cell.NEVER;
+    }
+
+    /**
+     * Deletes expired elements of a paged collection, without recording them as changes.
+     *
+     * @param limit the maximum number of elements to delete one by one
+     */
+    public final void deleteExpired(int limit) {
+        if (layout instanceof PagedTable<P> table && table.deleteExpired(limit)) {
+            markChanged();
+        }
+    }
+
     private void onChanged(FieldChange.Kind kind, BinaryString name) {
         markChanged();
         if (recordedChanges != null) {

@@ -278,7 +278,33 @@ final class PagedTable<P> implements TableLayout<P> {
 
     @Override
     public List<BinaryString> finishChanges() {
-        long count = Math.min(expiredCount(), DELETIONS_PER_CHANGE * changeCount);
+        List<BinaryString> deleted = deleteFirst(Math.min(expiredCount(), DELETIONS_PER_CHANGE * changeCount));
+        deleted.addAll(overwrittenExpired);
+        overwrittenExpired.clear();
+        changeCount = 0;
+        root.setHeader(ExpiringValue.rootHeader(lastExpiresAtMillis()));
+        return deleted;
+    }
+
+    /** Returns when the first stored element expires or has expired, or {@link Cell#NEVER}. */
+    long firstExpiresAtMillis() {
+        return hasExpiringElements() ? NumberKey.number(byExpiry.keyAt(0)) : Cell.NEVER;
+    }
+
+    /** Deletes up to {@code limit} expired elements, or all if that empties their trees. Returns false for none. */
+    boolean deleteExpired(int limit) {
+        long count = expiredCount();
+        if (count > 0 && count == byExpiry.size()) {
+            expiring.removeRange(0, count);
+            byExpiry.removeRange(0, count);
+        } else {
+            deleteFirst(Math.min(count, limit));
+        }
+        return count > 0;
+    }
+
+    /** Deletes the first elements of the expiry index, and returns their names. */
+    private List<BinaryString> deleteFirst(long count) {
         List<BinaryString> deleted = Trees.keys(byExpiry, 0, count, NumberKey::name);
         if (count > 0) {
             List<byte[]> keys = NameKey.ofAll(deleted);
@@ -286,10 +312,6 @@ final class PagedTable<P> implements TableLayout<P> {
             keys.forEach(expiring::remove);
             byExpiry.removeRange(0, count);
         }
-        deleted.addAll(overwrittenExpired);
-        overwrittenExpired.clear();
-        changeCount = 0;
-        root.setHeader(ExpiringValue.rootHeader(lastExpiresAtMillis()));
         return deleted;
     }
 }

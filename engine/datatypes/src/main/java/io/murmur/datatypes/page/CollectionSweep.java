@@ -11,20 +11,24 @@ import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.model.KeyEvent;
 import io.murmur.model.SystemCache;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes the garbage of one collection in rounds, which must be a grace period apart. Each round deletes what the
- * previous one has found. Several nodes may sweep a collection concurrently. Confined to the event loop of its home
- * slot.
+ * previous one has found, and then the {@link ExpiredElements}. Several nodes may sweep a collection concurrently.
+ * Confined to the event loop of its home slot.
  */
 final class CollectionSweep {
     /** Intersects the majorities of SERIAL and of every region's LOCAL_SERIAL. Equals SERIAL in a single region. */
@@ -36,6 +40,7 @@ final class CollectionSweep {
     private final String cache;
     private final CollectionId id;
     private final Key ownerKey;
+    private final Supplier<Set<KeyEvent>> events;
 
     private @Nullable Reachability previous;
 
@@ -52,16 +57,22 @@ final class CollectionSweep {
     private boolean hasLatePage;
     private boolean isWrittenDuringRound;
 
-    /** Describes the root of a collection that has no garbage. */
+    /**
+     * Describes the root of a collection that has no garbage.
+     *
+     * @param expiresAtMillis when the root or its first element expires
+     */
     record Clean(Key key, Version lastChange, long expiresAtMillis) {}
 
-    CollectionSweep(PageStore store, Storage storage, Key ownerKey, CollectionId id) {
+    /** Creates a sweep. {@code events} returns the keyspace notifications that are enabled for the cache. */
+    CollectionSweep(PageStore store, Storage storage, Key ownerKey, CollectionId id, Supplier<Set<KeyEvent>> events) {
         this.store = store;
         this.storage = storage;
         this.loop = store.cluster().loopOf(ownerKey);
         this.cache = SystemCache.parentOf(ownerKey.cache());
         this.id = id;
         this.ownerKey = ownerKey;
+        this.events = events;
     }
 
     /** Records that the local replica has stored a page, or the owner record if {@code name} is null. */
@@ -89,7 +100,7 @@ final class CollectionSweep {
     /** Runs a round, which is a single read if the collection is still clean. */
     CompletableFuture<Void> run() {
         Clean known = clean();
-        if (known == null) {
+        if (known == null || known.expiresAtMillis <= store.clock().wallMillis()) {
             return sweep();
         }
         return requests()
@@ -160,8 +171,20 @@ final class CollectionSweep {
                 scannedNumber = 0;
                 hasLatePage = false;
             }
-            return now.isUnchanged() && root.inlineBytes() == 0 ? finish(key, cell, root) : completedFuture(null);
+            boolean isIdle = now.isUnchanged() && root.inlineBytes() == 0;
+            return deleteExpired(key, cell)
+                    .thenCompose(firstExpiry -> isIdle && firstExpiry > store.clock().wallMillis()
+                            ? finish(key, cell, root, firstExpiry)
+                            : completedFuture(null));
         }));
+    }
+
+    /** Leaves elements whose expiry must be published to the next command, because only commands publish it. */
+    private CompletableFuture<Long> deleteExpired(Key key, Cell.Live cell) {
+        KeyEvent event = cell.kind() == TypedValue.Kind.PAGED_HASH ? KeyEvent.HASH : KeyEvent.SET;
+        return events.get().contains(event)
+                ? completedFuture(Cell.NEVER)
+                : new ExpiredElements(store, loop, key, LEVEL).delete(cell);
     }
 
     private CompletableFuture<Void> deleteGarbage(@Nullable Reachability before, Reachability now) {
@@ -180,14 +203,15 @@ final class CollectionSweep {
     }
 
     /** Marks an idle collection as clean, unless a change has written pages ahead and then failed. */
-    private CompletableFuture<Void> finish(Key key, Cell.Live cell, StoredRoot root) {
+    private CompletableFuture<Void> finish(Key key, Cell.Live cell, StoredRoot root, long firstExpiryMillis) {
+        long expiresAtMillis = Math.min(cell.expiresAtMillis(), firstExpiryMillis);
         return scan(root.nextPageNumber(), Long.MAX_VALUE, names -> {
                     isWrittenDuringRound = true;
                     return requests()
                             .step(key, LEVEL, new RootSteps.SkipNumbers(names.getLast()))
                             .thenRun(() -> {});
                 })
-                .thenRun(() -> clean = new Clean(key, cell.lastChange(), cell.expiresAtMillis()));
+                .thenRun(() -> clean = new Clean(key, cell.lastChange(), expiresAtMillis));
     }
 
     /** Runs an action on batches of the local replica's pages whose numbers are in {@code [from, to)}. */

@@ -3,10 +3,13 @@ package io.murmur.datatypes.page;
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Loop;
 import io.murmur.datatypes.tree.CollectionId;
+import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.KeyEvent;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
+import io.murmur.model.SystemCache;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import io.murmur.quorum.common.QuorumEnvironment;
@@ -18,6 +21,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -212,8 +216,13 @@ public final class PageSweeper implements CellObserver {
         Tracked(Map<Key, Tracked> collections, Key ownerKey, CollectionId id) {
             this.collections = collections;
             this.ownerKey = ownerKey;
-            this.sweep = new CollectionSweep(store, environment.storage(), ownerKey, id);
+            this.sweep = new CollectionSweep(store, environment.storage(), ownerKey, id, this::events);
             runAfter(store.settings().grace().toMillis());
+        }
+
+        private Set<KeyEvent> events() {
+            CacheSettings cache = settings.caches().getIncludingClosed(SystemCache.parentOf(ownerKey.cache()));
+            return cache == null ? Set.of() : cache.events();
         }
 
         private void runAfter(long millis) {

@@ -1,0 +1,120 @@
+package io.murmur.scenarios;
+
+import static io.murmur.scenarios.PagedCluster.resultOf;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.datatypes.collection.BinaryString;
+import io.murmur.datatypes.collection.ExpiringElements;
+import io.murmur.datatypes.collection.ExpiringValue;
+import io.murmur.datatypes.collection.HashFields;
+import io.murmur.datatypes.collection.MemberSet;
+import io.murmur.datatypes.tree.PageContext;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.KeyEvent;
+import io.murmur.model.NodeId;
+import io.murmur.simulation.ClusterScenario;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Verifies that the expired elements of paged hashes and sets are deleted without a write by a client. */
+@SuppressWarnings("NullAway.Init") // Each test calls start() first.
+class ExpiredElementsTest {
+    private static final Key KEY = Key.of(ClusterScenario.CACHE.name(), "a");
+    private static final long SOON_MILLIS = 15_000;
+    private static final long LATE_MILLIS = 3_600_000;
+
+    private PagedCluster cluster;
+    private NodeId node;
+    private boolean isHash;
+
+    private void start(boolean useHash, int regions, String events) {
+        CacheSettings base = ClusterScenario.CACHE;
+        isHash = useHash;
+        cluster = new PagedCluster(
+                Mutant.NONE,
+                regions,
+                new CacheSettings(
+                        base.name(),
+                        base.replicas(),
+                        base.readLevel(),
+                        base.writeLevel(),
+                        base.durability(),
+                        null,
+                        base.sizeLimit(),
+                        KeyEvent.parse(events)));
+        node = cluster.replicasOf(KEY).getLast();
+    }
+
+    private ExpiringElements<?> decode(Cell.@Nullable Live cell, long nowMillis, PageContext pages) {
+        return isHash ? HashFields.of(cell, nowMillis, pages) : MemberSet.of(cell, nowMillis, pages);
+    }
+
+    /** Adds elements, which are persistent if {@code ttlMillis} is 0. The key itself expires much later. */
+    private void add(String prefix, int count, long ttlMillis) {
+        long now = cluster.inProcess(
+                node, (process, callback) -> callback.accept(process.engine().clock().wallMillis()));
+        long expiry = ttlMillis == 0 ? Cell.NEVER : now + ttlMillis;
+        resultOf(cluster.change(node, KEY, pages -> (cell, wallMillis) -> {
+            ExpiringElements<?> elements = decode(cell, wallMillis, pages);
+            for (int index = 0; index < count; index++) {
+                BinaryString name = new BinaryString((prefix + index).getBytes(UTF_8));
+                if (elements instanceof HashFields hash) {
+                    hash.put(name, name.bytes(), expiry);
+                } else {
+                    ((MemberSet) elements).addUntil(name, expiry);
+                }
+            }
+            ExpiringValue next = ExpiringValue.of(elements.encode(), now + 2 * LATE_MILLIS);
+            return new UpdateFunction.Update.Put<>(next.value(), next.expiresAtMillis(), true);
+        }));
+    }
+
+    /** Returns the stored names, including expired ones. */
+    private List<String> storedNames() {
+        List<BinaryString> names = resultOf(cluster.change(
+                node,
+                KEY,
+                pages -> (cell, now) ->
+                        new UpdateFunction.Update.Keep<>(decode(cell, 0, pages).names())));
+        return names.stream().map(name -> new String(name.bytes(), UTF_8)).toList();
+    }
+
+    /** A survivor without a TTL lets the sweeper empty whole trees. With one, it must delete several batches. */
+    @ParameterizedTest
+    @CsvSource({"true, 1, 0, 100", "false, 1, 0, 100", "true, 1, 3600000, 300", "false, 2, 3600000, 40"})
+    void deletesOnlyExpiredElementsOfIdleCollection(boolean useHash, int regions, long survivorTtlMillis, int count) {
+        start(useHash, regions, "");
+        add("kept", 2, survivorTtlMillis);
+        add("expiring", count, SOON_MILLIS);
+        cluster.run(12);
+        assertThat(storedNames()).hasSize(2 + count);
+        int pages = cluster.pages().size();
+        Cell.Live before = cluster.root(node, KEY);
+
+        assertThat(cluster.audit()).isEmpty();
+
+        assertThat(storedNames()).containsExactlyInAnyOrder("kept0", "kept1");
+        assertThat(cluster.pages()).hasSizeLessThan(pages / 4);
+        Cell.Live after = cluster.root(node, KEY);
+        assertThat(after.expiresAtMillis()).isEqualTo(before.expiresAtMillis());
+        assertThat(ExpiringValue.keyExpiresAtMillis(after)).isEqualTo(ExpiringValue.keyExpiresAtMillis(before));
+    }
+
+    @Test
+    void keepsExpiredFieldsWhoseEventsMustBePublished() {
+        start(true, 1, "Eh");
+        add("kept", 2, 0);
+        add("expiring", 40, 1_000);
+
+        assertThat(cluster.audit()).isEmpty();
+
+        assertThat(storedNames()).hasSize(42);
+    }
+}
