@@ -181,6 +181,7 @@ public final class Engine implements Receiver {
         }
         this.ring = storedRing;
         store.setExpiryCutoff(this::expiryCutoffMillis);
+        store.setGrowthRule(DataGrowth::grows);
     }
 
     /** Returns the time before which compaction may drop expired values. */

@@ -123,7 +123,7 @@ public interface Storage {
 
     /** The reason why the storage rejected an operation. */
     enum StorageFault {
-        /** Free disk space is below the configured minimum. Reads still work. */
+        /** Free disk space is below the configured minimum. Reads still work, and removals may. */
         DISK_FULL,
         /** The slot's files are damaged and not yet rebuilt from the other replicas. */
         DAMAGED,

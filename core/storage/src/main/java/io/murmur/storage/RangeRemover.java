@@ -5,6 +5,7 @@ import io.murmur.storage.compaction.CompactionStrategy;
 import io.murmur.storage.compaction.RangeRemoval;
 import io.murmur.storage.compaction.TombstonePurge;
 import io.murmur.storage.runtime.BackgroundJobs;
+import io.murmur.storage.runtime.DiskSpace;
 import io.murmur.storage.runtime.StoreThreads;
 import io.murmur.storage.sstable.DamageHandler;
 import io.murmur.storage.sstable.DamagedTableException;
@@ -43,6 +44,7 @@ public final class RangeRemover {
     private final StoreThreads threads;
     private final BackgroundJobs jobs;
     private final SsTableSet tables;
+    private final DiskSpace space;
     private final TombstonePurge purge;
     private final PurgeCycle purgeCycle;
     private final CompactionStrategy compactions;
@@ -58,6 +60,7 @@ public final class RangeRemover {
             StoreThreads threads,
             BackgroundJobs jobs,
             SsTableSet tables,
+            DiskSpace space,
             TombstonePurge purge,
             PurgeCycle purgeCycle,
             CompactionStrategy compactions,
@@ -66,6 +69,7 @@ public final class RangeRemover {
         this.threads = threads;
         this.jobs = jobs;
         this.tables = tables;
+        this.space = space;
         this.purge = purge;
         this.purgeCycle = purgeCycle;
         this.compactions = compactions;
@@ -93,7 +97,7 @@ public final class RangeRemover {
      * @return cancels the removal; see {@link RangeRemoval#stop}. The ranges can be used as soon as it returns.
      */
     public Runnable remove(List<CacheRange> ranges, LongConsumer callback) {
-        RangeRemoval removal = new RangeRemoval(ranges, tables, purge);
+        RangeRemoval removal = new RangeRemoval(ranges, tables, space, purge);
         Runnable end = () -> {
             if (removal.stop()) {
                 onEachShard(

@@ -17,6 +17,7 @@ import io.murmur.storage.log.CommitLog;
 import io.murmur.storage.log.LogBatch;
 import io.murmur.storage.log.LogReplay;
 import io.murmur.storage.runtime.BackgroundJobs;
+import io.murmur.storage.runtime.DiskSpace;
 import io.murmur.storage.runtime.StoreCounters;
 import io.murmur.storage.runtime.StoreThreads;
 import io.murmur.storage.slot.SlotMetadata;
@@ -73,6 +74,8 @@ public final class ReplicaStore implements AutoCloseable {
     private final BackgroundJobs jobs = new BackgroundJobs();
     private final CompactionStrategy compactions;
     private final RangeRemover remover;
+    private final SpaceReclaimer reclaimer;
+    private volatile GrowthRule growth = (key, stored, written) -> true;
     private final long greatestTimestamp;
     private final long greatestPromise;
     private boolean intervalSyncIsDue;
@@ -84,6 +87,7 @@ public final class ReplicaStore implements AutoCloseable {
         this.settings = settings;
         this.threads = threads;
         this.idleFlush = new IdleFlush(shards, threads, counters);
+        DiskSpace space = new DiskSpace(disk, settings.freeDiskFloor(), this::reclaimSpace);
         Manifest manifest = new Manifest(disk, fatal);
         this.slotMetadata = SlotMetadata.open(disk, fatal, manifest.checkVersion());
         this.tables = SsTableSet.open(disk, manifest, counters, slotMetadata);
@@ -102,6 +106,8 @@ public final class ReplicaStore implements AutoCloseable {
                     damageHandler,
                     purge,
                     clears,
+                    space,
+                    (key, stored, written) -> growth.grows(key, stored, written),
                     counters));
         }
         // Load range tombstones first, because log replay may flush memtables.
@@ -126,20 +132,22 @@ public final class ReplicaStore implements AutoCloseable {
         this.log = new CommitLog(
                 disk,
                 settings.logSegmentBytes(),
-                settings.freeDiskFloor(),
+                space,
                 clock,
                 threads.log(),
                 fatal,
                 counters,
                 replayed,
                 callbacks);
-        this.garbage = new Garbage(tables, clears);
-        this.compactions =
-                new CompactionStrategy(tables, threads.background(), jobs, damageHandler, purge, garbage, counters);
+        this.garbage = new Garbage(tables, clears, space);
+        this.compactions = new CompactionStrategy(
+                tables, threads.background(), jobs, damageHandler, purge, garbage, space, counters);
         this.garbageCheck = new GarbageCheck(shards, threads, jobs, garbage, compactions);
         this.purgeCycle = new PurgeCycle(
                 shards, threads, jobs, settings.purgeInterval(), log, tables, purge, compactions::startIfNeeded);
-        this.remover = new RangeRemover(shards, threads, jobs, tables, purge, purgeCycle, compactions, damageHandler);
+        this.remover =
+                new RangeRemover(shards, threads, jobs, tables, space, purge, purgeCycle, compactions, damageHandler);
+        this.reclaimer = new SpaceReclaimer(space, threads, jobs, purgeCycle, compactions, counters);
         this.greatestPromise = replayed.promised();
         long greatest = greatestPromise;
         for (SsTable table : tables.tables()) {
@@ -165,6 +173,10 @@ public final class ReplicaStore implements AutoCloseable {
             ShardStore shard = shards.get(index);
             threads.runOnShard(index, () -> shard.onSsTableLost(firstSlot, lastSlot));
         }
+    }
+
+    private void reclaimSpace() {
+        reclaimer.schedule();
     }
 
     private boolean hasPurgeBoundaries() {
@@ -225,6 +237,19 @@ public final class ReplicaStore implements AutoCloseable {
      */
     public void setExpiryCutoff(LongSupplier cutoff) {
         garbage.setExpiryCutoff(cutoff);
+    }
+
+    /** Sets the rule that selects the values to accept below the free-disk floor. By default, there are none. */
+    public void setGrowthRule(GrowthRule rule) {
+        growth = rule;
+    }
+
+    /**
+     * Measures the free disk space, so that an idle store notices when other files have filled the disk. Performs
+     * blocking I/O. Thread-safe.
+     */
+    public void checkDiskSpace() {
+        reclaimer.measure();
     }
 
     /** Returns the highest ballot timestamp promised before the store was opened, or 0 if none. */

@@ -24,6 +24,7 @@ import io.murmur.storage.log.LogBatch;
 import io.murmur.storage.log.ShardLog;
 import io.murmur.storage.memtable.Memtables;
 import io.murmur.storage.runtime.BackgroundJobs;
+import io.murmur.storage.runtime.DiskSpace;
 import io.murmur.storage.runtime.StoreCounter;
 import io.murmur.storage.runtime.StoreCounters;
 import io.murmur.storage.runtime.StoreThreads;
@@ -72,6 +73,8 @@ final class ShardStore implements Storage {
     private final SlotMetadata slotMetadata;
     private final RangeTombstoneIndex clears;
     private final StoreCounters counters;
+    private final DiskSpace space;
+    private final GrowthRule growth;
     private final Memtables memtables;
     private final CellLookup cells;
     private final Flush flush;
@@ -103,6 +106,8 @@ final class ShardStore implements Storage {
             DamageHandler damageHandler,
             TombstonePurge purge,
             RangeTombstoneIndex clears,
+            DiskSpace space,
+            GrowthRule growth,
             StoreCounters counters) {
         this.index = index;
         this.settings = settings;
@@ -114,6 +119,8 @@ final class ShardStore implements Storage {
         this.metadataWriter = metadataWriter;
         this.slotMetadata = slotMetadata;
         this.clears = clears;
+        this.space = space;
+        this.growth = growth;
         this.counters = counters;
         PackedCells records = new PackedCells();
         this.memtables = new Memtables(records);
@@ -257,14 +264,16 @@ final class ShardStore implements Storage {
         if (slotMetadata.isDamaged(key.slot())) {
             reject(callback, StorageFault.DAMAGED, slotMetadata.damageMessage(key.slot()));
         } else if (admit(key, cell, callback)) {
-            if (purgeBoundaries.isOlder(key.slot(), cell) && !RangeTombstone.isKey(key)) {
+            boolean needsStoredCell =
+                    purgeBoundaries.isOlder(key.slot(), cell) || (space.isReserveInUse() && cell instanceof Cell.Live);
+            if (needsStoredCell && !RangeTombstone.isKey(key)) {
                 lateWrites.submit(
                         key,
                         ticket -> cells.find(
                                 key,
                                 storedOutcome -> decideLateWrite(ticket, storedOutcome, cell, durability, callback)));
             } else {
-                log(key, cell, durability, callback);
+                log.add(key, cell, true, durability, callback);
             }
         }
     }
@@ -293,14 +302,10 @@ final class ShardStore implements Storage {
         return true;
     }
 
-    private void log(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
-        log.add(key, cell, durability, callback);
-    }
-
     /**
      * Accepts a cell older than the purge boundary only if its key is stored, because a purged tombstone may have
      * superseded it (invariant 5). The boundary cannot rise between this check and logging, so log replay need not
-     * repeat the check.
+     * repeat the check. Also determines whether the write may use the disk's reserve.
      */
     private void decideLateWrite(
             LateWrites.Ticket ticket,
@@ -319,7 +324,10 @@ final class ShardStore implements Storage {
                 long purgeBoundary = purgeBoundaries.of(key.slot());
                 boolean isStored = found.cell() != null && !visibility.isHidden(key, found.cell());
                 if (isStored || !PurgeBoundaries.isOlder(cell, purgeBoundary)) {
-                    log(key, cell, durability, merged -> {
+                    boolean mayGrow = !space.isReserveInUse()
+                            || (cell instanceof Cell.Live live
+                                    && growth.grows(key, isStored ? found.cell() : null, live));
+                    log.add(key, cell, mayGrow, durability, merged -> {
                         lateWrites.finish(ticket);
                         callback.accept(merged);
                     });
@@ -367,8 +375,8 @@ final class ShardStore implements Storage {
     }
 
     private void apply(LogBatch batch) {
-        StorageFault fault = batch.fault();
         cells.forEachPrefetched(batch.writes(), waiting -> {
+            StorageFault fault = batch.faultOf(waiting);
             if (fault == null) {
                 apply(waiting, batch.segment());
             } else {
@@ -643,7 +651,7 @@ final class ShardStore implements Storage {
         public void write(Key key, Cell cell, Consumer<WriteOutcome> callback) {
             // Accept cells of any age: the local purge boundary does not apply to the data of other replicas.
             if (admit(key, cell, callback)) {
-                log(key, cell, Durability.FSYNC, callback);
+                log.add(key, cell, true, Durability.FSYNC, callback);
             }
         }
 

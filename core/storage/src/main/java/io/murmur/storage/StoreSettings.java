@@ -14,7 +14,7 @@ import java.util.function.IntUnaryOperator;
  * @param maxLogSegments number of segments above which the oldest memtables are flushed regardless of size
  * @param syncInterval fsync interval for caches with {@link io.murmur.model.Durability#INTERVAL}
  * @param maxPendingBytes per-shard limit on writes queued for the commit log, above which writes are rejected
- * @param freeDiskFloor writes are rejected while less than this fraction of the disk is free
+ * @param freeDiskFloor writes that add data are rejected while less than this fraction of the disk is free
  * @param purgeInterval minimum delay between raising a purge boundary and dropping the tombstones before it; each such
  *     round flushes all memtables
  */

@@ -100,19 +100,30 @@ class RangeRemoverTest {
     }
 
     @Test
-    void rewritesOnlyIfTheRemainingCellsFit() throws IOException {
+    void rewritesOnlyIfTheRemainingCellsFitAboveTheFloor() throws IOException {
         SeededStore bench = withOneTable();
         long tableBytes = bench.store.counters().tableBytes();
         long written = bench.faults.tableBytesWritten();
-        bench.faults.limitFreeBytes(tableBytes / 2);
+        long floorBytes = bench.disk.totalBytes() / 20;
+        bench.faults.limitFreeBytes(floorBytes + tableBytes / 2);
         startRemoval(bench);
         run(bench, 1_000);
         assertThat(freed).containsExactly(0L);
         assertThat(bench.faults.tableBytesWritten()).isEqualTo(written);
 
-        bench.faults.limitFreeBytes(tableBytes - 1);
+        bench.faults.limitFreeBytes(floorBytes + tableBytes - 1);
         startRemoval(bench);
         run(bench, 1_000);
+        assertThat(stored(bench)).isEmpty();
+    }
+
+    @Test
+    void usesTheReserveIfTheDiskIsAlreadyBelowTheFloor() throws IOException {
+        SeededStore bench = withOneTable();
+        bench.faults.limitFreeBytes(bench.disk.totalBytes() / 40);
+        startRemoval(bench);
+        run(bench, 1_000);
+
         assertThat(stored(bench)).isEmpty();
     }
 

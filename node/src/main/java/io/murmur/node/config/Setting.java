@@ -189,7 +189,7 @@ public enum Setting {
     FREE_DISK_FLOOR(
             "storage.free-disk-floor",
             "0.05",
-            "minimum fraction of the disk that must be free, 0 to 0.9; writes are rejected below it");
+            "minimum fraction of the disk that must be free, 0 to 0.9; below it, writes that add data are rejected");
 
     private static final Pattern SIZE = Pattern.compile("(\\d{1,15})\\s*(B|KiB|MiB|GiB)?", Pattern.CASE_INSENSITIVE);
 

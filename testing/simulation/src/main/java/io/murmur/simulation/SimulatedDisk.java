@@ -37,6 +37,7 @@ public final class SimulatedDisk implements Disk {
     private int currentGeneration;
     private int callsToCrash;
     private boolean full;
+    private long foreignBytes;
     private boolean failsNextSync;
 
     /** An atomic directory change that removes an entry, adds one, or both (a rename). */
@@ -90,6 +91,11 @@ public final class SimulatedDisk implements Disk {
     /** Sets whether the disk is full. Appends to a full disk fail after a partial write. */
     public void setFull(boolean isFull) {
         full = isFull;
+    }
+
+    /** Lets the files of another program take all but {@code freeBytes} of the free space. */
+    public void fillUpTo(long freeBytes) {
+        foreignBytes = TOTAL_BYTES - usedBytes() - freeBytes;
     }
 
     /** Makes the next fsync of a file fail. */
@@ -194,7 +200,7 @@ public final class SimulatedDisk implements Disk {
 
     @Override
     public long freeBytes() {
-        return full ? 0 : Math.max(0, TOTAL_BYTES - usedBytes());
+        return full ? 0 : Math.max(0, TOTAL_BYTES - foreignBytes - usedBytes());
     }
 
     private long usedBytes() {

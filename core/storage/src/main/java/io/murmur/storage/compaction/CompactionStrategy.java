@@ -1,6 +1,7 @@
 package io.murmur.storage.compaction;
 
 import io.murmur.storage.runtime.BackgroundJobs;
+import io.murmur.storage.runtime.DiskSpace;
 import io.murmur.storage.runtime.StoreCounter;
 import io.murmur.storage.runtime.StoreCounters;
 import io.murmur.storage.sstable.DamageHandler;
@@ -47,6 +48,7 @@ public final class CompactionStrategy {
     private final DamageHandler damageHandler;
     private final TombstonePurge purge;
     private final Garbage garbage;
+    private final DiskSpace space;
     private final AtomicBoolean isGarbageCheckDue = new AtomicBoolean();
     private final StoreCounters counters;
     private final AtomicBoolean running = new AtomicBoolean();
@@ -59,6 +61,7 @@ public final class CompactionStrategy {
             DamageHandler damageHandler,
             TombstonePurge purge,
             Garbage garbage,
+            DiskSpace space,
             StoreCounters counters) {
         this.tables = tables;
         this.background = background;
@@ -66,6 +69,7 @@ public final class CompactionStrategy {
         this.damageHandler = damageHandler;
         this.purge = purge;
         this.garbage = garbage;
+        this.space = space;
         this.counters = counters;
     }
 
@@ -135,9 +139,21 @@ public final class CompactionStrategy {
         if (!byGarbage.isEmpty()) {
             return byGarbage;
         }
-        List<SsTable> live = tables.tables();
-        List<SsTable> bySize = selectBySize(live);
-        return bySize.isEmpty() ? purge.choose(live) : bySize;
+        // A compaction that does not fit would cause writes to be rejected, and then fail.
+        long spareBytes = space.spareBytes();
+        List<SsTable> small = tables.tables().stream()
+                .filter(table -> table.stats().fileBytes() <= spareBytes)
+                .toList();
+        List<SsTable> bySize = selectBySize(small);
+        while (fileBytes(bySize) > Math.max(0, spareBytes)) {
+            bySize = selectBySize(bySize.subList(0, bySize.size() - 1));
+        }
+        List<SsTable> chosen = bySize.isEmpty() ? purge.choose(small) : bySize;
+        return fileBytes(chosen) <= spareBytes ? chosen : List.of();
+    }
+
+    private static long fileBytes(List<SsTable> tables) {
+        return tables.stream().mapToLong(table -> table.stats().fileBytes()).sum();
     }
 
     /** Returns SSTables of similar size to compact, or an empty list if no tier has enough. */

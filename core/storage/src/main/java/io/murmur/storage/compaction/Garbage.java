@@ -6,6 +6,7 @@ import io.murmur.model.ExpiredStub;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
 import io.murmur.model.Version;
+import io.murmur.storage.runtime.DiskSpace;
 import io.murmur.storage.sstable.CellSample;
 import io.murmur.storage.sstable.CellSample.Point;
 import io.murmur.storage.sstable.SsTable;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * expired.
  *
  * <p>Nothing is selected until a third of all bytes is garbage, so the bytes written are proportional to the bytes
- * freed: about two to one at that threshold. Thread-safe.
+ * freed: about two to one at that threshold. Below the free-disk floor, much less garbage suffices. Thread-safe.
  */
 public final class Garbage {
 
@@ -38,11 +39,14 @@ public final class Garbage {
     /** An SSTable with less garbage is compacted only if it supersedes cells of a selected one. */
     private static final double MIN_TABLE_SHARE = 0.2;
 
+    private static final double MIN_TABLE_SHARE_BELOW_FLOOR = 0.05;
+
     /** Share of all bytes that memtables may turn into garbage before they are flushed. */
     private static final double MAX_UNFLUSHED_SHARE = 0.05;
 
     private final SsTableSet tables;
     private final RangeTombstoneIndex clears;
+    private final DiskSpace space;
     private volatile LongSupplier expiryCutoff = () -> 0;
 
     /**
@@ -53,9 +57,10 @@ public final class Garbage {
      */
     private record Estimate(SsTable table, double share, Set<SsTable> inputs) {}
 
-    public Garbage(SsTableSet tables, RangeTombstoneIndex clears) {
+    public Garbage(SsTableSet tables, RangeTombstoneIndex clears, DiskSpace space) {
         this.tables = tables;
         this.clears = clears;
+        this.space = space;
     }
 
     /** Sets the source of the time, in epoch milliseconds, before which expired values are garbage. */
@@ -126,18 +131,21 @@ public final class Garbage {
                 estimates.add(estimate);
                 garbageBytes += estimate.share() * table.stats().sample().totalBytes();
             }
-            return garbageBytes < Math.max(MIN_BYTES, MIN_TOTAL_SHARE * totalBytes(live))
-                    ? List.of()
-                    : live.stream()
-                            .filter(inputsThatFit(estimates, tables.disk().freeBytes())::contains)
-                            .toList();
+            boolean isUrgent = space.isReserveInUse();
+            if (garbageBytes < Math.max(MIN_BYTES, isUrgent ? 0 : MIN_TOTAL_SHARE * totalBytes(live))) {
+                return List.of();
+            }
+            // Without the reserve, a disk that is just above the floor could not free its garbage.
+            Set<SsTable> inputs = inputsThatFit(
+                    estimates, isUrgent ? MIN_TABLE_SHARE_BELOW_FLOOR : MIN_TABLE_SHARE, space.spareBytesWithReserve());
+            return live.stream().filter(inputs::contains).toList();
         } finally {
             live.forEach(SsTable::release);
         }
     }
 
     /** Selects SSTables, starting with the highest share of garbage, as long as the disk has space for the output. */
-    private static Set<SsTable> inputsThatFit(List<Estimate> estimates, long freeBytes) {
+    private static Set<SsTable> inputsThatFit(List<Estimate> estimates, double minShare, long freeBytes) {
         estimates.sort(Comparator.comparingDouble(Estimate::share).reversed());
         Set<SsTable> selected = Set.of();
         for (Estimate candidate : estimates) {
@@ -148,7 +156,7 @@ public final class Garbage {
                     .mapToDouble(it ->
                             it.table().stats().fileBytes() * (inputs.containsAll(it.inputs()) ? 1 - it.share() : 1))
                     .sum();
-            if (candidate.share() >= MIN_TABLE_SHARE && outputBytes < freeBytes) {
+            if (candidate.share() >= minShare && outputBytes < freeBytes) {
                 selected = inputs;
             }
         }

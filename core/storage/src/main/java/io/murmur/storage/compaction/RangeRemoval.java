@@ -4,6 +4,7 @@ import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.CacheRange;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.storage.runtime.DiskSpace;
 import io.murmur.storage.sstable.CellSample;
 import io.murmur.storage.sstable.SsTable;
 import io.murmur.storage.sstable.SsTableSet;
@@ -33,6 +34,7 @@ public final class RangeRemoval {
     private final List<CacheRange> ranges;
     private final Map<String, BitSet> slotsByCache = new HashMap<>();
     private final SsTableSet tables;
+    private final DiskSpace space;
     private final TombstonePurge purge;
     private @Nullable Iterator<SsTable> remaining;
     private @Nullable Rewrite rewrite;
@@ -41,9 +43,10 @@ public final class RangeRemoval {
 
     private record Rewrite(SsTable input, Iterator<SsTable.LazyEntry> entries, SsTableWriter writer) {}
 
-    public RangeRemoval(List<CacheRange> ranges, SsTableSet tables, TombstonePurge purge) {
+    public RangeRemoval(List<CacheRange> ranges, SsTableSet tables, DiskSpace space, TombstonePurge purge) {
         this.ranges = ranges;
         this.tables = tables;
+        this.space = space;
         this.purge = purge;
         for (CacheRange range : ranges) {
             slotsByCache
@@ -124,14 +127,14 @@ public final class RangeRemoval {
         }
     }
 
-    /** Fails if the output will probably not fit. Otherwise each attempt would fill the disk, and block all writes. */
+    /** Fails if the output will probably not fit. Otherwise each attempt would cause writes to be rejected. */
     private void checkFreeSpace(SsTable input) throws IOException {
         List<CellSample.Point> points = input.stats().sample().points();
         long keptPoints = points.stream().filter(point -> !covers(point.key())).count();
         long outputBytes = input.stats().fileBytes() * keptPoints / Math.max(1, points.size());
-        if (outputBytes > tables.disk().freeBytes()) {
+        if (outputBytes > Math.max(0, space.spareBytes())) {
             throw new IOException("rewriting " + SsTable.fileOf(input.number()) + " needs about "
-                    + Math.ceilDiv(outputBytes, 1 << 20) + " MiB");
+                    + Math.ceilDiv(outputBytes, 1 << 20) + " MiB above storage.free-disk-floor");
         }
     }
 

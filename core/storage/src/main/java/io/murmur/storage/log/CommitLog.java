@@ -6,6 +6,7 @@ import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.model.Clock;
 import io.murmur.model.Invariants;
 import io.murmur.storage.cell.Timestamps;
+import io.murmur.storage.runtime.DiskSpace;
 import io.murmur.storage.runtime.StoreCounters;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,11 +22,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The write-ahead log. Appends the queued batches of all shards to a segment file with one write and one fsync (group
  * commit).
+ *
+ * <p>Below the free-disk floor, only the writes that {@link DiskSpace} allows are logged.
  *
  * <p>Each batch is handed back once it is stored or has failed. After a full disk, the log continues in a new segment
  * as soon as there is space. A failed fsync stops the node and is never retried (invariant 8): the kernel may have
@@ -51,7 +55,7 @@ public final class CommitLog {
     private final Executor executor;
     private final Fatal fatal;
     private final StoreCounters counters;
-    private final long minFreeBytes;
+    private final DiskSpace space;
     private final Consumer<LogBatch> onBatchDone;
     private final LongSupplier oldestNeededSegment;
     private final Runnable onSegmentStarted;
@@ -78,20 +82,18 @@ public final class CommitLog {
      * Creates a log that continues after the replayed segments. The first append starts a new segment.
      *
      * @param segmentBytes size at which a new segment is started
-     * @param freeDiskFloor fraction of the disk, 0 to 1, that must be free for writes to be accepted
      * @param replayed the existing segments, and the valid length of the last one
      */
     public CommitLog(
             Disk disk,
             int segmentBytes,
-            double freeDiskFloor,
+            DiskSpace space,
             Clock clock,
             Executor executor,
             Fatal fatal,
             StoreCounters counters,
             LogReplay.Replayed replayed,
-            Callbacks callbacks)
-            throws IOException {
+            Callbacks callbacks) {
         this.disk = disk;
         this.segmentBytes = segmentBytes;
         this.clock = clock;
@@ -106,7 +108,7 @@ public final class CommitLog {
         this.segment = replayed.lastSegment();
         this.previousSegmentLength = replayed.validLengthOfLast();
         this.promised = replayed.promised();
-        this.minFreeBytes = (long) (disk.totalBytes() * freeDiskFloor);
+        this.space = space;
     }
 
     /**
@@ -157,18 +159,18 @@ public final class CommitLog {
         }
     }
 
-    private boolean commit(List<LogBatch> group) {
+    private boolean commit(List<LogBatch> queued) {
+        List<LogBatch> group = queued;
         if (stopped) {
             return reject(group, StorageFault.STOPPED, "the commit log has stopped");
         }
         try {
-            long free = disk.freeBytes();
-            if (free < minFreeBytes) {
-                return reject(
-                        group,
-                        StorageFault.DISK_FULL,
-                        "only " + (free >> 20) + " MiB of disk space are free, but " + (minFreeBytes >> 20)
-                                + " MiB must stay free (storage.free-disk-floor); free disk space");
+            long free = space.measure();
+            if (free < space.requiredBytes(DiskSpace.Use.GROWTH)) {
+                group = admitBelowFloor(queued, free);
+                if (group.isEmpty()) {
+                    return false;
+                }
             }
             Disk.Appender current = appender == null ? startSegment() : appender;
             write(group, current);
@@ -180,6 +182,17 @@ public final class CommitLog {
                     "the commit log could not be written: " + e.getMessage());
         }
         return !anyNeedsSync(group) || sync(group);
+    }
+
+    /** Rejects the writes that need more free space, and returns the batches in which something is left to log. */
+    private List<LogBatch> admitBelowFloor(List<LogBatch> group, long free) {
+        String detail = "only " + (free >> 20) + " MiB of disk space are free, but "
+                + (space.requiredBytes(DiskSpace.Use.GROWTH) >> 20) + " MiB must stay free (storage.free-disk-floor); "
+                + (free < space.requiredBytes(DiskSpace.Use.REMOVAL) ? "" : "delete keys, ")
+                + (free == 0 ? "" : "clear a cache or ") + "free disk space";
+        Predicate<DiskSpace.Use> isAllowed = use -> free >= space.requiredBytes(use);
+        group.forEach(batch -> batch.retain(isAllowed, detail));
+        return group.stream().filter(batch -> batch.fault() == null).toList();
     }
 
     private static boolean reject(List<LogBatch> group, StorageFault fault, String detail) {

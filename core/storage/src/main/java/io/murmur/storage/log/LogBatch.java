@@ -9,12 +9,14 @@ import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.protocol.wire.WireWriter;
 import io.murmur.storage.cell.Timestamps;
+import io.murmur.storage.runtime.DiskSpace;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,8 +25,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LogBatch {
 
-    /** A write that is waiting for the commit log. */
-    public record QueuedWrite(Key key, Cell cell, Consumer<WriteOutcome> callback) {}
+    /**
+     * A write that is waiting for the commit log.
+     *
+     * @param mayGrow false if the cell is known to add no data
+     */
+    public record QueuedWrite(Key key, Cell cell, boolean mayGrow, Consumer<WriteOutcome> callback) {
+        private DiskSpace.Use use() {
+            return DiskSpace.Use.of(key, cell, mayGrow);
+        }
+    }
 
     /** Approximate memory per pending promise. Only the highest timestamp is logged. */
     private static final int PROMISE_BYTES = 64;
@@ -54,6 +64,9 @@ public final class LogBatch {
 
     private String faultDetail = "";
 
+    /** Set by the log if the disk has space for only some kinds of writes. */
+    private @Nullable Predicate<DiskSpace.Use> isAllowed;
+
     /**
      * Index of the written keys, built lazily for reads. Accessed only on the shard's thread, even while the log owns
      * the batch.
@@ -66,9 +79,9 @@ public final class LogBatch {
         this.shard = shard;
     }
 
-    void add(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
+    void add(Key key, Cell cell, boolean mayGrow, Durability durability, Consumer<WriteOutcome> callback) {
         LogFormat.writeEntry(bytes, key, cell);
-        writes.add(new QueuedWrite(key, cell, callback));
+        writes.add(new QueuedWrite(key, cell, mayGrow, callback));
         needsSync |= durability == Durability.FSYNC;
     }
 
@@ -112,6 +125,21 @@ public final class LogBatch {
     void fail(StorageFault cause, String detail) {
         fault = cause;
         faultDetail = detail;
+    }
+
+    /** Removes the writes for which the disk is too full from the log record. Fails the batch if nothing is left. */
+    void retain(Predicate<DiskSpace.Use> allowed, String detail) {
+        isAllowed = allowed;
+        faultDetail = detail;
+        bytes.clear();
+        for (QueuedWrite write : writes) {
+            if (allowed.test(write.use())) {
+                LogFormat.writeEntry(bytes, write.key(), write.cell());
+            }
+        }
+        if (bytes.length() == 0 && (promises.isEmpty() || !allowed.test(DiskSpace.Use.CONTROL))) {
+            fault = StorageFault.DISK_FULL;
+        }
     }
 
     public int shard() {
@@ -166,8 +194,14 @@ public final class LogBatch {
     }
 
     /** Returns why the log could not store this batch, or null if it was stored. */
-    public @Nullable StorageFault fault() {
+    @Nullable
+    StorageFault fault() {
         return fault;
+    }
+
+    /** Returns why the log did not store one of this batch's writes, or null if it was stored. */
+    public @Nullable StorageFault faultOf(QueuedWrite write) {
+        return fault == null && isAllowed != null && !isAllowed.test(write.use()) ? StorageFault.DISK_FULL : fault;
     }
 
     public String faultDetail() {
@@ -204,6 +238,7 @@ public final class LogBatch {
         needsSync = false;
         isSynced = false;
         fault = null;
+        isAllowed = null;
         faultDetail = "";
     }
 }

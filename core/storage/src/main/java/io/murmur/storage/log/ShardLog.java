@@ -80,8 +80,13 @@ public final class ShardLog {
         return filling.weightBytes() + " bytes are queued for the commit log";
     }
 
-    public void add(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
-        filling.add(key, cell, durability, callback);
+    /**
+     * Queues a write.
+     *
+     * @param mayGrow false if the cell is known to add no data, so that it may be logged below the free-disk floor
+     */
+    public void add(Key key, Cell cell, boolean mayGrow, Durability durability, Consumer<WriteOutcome> callback) {
+        filling.add(key, cell, mayGrow, durability, callback);
         if (RangeTombstone.isKey(key)) {
             clearing = filling;
         }

@@ -15,7 +15,8 @@ class LogBatchTest {
     private final LogBatch batch = new LogBatch(0);
 
     private void add(Durability durability) {
-        batch.add(Key.of("default", "key"), new Cell.Tombstone(new Version(7, new NodeId(1, 2))), durability, it -> {});
+        Cell cell = new Cell.Tombstone(new Version(7, new NodeId(1, 2)));
+        batch.add(Key.of("default", "key"), cell, true, durability, it -> {});
     }
 
     @Test

@@ -15,7 +15,6 @@ import io.murmur.model.TypedValue;
 import io.murmur.protocol.Failure;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -207,11 +206,7 @@ final class RootAdmission {
         if (previous == null) {
             return !(replaced instanceof Cell.Live live && live.kind().group() == TypedValue.Group.FLAT_COLLECTION);
         }
-        if (next.kind() == TypedValue.Kind.STREAM && Arrays.equals(next.header(), previous.root.header())) {
-            // No entry was added. Consumers must be able to receive entries, or they could not free capacity.
-            return false;
-        }
-        return next.totalBytes() > previous.root.totalBytes() && next.entryCount() >= previous.root.entryCount();
+        return next.addsTo(previous.root);
     }
 
     private CompletableFuture<Void> flush(Placed committed, List<Page> pages) {

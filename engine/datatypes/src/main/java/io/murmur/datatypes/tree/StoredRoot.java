@@ -184,6 +184,15 @@ public final class StoredRoot {
         return new TypedValue(kind, root);
     }
 
+    /** Returns whether this root has more data than an earlier one. A removal does not, although it may add bytes. */
+    public boolean addsTo(StoredRoot previous) {
+        if (kind == Kind.STREAM && Arrays.equals(header, previous.header)) {
+            // No entry was added. Consumers must be able to receive entries, or they could not free capacity.
+            return false;
+        }
+        return totalBytes() > previous.totalBytes() && entryCount() >= previous.entryCount();
+    }
+
     /** Returns the number of entries in all trees. */
     public long entryCount() {
         return topLevels().stream()

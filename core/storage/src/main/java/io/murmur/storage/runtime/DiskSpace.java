@@ -1,0 +1,107 @@
+package io.murmur.storage.runtime;
+
+import io.murmur.cluster.Disk;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.RangeTombstone;
+import io.murmur.model.SystemCache;
+import java.io.IOException;
+
+/**
+ * Decides what may use the free disk space. The space below the floor ({@code storage.free-disk-floor}) is a reserve
+ * for removing data, which takes some space before it frees more. Thread-safe.
+ */
+public final class DiskSpace {
+
+    /** The effect of a write on the amount of data. Each kind leaves a part of the reserve to the following ones. */
+    public enum Use {
+        /** Adds data, or has not been compared with the stored cell. */
+        GROWTH(1),
+
+        /** Stores a page of a collection. Removing elements writes pages too, and only the root shows the effect. */
+        PAGE(0.5),
+
+        /** Deletes a key, or changes it without adding data. */
+        REMOVAL(0.25),
+
+        /** Clears a cache or promises a ballot, which takes only a few bytes. */
+        CONTROL(0);
+
+        private final double shareOfFloor;
+
+        Use(double shareOfFloor) {
+            this.shareOfFloor = shareOfFloor;
+        }
+
+        /**
+         * Classifies a write.
+         *
+         * @param mayGrow false if the cell is known to add no data
+         */
+        public static Use of(Key key, Cell cell, boolean mayGrow) {
+            if (RangeTombstone.isKey(key)) {
+                return CONTROL;
+            }
+            if (!mayGrow || cell instanceof Cell.Tombstone) {
+                return REMOVAL;
+            }
+            return SystemCache.is(key.cache()) ? PAGE : GROWTH;
+        }
+    }
+
+    private final Disk disk;
+    private final long floorBytes;
+    private final Runnable onReserveInUse;
+    private volatile boolean isReserveInUse;
+
+    /**
+     * Reads the size of the disk and its free space. Performs blocking I/O.
+     *
+     * @param freeDiskFloor the size of the reserve, as a fraction of the disk
+     * @param onReserveInUse called by each {@link #measure} that finds the reserve in use
+     */
+    public DiskSpace(Disk disk, double freeDiskFloor, Runnable onReserveInUse) throws IOException {
+        this.disk = disk;
+        this.floorBytes = (long) (disk.totalBytes() * freeDiskFloor);
+        this.onReserveInUse = onReserveInUse;
+        this.isReserveInUse = isInReserve(disk.freeBytes());
+    }
+
+    private boolean isInReserve(long freeBytes) {
+        return freeBytes > 0 && freeBytes < floorBytes;
+    }
+
+    /** Returns the free space in bytes. Performs blocking I/O. */
+    public long measure() throws IOException {
+        long free = disk.freeBytes();
+        isReserveInUse = isInReserve(free);
+        if (isReserveInUse) {
+            onReserveInUse.run();
+        }
+        return free;
+    }
+
+    /** Returns whether the free space was below the floor, but not exhausted, when it was last measured. */
+    public boolean isReserveInUse() {
+        return isReserveInUse;
+    }
+
+    /** Returns the number of bytes that must be free for a kind of write. */
+    public long requiredBytes(Use use) {
+        return Math.max(Math.min(1, floorBytes), (long) (floorBytes * use.shareOfFloor));
+    }
+
+    /**
+     * Returns the size to which a new SSTable may grow without causing writes to be rejected. Below the floor, that
+     * concerns only removals. Performs blocking I/O.
+     */
+    public long spareBytes() throws IOException {
+        long free = disk.freeBytes();
+        return free - requiredBytes(free < floorBytes ? Use.REMOVAL : Use.GROWTH);
+    }
+
+    /** Returns the size to which a new SSTable may grow if it may use the reserve. Performs blocking I/O. */
+    public long spareBytesWithReserve() throws IOException {
+        return disk.freeBytes() - requiredBytes(Use.REMOVAL);
+    }
+}

@@ -1,0 +1,60 @@
+package io.murmur.engine;
+
+import io.murmur.datatypes.tree.DamagedCollectionException;
+import io.murmur.datatypes.tree.StoredRoot;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
+import io.murmur.quorum.paxos.TransactionLock;
+import io.murmur.storage.GrowthRule;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link GrowthRule} of a replica. It accepts what deleting, shrinking and reading a key may have to write. */
+final class DataGrowth {
+
+    private DataGrowth() {}
+
+    static boolean grows(Key key, @Nullable Cell stored, Cell.Live written) {
+        if (!key.isEntry()) {
+            // Transactions, scripts, invalidation by tag and change-feed consumers need these to remove entries.
+            return false;
+        }
+        TransactionLock intent = TransactionLock.of(written);
+        if (intent != null) {
+            Cell.Live next = intent.next();
+            return next != null && isLarger(next, intent.previous());
+        }
+        Cell.Live previous = stored instanceof Cell.Live live ? live : null;
+        boolean resolvesIntent = previous != null && previous.kind() == TypedValue.Kind.LOCK;
+        return !resolvesIntent && !written.isRewrite() && isLarger(written, previous);
+    }
+
+    private static boolean isLarger(Cell.Live next, Cell.@Nullable Live previous) {
+        if (next.kind() == TypedValue.Kind.PENDING_DELETION || Cell.isEvictionTombstone(next)) {
+            return false;
+        }
+        if (previous == null) {
+            return true;
+        }
+        TypedValue before = previous.value();
+        TypedValue after = next.value();
+        if (after.equals(before)) {
+            return next.expiresAtMillis() == previous.expiresAtMillis();
+        }
+        if (after.isPaged() && before.isPaged()) {
+            return isLargerRoot(after, before);
+        }
+        // A removal can convert a collection between its flat and paged forms, whose sizes are not comparable.
+        boolean isConversion = after.isCollection() && before.isCollection() && after.isPaged() != before.isPaged();
+        // Overwrites of equal size free nothing, and would soon use up the reserve.
+        return !isConversion && after.totalBytes() >= before.totalBytes();
+    }
+
+    private static boolean isLargerRoot(TypedValue after, TypedValue before) {
+        try {
+            return StoredRoot.of(after).addsTo(StoredRoot.of(before));
+        } catch (DamagedCollectionException e) {
+            return true;
+        }
+    }
+}
