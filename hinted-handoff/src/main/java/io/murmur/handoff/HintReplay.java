@@ -82,6 +82,8 @@ final class HintReplay {
             bytes = readAll(name.text());
         } catch (IOException e) {
             damaged(name, "cannot be read: " + e.getMessage());
+            // A file without hints is deleted when the shard starts.
+            sink.file(name, 0, List.of(), 0);
             return;
         }
         Content content = content(bytes, name);
@@ -89,6 +91,10 @@ final class HintReplay {
         if (content.isDamaged()) {
             damaged(name, "is damaged at byte " + content.validLength());
             environment.disk().sync(name.text());
+            // Without the rewrite, every startup would keep the file for its last, possibly unsynced hints.
+            if (!content.isDurable() && rewrite(name, ByteBuffer.wrap(bytes))) {
+                durableBytes = bytes.length;
+            }
         } else if (content.hints().isEmpty()) {
             environment.disk().delete(name.text());
             return;

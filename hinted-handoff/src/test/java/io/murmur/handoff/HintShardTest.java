@@ -10,6 +10,7 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.protocol.Failure;
+import io.murmur.simulation.ForwardingDisk;
 import io.murmur.simulation.NetworkConditions;
 import java.io.IOException;
 import java.time.Duration;
@@ -841,7 +842,26 @@ class HintShardTest {
             assertThat(one.cellsOn(Rings.D)).as("bit at " + position).hasSizeGreaterThanOrEqualTo(9);
             assertThat(one.shard().statistics().get(HintCounter.DAMAGED_FILES)).isEqualTo(1);
             assertThat(one.repairRequests).hasSize(Rings.PARTITIONS);
+            one.await(() -> one.files().isEmpty());
         }
+    }
+
+    @Test
+    void deletesUnreadableFileAndRequestsRepair() {
+        cluster.takeDown(Rings.D);
+        storeMany(Rings.D, 0, 3);
+        assertThat(cluster.files()).isNotEmpty();
+        cluster.diskWrapper = disk -> new ForwardingDisk(disk) {
+            @Override
+            public Source open(String name) throws IOException {
+                throw new IOException("Input/output error: " + name);
+            }
+        };
+
+        restart();
+
+        cluster.await(() -> cluster.files().isEmpty());
+        assertThat(cluster.repairRequests).hasSize(Rings.PARTITIONS);
     }
 
     @Test
