@@ -1,6 +1,7 @@
 package io.murmur.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.murmur.fixtures.Await;
 import io.murmur.model.Clock;
@@ -10,10 +11,13 @@ import io.murmur.node.TestCluster;
 import io.murmur.node.control.Health;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -64,6 +68,56 @@ class HealthTest {
             Node b = cluster.start("b");
             Await.until("b is ready although c is down", () -> status(b, "ready") == 200);
             Await.until("the quorums are back", () -> status(a, "cluster") == 200);
+        }
+    }
+
+    @Test
+    void memberThatDoesNotAnswerIsNotCountedOn(@TempDir Path folder) throws Exception {
+        try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c")) {
+            Node a = cluster.node("a");
+            Await.until("c may stop", () -> runStatus(a, "--safe-to-stop c").startsWith("0 "));
+            assertThat(Http.get(a, "/cluster/safe-to-stop?without=b").statusCode())
+                    .isEqualTo(400);
+
+            CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+            cluster.node("b").httpWorker().execute(resumed::join);
+            try {
+                assertThat(runStatus(a, "--safe-to-stop c"))
+                        .startsWith("4 Not safe to stop c")
+                        .contains("first restore b", "Not counting on b: its HTTP port");
+            } finally {
+                resumed.complete(true);
+            }
+        }
+    }
+
+    /** Requires root to mount and freeze a file system. */
+    @Test
+    @Tag("slow")
+    void idleNodeWhoseDiskHangsIsNotReadyAndNotCountedOn(@TempDir Path folder) throws Exception {
+        assumeTrue("root".equals(System.getProperty("user.name")), "only root may mount file systems");
+        String image = folder.resolve("b.image").toString();
+        String mount = Files.createDirectory(folder.resolve("b")).toString();
+        FullDiskTest.run("mkfs.ext4", "-q", image, "64M");
+        FullDiskTest.run("mount", "-o", "loop", image, mount);
+        try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c")) {
+            Node a = cluster.node("a");
+            Node b = cluster.node("b");
+            Await.until("b is ready", () -> status(b, "ready") == 200);
+
+            FullDiskTest.run("fsfreeze", "--freeze", mount);
+            try {
+                Await.until("b is not ready", () -> status(b, "ready") == 503);
+                assertThat(runStatus(a, "--safe-to-stop c"))
+                        .startsWith("4 Not safe to stop c")
+                        .contains("Not counting on b: the disk has not completed a write");
+                assertThat(runStatus(a, "--safe-to-stop b")).startsWith("0 Safe to stop b");
+            } finally {
+                FullDiskTest.run("fsfreeze", "--unfreeze", mount);
+            }
+            Await.until("c may stop", () -> runStatus(a, "--safe-to-stop c").startsWith("0 "));
+        } finally {
+            FullDiskTest.run("umount", "--lazy", mount);
         }
     }
 

@@ -16,6 +16,7 @@ import io.murmur.model.ring.Ring;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.control.CacheAdmin;
 import io.murmur.node.control.ControlLoop;
+import io.murmur.node.control.DiskMonitor;
 import io.murmur.node.control.LoadMeter;
 import io.murmur.node.control.Readiness;
 import io.murmur.node.http.HttpAccess;
@@ -74,6 +75,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -218,8 +220,8 @@ public final class Node implements NodeView, AutoCloseable {
             // Poll whether waiting requests can get memory, because memtable flushes send no notification. The check is
             // cheap while no request is waiting.
             httpLoop().scheduleWithFixedDelay(requestBytes::grantWaiters, 0, MEMORY_POLL_MILLIS, TimeUnit.MILLISECONDS);
-            this.readiness =
-                    new Readiness(configuration, caches, self, engine, control, disk, httpWorker, stopping::get);
+            this.readiness = new Readiness(
+                    configuration, caches, self, engine, control, disk, monitorDisk(), httpWorker, stopping::get);
             this.cacheAdmin = new CacheAdmin(engine, caches, clock, httpLoop());
             HttpToken token = HttpToken.of(configuration);
             this.http = new HttpServer(
@@ -273,6 +275,22 @@ public final class Node implements NodeView, AutoCloseable {
     @Override
     public int shardOfSlot(int slot) {
         return EngineConfiguration.shardOfSlot(configuration, slot);
+    }
+
+    private DiskMonitor monitorDisk() {
+        AtomicLong previousSyncs = new AtomicLong();
+        Runnable probe = () -> {
+            // A busy commit log shows that the disk works, and must not wait for an extra fsync.
+            long syncs = store().counters().logSyncs().count();
+            if (previousSyncs.getAndSet(syncs) == syncs) {
+                disk.probe();
+            }
+            store().checkDiskSpace();
+        };
+        DiskMonitor monitor = new DiskMonitor(logThread, probe, httpWorker);
+        long millis = DiskMonitor.INTERVAL.toMillis();
+        httpLoop().scheduleWithFixedDelay(monitor::check, millis, millis, TimeUnit.MILLISECONDS);
+        return monitor;
     }
 
     private DescriptorShares descriptorShares() {

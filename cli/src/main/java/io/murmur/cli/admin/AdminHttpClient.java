@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -112,6 +113,11 @@ final class AdminHttpClient {
     /** Returns which members may be stopped, in the view of the contacted node. */
     JsonNode safeToStop() throws IOException, InterruptedException {
         return get(address, "/cluster/safe-to-stop", REQUEST_TIMEOUT);
+    }
+
+    /** Returns which members may be stopped if the nodes with these ids do not count as replicas. */
+    JsonNode safeToStopWithout(Collection<String> ids) throws IOException, InterruptedException {
+        return get(address, "/cluster/safe-to-stop?without=" + String.join(",", ids), REQUEST_TIMEOUT);
     }
 
     /** Returns which members may be stopped, in the view of another member. */
@@ -318,7 +324,7 @@ final class AdminHttpClient {
             if (uri.getHost() == null
                     || uri.getPort() <= 0
                     || uri.getPort() > 65_535
-                    || !uri.getRawPath().equals(path)) {
+                    || !path.equals(uri.getRawPath() + (uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery()))) {
                 throw new IOException(error);
             }
             return uri;

@@ -62,7 +62,12 @@ public final class Availability {
 
     /** Returns a snapshot in which the observing node does not count as a replica. */
     Availability withoutSelf() {
-        return new Availability(ring, caches, self, Sets.difference(reachable, Set.of(self)));
+        return without(Set.of(self));
+    }
+
+    /** Returns a snapshot in which the given nodes do not count as replicas. */
+    Availability without(Set<NodeId> nodes) {
+        return new Availability(ring, caches, self, Sets.difference(reachable, nodes));
     }
 
     /** Returns the members and any joining node. */

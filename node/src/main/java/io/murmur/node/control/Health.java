@@ -1,6 +1,7 @@
 package io.murmur.node.control;
 
 import io.murmur.model.NodeId;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,11 @@ public record Health(
     /** Returns why this node cannot serve every key at its cache's default consistency levels, or null if it can. */
     public @Nullable String unavailableReason() {
         return problem != null || availability == null ? problem : availability.unavailableReason();
+    }
+
+    /** Returns the health if the given nodes did not count as replicas. */
+    public Health without(Set<NodeId> nodes) {
+        return new Health(problem, isConnecting, availability == null ? null : availability.without(nodes));
     }
 
     /** Returns why a node must not be stopped now, or null if that is safe. This node counts as a replica only if it has no problem. */

@@ -34,6 +34,7 @@ public final class Readiness {
     private final Engine engine;
     private final ControlLoop control;
     private final Disk disk;
+    private final DiskMonitor diskMonitor;
     private final Executor diskThread;
     private final BooleanSupplier isStopping;
     private volatile boolean hasConnected;
@@ -50,6 +51,7 @@ public final class Readiness {
             Engine engine,
             ControlLoop control,
             Disk disk,
+            DiskMonitor diskMonitor,
             Executor diskThread,
             BooleanSupplier isStopping) {
         this.configuration = configuration;
@@ -58,13 +60,14 @@ public final class Readiness {
         this.engine = engine;
         this.control = control;
         this.disk = disk;
+        this.diskMonitor = diskMonitor;
         this.diskThread = diskThread;
         this.isStopping = isStopping;
     }
 
     /**
-     * Returns whether this node is ready: it is a ring member with intact data and a correct clock, and is not
-     * stopping.
+     * Returns whether this node is ready: it is a ring member with intact data, a responding disk and a correct
+     * clock, and is not stopping.
      */
     public boolean isReady() {
         return notReadyReason() == null;
@@ -75,6 +78,10 @@ public final class Readiness {
     public String notReadyReason() {
         if (isStopping.getAsBoolean()) {
             return "stopping";
+        }
+        String stall = diskMonitor.problem();
+        if (stall != null) {
+            return stall;
         }
         Ring ring = engine.ring();
         String notServingReason = control.notServingReason();

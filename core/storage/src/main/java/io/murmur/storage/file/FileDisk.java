@@ -177,6 +177,17 @@ public final class FileDisk implements Disk, AutoCloseable {
         return Optional.of(root.resolve(name));
     }
 
+    /** Writes and syncs one byte of the lock file, which blocks for as long as the disk hangs. */
+    public void probe() {
+        try {
+            requireWritable();
+            lockFile.write(ByteBuffer.allocate(1), 0);
+            lockFile.force(false);
+        } catch (IOException ignored) {
+            // The disk has responded. Failures are reported by the writes that matter.
+        }
+    }
+
     /** Releases the directory lock. */
     @Override
     public void close() throws IOException {

@@ -3,15 +3,20 @@ package io.murmur.node.http.endpoints;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.node.control.Availability;
 import io.murmur.node.control.Health;
 import io.murmur.node.http.HttpEndpoint;
 import io.murmur.node.http.HttpEndpointGroup;
+import io.murmur.node.http.HttpStatusException;
 import io.murmur.node.http.Response;
 import io.murmur.node.http.Routes;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.Arrays;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the health checks for orchestrators, load balancers and scripts. */
@@ -32,7 +37,21 @@ final class HealthEndpoints implements HttpEndpointGroup {
         routes.getPublic("/health/safe-to-stop", check("safe to stop", health -> health.stopBlocker(node.self())));
         routes.get(
                 "/cluster/safe-to-stop",
-                (request, responder) -> responder.respondAsync(node.readiness().health(HealthEndpoints::stopBlockers)));
+                (request, responder) -> {
+                    Set<NodeId> excluded = nodeIds(request.parameter("without"));
+                    responder.respondAsync(node.readiness().health(health -> stopBlockers(health.without(excluded))));
+                },
+                "without");
+    }
+
+    private static Set<NodeId> nodeIds(@Nullable String list) throws HttpStatusException {
+        try {
+            return list == null
+                    ? Set.of()
+                    : Arrays.stream(list.split(",")).map(NodeId::parse).collect(Collectors.toSet());
+        } catch (IllegalArgumentException e) {
+            throw HttpStatusException.badRequest("'without' must be a comma-separated list of node ids");
+        }
     }
 
     /** Creates an endpoint that responds with 200 if {@code problem} returns null, and otherwise with 503. */
@@ -47,6 +66,7 @@ final class HealthEndpoints implements HttpEndpointGroup {
 
     private static Response stopBlockers(Health health) {
         ObjectNode body = JsonNodeFactory.instance.objectNode();
+        body.put("problem", health.problem());
         ArrayNode nodes = body.putArray("nodes");
         Availability availability = health.availability();
         if (availability != null) {
