@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +51,39 @@ class FullDiskTest {
     @Tag("soak")
     void rejectsWritesWhileBelowFreeDiskFloor() throws Exception {
         fillAndEmpty("0.05");
+    }
+
+    @Test
+    @Tag("slow")
+    void redisClientEmptiesDiskBelowFloor() throws Exception {
+        assumeTrue("root".equals(System.getProperty("user.name")), "only root may mount file systems");
+        Path data = Files.createDirectory(folder.resolve("a"));
+        run("mount", "-t", "tmpfs", "-o", "size=64M", "tmpfs", data.toString());
+        try (TestCluster cluster = TestCluster.started(folder, Map.of("storage.free-disk-floor", "0.6"), "a");
+                RespClient redis = new RespClient(cluster.node("a").respPort())) {
+            String value = "x".repeat(200_000);
+            assertThat(redis.run("RPUSH small a b c")).isEqualTo("3");
+            assertThat(redis.run("RPUSH large" + (" " + "e".repeat(100)).repeat(2_000)))
+                    .isEqualTo("2000");
+            int keys = 0;
+            while (redis.run("SET key-" + keys + " " + value).equals("OK")) {
+                keys++;
+            }
+
+            assertThat(redis.run("RPUSH small d")).startsWith("(error) IOERR");
+            assertThat(redis.run("RPUSH large d")).startsWith("(error) IOERR");
+            assertThat(redis.run("LPOP small")).isEqualTo("\"a\"");
+            assertThat(redis.run("LPOP large")).contains("eee");
+            assertThat(redis.run("LTRIM large 500 1000")).isEqualTo("OK");
+            assertThat(redis.run("EXPIRE large 1000")).isEqualTo("1");
+            assertThat(redis.run("EXPIRE key-0 1000")).isEqualTo("1");
+            assertThat(redis.run("DEL key-1 key-2")).isEqualTo("2");
+            assertThat(redis.run("FLUSHALL")).isEqualTo("OK");
+            Await.until("the space is back", () -> data.toFile().getUsableSpace() > 50L * MIB);
+            assertThat(redis.run("SET key-0 " + value)).isEqualTo("OK");
+        } finally {
+            run("umount", "--lazy", data.toString());
+        }
     }
 
     private void fillAndEmpty(String floor) throws Exception {
