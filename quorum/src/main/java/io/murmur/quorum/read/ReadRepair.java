@@ -253,8 +253,17 @@ final class ReadRepair implements PendingOperation {
             if (context.plans().isOutdated(call.plan())) {
                 end(ReadRepair::reroute);
             } else if (!context.plans().isFutureEpoch(rejectionEpoch)) {
-                end(read -> read.fail(failure(read)));
+                end(this::failOrUsePaxos);
             }
+        }
+    }
+
+    /** Below the free-disk floor, replicas reject a value that they have missed, but still complete a Paxos round. */
+    private void failOrUsePaxos(ReadCall read) {
+        if (rejection instanceof Failure.StorageFailed && read.isOrderedWithPaxos()) {
+            read.readThroughPaxos();
+        } else {
+            read.fail(failure(read));
         }
     }
 

@@ -89,6 +89,17 @@ class BelowDiskFloorTest {
     }
 
     @Test
+    void readsKeyWhoseWriteOnlyOneReplicaHadSpaceFor() {
+        cluster.apply(node, A, new RegisterAction.Write("old", 0, false));
+        fill(nodes.subList(1, 3));
+        assertRejected(write(A, "new value"));
+
+        RegisterOperation.Result read = cluster.inProcess(node, (process, done) -> process.get(A, TIMEOUT, done));
+
+        assertThat(read).isIn(new RegisterOperation.Done("old"), new RegisterOperation.Done("new value"));
+    }
+
+    @Test
     void pagedListCanShrinkButNotGrow() {
         cluster.append(node, A, 60);
         fill(nodes);
