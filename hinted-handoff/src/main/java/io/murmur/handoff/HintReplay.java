@@ -4,6 +4,7 @@ import io.murmur.cluster.Disk;
 import io.murmur.model.NodeId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.FileSystemException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -82,8 +83,11 @@ final class HintReplay {
             bytes = readAll(name.text());
         } catch (IOException e) {
             damaged(name, "cannot be read: " + e.getMessage());
-            // A file without hints is deleted when the shard starts.
-            sink.file(name, 0, List.of(), 0);
+            // A file that only failed to open, as with wrong permissions, may hold the only copy of a write.
+            if (!(e instanceof FileSystemException)) {
+                // A file without hints is deleted when the shard starts.
+                sink.file(name, 0, List.of(), 0);
+            }
             return;
         }
         Content content = content(bytes, name);

@@ -13,6 +13,7 @@ import io.murmur.protocol.Failure;
 import io.murmur.simulation.ForwardingDisk;
 import io.murmur.simulation.NetworkConditions;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -862,6 +863,23 @@ class HintShardTest {
 
         cluster.await(() -> cluster.files().isEmpty());
         assertThat(cluster.repairRequests).hasSize(Rings.PARTITIONS);
+    }
+
+    @Test
+    void keepsFileThatCannotBeOpened() {
+        cluster.takeDown(Rings.D);
+        storeMany(Rings.D, 0, 3);
+        cluster.diskWrapper = disk -> new ForwardingDisk(disk) {
+            @Override
+            public Source open(String name) throws IOException {
+                throw new AccessDeniedException(name);
+            }
+        };
+
+        restart();
+        cluster.world.run(Duration.ofSeconds(3));
+
+        assertThat(cluster.files()).isNotEmpty();
     }
 
     @Test
