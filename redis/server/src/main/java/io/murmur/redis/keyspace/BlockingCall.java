@@ -85,6 +85,11 @@ public abstract class BlockingCall {
         return !canBlock() || waiters.mayTake(queue, keys.get(keyIndex), wakeUp, elements);
     }
 
+    /** Returns whether a failed attempt can be repeated later without changing the meaning of the command. */
+    protected boolean mayRetry() {
+        return true;
+    }
+
     private boolean canBlock() {
         return timeoutMillis != 0 && !call.isStaged();
     }
@@ -105,7 +110,7 @@ public abstract class BlockingCall {
         poll(call.attempt(reply -> {
             if (reply instanceof Reply.Nil) {
                 pollLater(false);
-            } else if (canBlock() && ClusterErrors.isTransientWithoutEffect(reply)) {
+            } else if (canBlock() && mayRetry() && ClusterErrors.isTransientWithoutEffect(reply)) {
                 pollLater(true);
             } else {
                 complete(reply);

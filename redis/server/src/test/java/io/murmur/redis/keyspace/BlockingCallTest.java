@@ -53,18 +53,25 @@ class BlockingCallTest {
         assertThat(read).succeedsWithin(PATIENCE).asString().contains("job");
     }
 
-    @Test
-    void firstSuccessfulAttemptResolvesThePosition() {
+    @ParameterizedTest
+    @ValueSource(strings = {"XREAD BLOCK 500 STREAMS s $", "XREAD BLOCK 500 STREAMS other s 0 +"})
+    void reportsFailureBeforeThePositionIsResolved(String read) {
         CommandLine redis = new CommandLine();
-        redis.execute("XADD s 1 f old");
-        redis.execute("XADD s 2 f newest");
         redis.keyspace.failReads(1, TIMEOUT);
 
-        assertThat(redis.block("XREAD BLOCK 0 STREAMS s +"))
-                .succeedsWithin(PATIENCE)
-                .asString()
-                .contains("newest")
-                .doesNotContain("old");
+        assertThat(redis.execute(read)).startsWith("(error) TIMEOUT");
+    }
+
+    @Test
+    void keepsWaitingOnceThePositionIsResolved() {
+        CommandLine reader = new CommandLine();
+        CompletableFuture<String> read = reader.block("XREAD BLOCK 0 STREAMS s $");
+
+        new CommandLine(reader.keyspace).execute("XADD s 1 f job");
+        reader.keyspace.failReads(1, TIMEOUT);
+        reader.waiters.wake(Key.of("test", "s"));
+
+        assertThat(read).succeedsWithin(PATIENCE).asString().contains("job");
     }
 
     @Test

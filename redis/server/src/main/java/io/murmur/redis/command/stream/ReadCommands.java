@@ -55,6 +55,15 @@ final class ReadCommands {
             keyspace.readAll(attempt, arguments.keys(), cells -> collect(attempt, cells), attempt::reply);
         }
 
+        /** Resolving {@code $} or {@code +} in a later attempt would skip the entries added in between. */
+        @Override
+        protected boolean mayRetry() {
+            return isBlocked()
+                    || IntStream.range(0, arguments.streamCount())
+                            .mapToObj(arguments::position)
+                            .noneMatch(position -> position.equals("$") || position.equals("+"));
+        }
+
         private Reply collect(CommandCall attempt, List<Cell.@Nullable Live> cells) {
             ReadResults results = new ReadResults();
             for (int index = 0; index < cells.size(); index++) {
