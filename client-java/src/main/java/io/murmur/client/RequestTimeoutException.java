@@ -29,8 +29,8 @@ public final class RequestTimeoutException extends MurmurException {
     }
 
     /**
-     * Returns the number of replicas that the level required. It is 0 if the coordinator did not respond, or was not
-     * waiting for the replicas of one key.
+     * Returns the number of replicas that the level required. It is 0 if the coordinator did not respond, and 1 if the
+     * coordinator was not waiting for the replicas of one key.
      */
     public int required() {
         return required;

@@ -35,7 +35,9 @@ public final class Failures {
             return new UnavailableException(message, effect, trace);
         }
         if (failure instanceof Failure.Timeout f) {
-            return new RequestTimeoutException(message, f.acknowledged(), f.required(), effect, trace);
+            // Zero is reserved for a coordinator that did not respond, which opens the circuit breaker.
+            int required = Math.max(1, f.required());
+            return new RequestTimeoutException(message, f.acknowledged(), required, effect, trace);
         }
         if (failure instanceof Failure.Overloaded) {
             return new OverloadedException(message, effect, trace);
