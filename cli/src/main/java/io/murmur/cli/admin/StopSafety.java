@@ -51,9 +51,27 @@ final class StopSafety {
             }
         }
         if (!safety.excluded.isEmpty()) {
-            safety.add(client.safeToStopWithout(safety.excluded.keySet()));
+            safety.addViewWithoutExcluded(client);
         }
         return safety;
+    }
+
+    private void addViewWithoutExcluded(AdminHttpClient client) throws IOException, InterruptedException {
+        try {
+            add(client.safeToStopWithout(excluded.keySet()));
+        } catch (AdminHttpClient.Refused e) {
+            if (!e.isPermanent()) {
+                throw e;
+            }
+            // A node of 0.2.0-rc.1 rejects the query. Its plain view holds only for stopping the sole excluded member.
+            String reason = status.respondingNode() + " cannot check this without the members that are not counted on ("
+                    + e.getMessage() + "); specify an upgraded node with --http";
+            for (ClusterStatus.NodeStatus member : members()) {
+                if (excluded.size() > 1 || !excluded.containsKey(member.id())) {
+                    blockers.putIfAbsent(member.id(), reason);
+                }
+            }
+        }
     }
 
     private void excludeIfNotReady(ClusterStatus.NodeStatus member, JsonNode view) {
