@@ -130,15 +130,7 @@ public final class ReplicaStore implements AutoCloseable {
         CommitLog.Callbacks callbacks = new CommitLog.Callbacks(
                 this::onBatchDone, this::oldestNeededSegment, this::flushOldMemtables, this::segmentsDeleted);
         this.log = new CommitLog(
-                disk,
-                settings.logSegmentBytes(),
-                space,
-                clock,
-                threads.log(),
-                fatal,
-                counters,
-                replayed,
-                callbacks);
+                disk, settings.logSegmentBytes(), space, clock, threads.log(), fatal, counters, replayed, callbacks);
         this.garbage = new Garbage(tables, clears, space);
         this.compactions = new CompactionStrategy(
                 tables, threads.background(), jobs, damageHandler, purge, garbage, space, counters);

@@ -65,12 +65,11 @@ public final class ClearResult {
     }
 
     private static Failure partialFailure(Failure failure) {
-        Failure.Timeout timeout =
-                switch (failure) {
-                    case Failure.Unavailable f -> new Failure.Timeout(f.alive(), f.required(), Failure.Effect.NONE);
-                    case Failure.Timeout f -> f;
-                    default -> Failure.Timeout.of(Failure.Timeout.Cause.UNSPECIFIED);
-                };
+        Failure.Timeout timeout = switch (failure) {
+            case Failure.Unavailable f -> new Failure.Timeout(f.alive(), f.required(), Failure.Effect.NONE);
+            case Failure.Timeout f -> f;
+            default -> Failure.Timeout.of(Failure.Timeout.Cause.UNSPECIFIED);
+        };
         return QuorumFailures.withUnknownEffect(failure, timeout.withEffect(Failure.Effect.UNKNOWN));
     }
 }

@@ -59,7 +59,8 @@ class ExpiredElementsTest {
     /** Adds elements, which are persistent if {@code ttlMillis} is 0. The key itself expires much later. */
     private void add(String prefix, int count, long ttlMillis) {
         long now = cluster.inProcess(
-                node, (process, callback) -> callback.accept(process.engine().clock().wallMillis()));
+                node,
+                (process, callback) -> callback.accept(process.engine().clock().wallMillis()));
         long expiry = ttlMillis == 0 ? Cell.NEVER : now + ttlMillis;
         resultOf(cluster.change(node, KEY, pages -> (cell, wallMillis) -> {
             ExpiringElements<?> elements = decode(cell, wallMillis, pages);

@@ -173,9 +173,10 @@ final class CollectionSweep {
             }
             boolean isIdle = now.isUnchanged() && root.inlineBytes() == 0;
             return deleteExpired(key, cell)
-                    .thenCompose(firstExpiry -> isIdle && firstExpiry > store.clock().wallMillis()
-                            ? finish(key, cell, root, firstExpiry)
-                            : completedFuture(null));
+                    .thenCompose(
+                            firstExpiry -> isIdle && firstExpiry > store.clock().wallMillis()
+                                    ? finish(key, cell, root, firstExpiry)
+                                    : completedFuture(null));
         }));
     }
 

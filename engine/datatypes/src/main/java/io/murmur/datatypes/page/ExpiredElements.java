@@ -46,8 +46,9 @@ record ExpiredElements(PageStore store, Loop loop, Key key, Consistency level) {
                     return elements == null ? Cell.NEVER : elements.firstExpiresAtMillis();
                 },
                 completing(first));
-        return first.thenCompose(millis ->
-                millis > nowMillis ? completedFuture(millis) : deleteBatches(MAX_BATCHES).thenApply(done -> millis));
+        return first.thenCompose(millis -> millis > nowMillis
+                ? completedFuture(millis)
+                : deleteBatches(MAX_BATCHES).thenApply(done -> millis));
     }
 
     private CompletableFuture<Void> deleteBatches(int remaining) {

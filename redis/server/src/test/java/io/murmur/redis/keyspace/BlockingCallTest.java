@@ -80,8 +80,7 @@ class BlockingCallTest {
         CompletableFuture<String> popped = redis.block("BLPOP k other 0");
         redis.keyspace.failReads(1000, TIMEOUT);
         CompletableFuture<Boolean> nextWaiterIsWoken = new CompletableFuture<>();
-        redis.waiters.add(
-                CommandFamily.LIST, List.of(Key.of("test", "k")), () -> nextWaiterIsWoken.complete(true), 1);
+        redis.waiters.add(CommandFamily.LIST, List.of(Key.of("test", "k")), () -> nextWaiterIsWoken.complete(true), 1);
 
         redis.waiters.wake(Key.of("test", "k"));
 
