@@ -67,7 +67,7 @@ public sealed interface Failure {
     /** The request was not sent, because fewer replicas are alive than the consistency level requires. */
     record Unavailable(int alive, int required) implements Failure {
 
-        /** The failure of a node that cannot serve the request at any level until it has heard from its peers. */
+        /** The failure of a node that cannot serve the request at any level until its peers respond. */
         public static final Unavailable NODE = new Unavailable(0, 0);
 
         @Override
@@ -104,7 +104,7 @@ public sealed interface Failure {
      */
     record Timeout(int acknowledged, int required, Effect effect, Cause cause) implements Failure {
 
-        /** What a request was waiting for at its deadline. */
+        /** The step or resource for which a request was waiting at its deadline. */
         public enum Cause {
             /** The replicas of one key. The message adds the counts. */
             REPLICAS("the request needed replies from"),

@@ -177,7 +177,7 @@ class TransactionTransferTest {
         }
     }
 
-    /** What happens to a transfer, and the status that only this course of events produces. */
+    /** A sequence of events in a transfer, with the status that only this sequence produces. */
     enum Course {
         COMMIT(Status.RELEASED),
         SLOW_COMMIT(Status.PENDING),
