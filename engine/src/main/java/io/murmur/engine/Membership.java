@@ -3,6 +3,7 @@ package io.murmur.engine;
 import io.murmur.cluster.Fatal;
 import io.murmur.cluster.Network;
 import io.murmur.cluster.Timers;
+import io.murmur.cluster.message.ClusterModePorts;
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointDigest;
 import io.murmur.cluster.message.EndpointLoad;
@@ -34,6 +35,7 @@ import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.CacheChange;
 import io.murmur.model.ring.Caches;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
@@ -152,6 +154,10 @@ public final class Membership {
     private final BootstrapScheduler bootstrap;
     private final NodeIdentities identities;
     private @Nullable Gossiper gossiper;
+
+    /** The cluster-mode ports of this node, until they are published. */
+    private @Nullable ClusterModePorts unpublishedPorts;
+
     private long startedNanos;
     private final Set<NodeId> previousMembers = new LinkedHashSet<>();
     private @Nullable Ring previousRing;
@@ -233,6 +239,8 @@ public final class Membership {
      */
     public void start(Function<Member, EndpointAttributes> attributes) throws IOException {
         Member self = settings.self();
+        EndpointAttributes initial = attributes.apply(self);
+        unpublishedPorts = initial.clusterMode();
         gossiper = new Gossiper(
                 new GossipEnvironment(
                         environment.clock(),
@@ -242,7 +250,7 @@ public final class Membership {
                         this::contacts),
                 settings.gossip(),
                 new EndpointState(
-                        new EndpointDigest(self.id(), settings.generation(), 0, 0, 0), attributes.apply(self)),
+                        new EndpointDigest(self.id(), settings.generation(), 0, 0, 0), initial.withClusterMode(null)),
                 new GossipHandler());
         // Register first, so that the shards switch to a new ring before bootstrapping starts for it.
         consensus.onAdopted(this::adopted);
@@ -358,8 +366,25 @@ public final class Membership {
         wasMember |= isMember(ring.members(), self);
         ring.fenced().forEach(node -> convicted.add(node.id()));
         listener.adopted(ring);
+        publishClusterModePorts(ring);
         forgetRemovedNodes(ring);
         startJoin(ring);
+    }
+
+    /**
+     * Adds the cluster-mode ports to gossip once all nodes can decode them. Contacts the other nodes immediately,
+     * because a Redis client may keep the first slot map that it gets from a new cluster.
+     */
+    private void publishClusterModePorts(Ring ring) {
+        ClusterModePorts ports = unpublishedPorts;
+        if (ports != null && ring.version() >= ClusterVersion.V5) {
+            unpublishedPorts = null;
+            gossiper().update(attributes -> attributes.withClusterMode(ports));
+            ring.participants().stream()
+                    .map(Member::id)
+                    .filter(node -> !node.equals(settings.self().id()) && gossiper().isAlive(node))
+                    .forEach(gossiper()::contact);
+        }
     }
 
     private static boolean isMember(Collection<Member> members, NodeId node) {

@@ -172,7 +172,8 @@ public final class ControlLoop implements MembershipListener {
                                 EndpointLoad.NONE,
                                 Release.VERSION,
                                 ClusterVersion.SUPPORTED,
-                                configuration.external()));
+                                configuration.external(),
+                                null));
             } catch (IOException e) {
                 onJoinRejected(String.valueOf(e.getMessage()));
             }

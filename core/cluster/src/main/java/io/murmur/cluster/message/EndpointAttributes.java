@@ -1,5 +1,6 @@
 package io.murmur.cluster.message;
 
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.VersionRange;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param release the software version for display, at most {@link Member#MAX_TEXT_BYTES} bytes of UTF-8
  * @param versions the cluster versions that the node supports
  * @param external the address for clients outside the nodes' network, or null
+ * @param clusterMode the ports for Redis cluster clients, or null if they use {@code respPort}; always null before
+ *     {@link ClusterVersion#V5}
  */
 public record EndpointAttributes(
         Member member,
@@ -25,7 +28,8 @@ public record EndpointAttributes(
         EndpointLoad load,
         String release,
         VersionRange versions,
-        @Nullable ExternalAddress external) {
+        @Nullable ExternalAddress external,
+        @Nullable ClusterModePorts clusterMode) {
 
     public EndpointAttributes {
         if (httpPort < 0 || httpPort > 65535) {
@@ -39,7 +43,7 @@ public record EndpointAttributes(
         }
     }
 
-    /** Creates the attributes of a node without an external address. */
+    /** Creates the attributes of a node without an external address or a cluster-mode port. */
     public EndpointAttributes(
             Member member,
             int httpPort,
@@ -48,14 +52,19 @@ public record EndpointAttributes(
             EndpointLoad load,
             String release,
             VersionRange versions) {
-        this(member, httpPort, respPort, status, load, release, versions, null);
+        this(member, httpPort, respPort, status, load, release, versions, null, null);
     }
 
     public EndpointAttributes withStatus(EndpointStatus next) {
-        return new EndpointAttributes(member, httpPort, respPort, next, load, release, versions, external);
+        return new EndpointAttributes(member, httpPort, respPort, next, load, release, versions, external, clusterMode);
     }
 
     public EndpointAttributes withLoad(EndpointLoad next) {
-        return new EndpointAttributes(member, httpPort, respPort, status, next, release, versions, external);
+        return new EndpointAttributes(
+                member, httpPort, respPort, status, next, release, versions, external, clusterMode);
+    }
+
+    public EndpointAttributes withClusterMode(@Nullable ClusterModePorts next) {
+        return new EndpointAttributes(member, httpPort, respPort, status, load, release, versions, external, next);
     }
 }

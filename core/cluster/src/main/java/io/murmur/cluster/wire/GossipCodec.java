@@ -1,5 +1,6 @@
 package io.murmur.cluster.wire;
 
+import io.murmur.cluster.message.ClusterModePorts;
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointDigest;
 import io.murmur.cluster.message.EndpointLoad;
@@ -43,6 +44,9 @@ public final class GossipCodec {
 
     /** The bit of the status byte that announces an external address at the end of a state. */
     private static final int HAS_EXTERNAL = 0x40;
+
+    /** The bit of the status byte that announces cluster-mode ports, which follow any external address. */
+    private static final int HAS_CLUSTER_MODE = 0x20;
 
     private GossipCodec() {}
 
@@ -148,7 +152,12 @@ public final class GossipCodec {
                 + textBytes(attributes.release())
                 + varintBytes(attributes.versions().oldest())
                 + varintBytes(attributes.versions().newest())
-                + externalBytes(attributes.external());
+                + externalBytes(attributes.external())
+                + clusterModeBytes(attributes.clusterMode());
+    }
+
+    private static int clusterModeBytes(@Nullable ClusterModePorts ports) {
+        return ports == null ? 0 : varintBytes(ports.port()) + varintBytes(ports.externalPort());
     }
 
     private static int externalBytes(@Nullable ExternalAddress external) {
@@ -224,7 +233,10 @@ public final class GossipCodec {
         out.writeCount(attributes.httpPort(), MAX_PORT);
         out.writeCount(attributes.respPort(), MAX_PORT);
         ExternalAddress external = attributes.external();
-        out.writeByte(STATUSES.indexOf(attributes.status()) | (external == null ? 0 : HAS_EXTERNAL));
+        ClusterModePorts clusterMode = attributes.clusterMode();
+        out.writeByte(STATUSES.indexOf(attributes.status())
+                | (external == null ? 0 : HAS_EXTERNAL)
+                | (clusterMode == null ? 0 : HAS_CLUSTER_MODE));
         writeLoad(out, attributes.load());
         out.writeText(attributes.release(), Member.MAX_TEXT_BYTES);
         FieldCodec.writeVersions(out, attributes.versions());
@@ -233,6 +245,10 @@ public final class GossipCodec {
             out.writeCount(external.port(), MAX_PORT);
             out.writeCount(external.respPort(), MAX_PORT);
             out.writeCount(external.httpPort(), MAX_PORT);
+        }
+        if (clusterMode != null) {
+            out.writeCount(clusterMode.port(), MAX_PORT);
+            out.writeCount(clusterMode.externalPort(), MAX_PORT);
         }
     }
 
@@ -249,7 +265,7 @@ public final class GossipCodec {
         int httpPort = in.readCount(MAX_PORT);
         int respPort = in.readCount(MAX_PORT);
         int statusByte = in.readCount(Byte.MAX_VALUE);
-        int status = statusByte & ~HAS_EXTERNAL;
+        int status = statusByte & ~(HAS_EXTERNAL | HAS_CLUSTER_MODE);
         if (status >= STATUSES.size()) {
             throw new MalformedException("unknown node status: " + status);
         }
@@ -263,7 +279,12 @@ public final class GossipCodec {
                         readLoad(in),
                         in.readText(Member.MAX_TEXT_BYTES),
                         FieldCodec.readVersions(in),
-                        (statusByte & HAS_EXTERNAL) == 0 ? null : readExternal(in)));
+                        (statusByte & HAS_EXTERNAL) == 0 ? null : readExternal(in),
+                        (statusByte & HAS_CLUSTER_MODE) == 0 ? null : readClusterMode(in)));
+    }
+
+    private static ClusterModePorts readClusterMode(WireReader in) {
+        return new ClusterModePorts(in.readCount(MAX_PORT), in.readCount(MAX_PORT));
     }
 
     private static ExternalAddress readExternal(WireReader in) {

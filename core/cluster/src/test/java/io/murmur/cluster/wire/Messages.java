@@ -3,6 +3,7 @@ package io.murmur.cluster.wire;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.message.Ballot;
 import io.murmur.cluster.message.ClockMessage;
+import io.murmur.cluster.message.ClusterModePorts;
 import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.DigestsCompared;
 import io.murmur.cluster.message.EndpointAttributes;
@@ -945,7 +946,8 @@ final class Messages {
 
     private static Arbitrary<EndpointState> endpointStates() {
         Arbitrary<Integer> ports = Arbitraries.integers().between(0, 65535);
-        return Combinators.combine(
+        Arbitrary<Integer> openPorts = Arbitraries.integers().between(1, 65535);
+        Arbitrary<EndpointState> states = Combinators.combine(
                         Combinators.combine(naturals(), naturals(), naturals(), naturals())
                                 .as(List::of),
                         members(),
@@ -954,13 +956,20 @@ final class Messages {
                         endpointLoads(),
                         names(),
                         versionRanges(),
-                        Combinators.combine(names(), Arbitraries.integers().between(1, 65535), ports, ports)
+                        Combinators.combine(names(), openPorts, ports, ports)
                                 .as(ExternalAddress::new)
                                 .injectNull(0.8))
                 .as((numbers, member, both, status, load, release, protocol, external) -> new EndpointState(
                         new EndpointDigest(member.id(), numbers.get(0), numbers.get(1), numbers.get(2), numbers.get(3)),
                         new EndpointAttributes(
-                                member, both.get(0), both.get(1), status, load, release, protocol, external)));
+                                member, both.get(0), both.get(1), status, load, release, protocol, external, null)));
+        return Combinators.combine(
+                        states,
+                        Combinators.combine(openPorts, openPorts)
+                                .as(ClusterModePorts::new)
+                                .injectNull(0.5))
+                .as((state, clusterMode) ->
+                        new EndpointState(state.digest(), state.attributes().withClusterMode(clusterMode)));
     }
 
     private static Arbitrary<EndpointLoad> endpointLoads() {

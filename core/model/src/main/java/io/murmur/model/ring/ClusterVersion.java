@@ -7,11 +7,14 @@ package io.murmur.model.ring;
  */
 public final class ClusterVersion {
 
-    /** The version of release 0.2.0. Versions 1 to 3 were never published, and only their backups can be read. */
+    /** The version of 0.2.0-rc.1. Versions 1 to 3 were never published, and only their backups can be read. */
     public static final int V4 = 4;
 
+    /** The version of release 0.2.0. It adds the cluster-mode Redis ports to gossip. */
+    public static final int V5 = 5;
+
     /** The versions of the clusters in which this release can run. */
-    public static final VersionRange RELEASED = new VersionRange(V4, V4);
+    public static final VersionRange RELEASED = new VersionRange(V4, V5);
 
     /** The version after the newest released one. It exists so that tests can upgrade a cluster of this release. */
     public static final int TEST_ONLY = RELEASED.newest() + 1;
@@ -29,7 +32,7 @@ public final class ClusterVersion {
      * The client protocol versions of this build. Each connection negotiates one, regardless of the cluster's version.
      * Protocol version n includes the requests and the ring format of cluster version n.
      */
-    public static final VersionRange CLIENT_PROTOCOLS = new VersionRange(V4, V4);
+    public static final VersionRange CLIENT_PROTOCOLS = new VersionRange(V4, V5);
 
     private ClusterVersion() {}
 

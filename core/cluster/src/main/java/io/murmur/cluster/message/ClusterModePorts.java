@@ -1,0 +1,16 @@
+package io.murmur.cluster.message;
+
+/**
+ * The ports at which Redis cluster clients reach a node.
+ *
+ * @param port the listening port, 1 to 65535
+ * @param externalPort the port on the host of the node's {@link ExternalAddress}, 1 to 65535; unused without one
+ */
+public record ClusterModePorts(int port, int externalPort) {
+
+    public ClusterModePorts {
+        if (port < 1 || port > 65535 || externalPort < 1 || externalPort > 65535) {
+            throw new IllegalArgumentException("cluster-mode ports must be 1 to 65535: " + port + ", " + externalPort);
+        }
+    }
+}
