@@ -7,9 +7,11 @@ import io.murmur.client.Cache;
 import io.murmur.client.MurmurClient;
 import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RespClient;
+import io.murmur.redis.session.CommandWorkerPool;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -309,6 +311,23 @@ class RespCrossNodeTest {
         assertThat(done).isGreaterThan(50);
         assertThat(clientA.receive())
                 .isEqualTo("(error) ERR the script exceeded the time limit of 5000 ms; split it into smaller steps");
+    }
+
+    @Test
+    void scriptsDoNotUseTheWorkersOfOtherCommands() throws Exception {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        try {
+            for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
+                CommandWorkerPool.COMMANDS.execute(done::join);
+            }
+
+            assertThat(clientA.execute("EVAL", "return #redis.call('KEYS', 'none*')", "0"))
+                    .isEqualTo("0");
+            assertThat(clientA.execute("EVAL", "for i = 1, 3e6 do end return 1", "1", "key"))
+                    .isEqualTo("1");
+        } finally {
+            done.complete(true);
+        }
     }
 
     @Test

@@ -359,5 +359,10 @@ final class ExecutionPhase {
         public int wrongRuns() {
             return call.wrongRuns();
         }
+
+        @Override
+        public boolean hasFailed() {
+            return call.isCompleted();
+        }
     }
 }

@@ -73,7 +73,9 @@ final class TransactionCall<R> {
     private boolean isGrouped;
     private boolean isInDoubt;
     private boolean isAwaitingPartition;
-    private boolean isCompleted;
+
+    /** Also read by the thread that runs the function. */
+    private volatile boolean isCompleted;
 
     /** The tasks that wait for the end of the current run; null between runs. */
     private @Nullable List<Runnable> afterRun;

@@ -44,4 +44,7 @@ public interface TransactionView {
 
     /** Returns how many earlier runs of this request were discarded because of a wrong guess. */
     int wrongRuns();
+
+    /** Returns whether the request has already failed, so that this run is useless. */
+    boolean hasFailed();
 }

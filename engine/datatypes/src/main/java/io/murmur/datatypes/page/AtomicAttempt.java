@@ -17,8 +17,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -349,13 +349,13 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>> {
             if (!isSlow) {
                 return runOnce(view);
             }
-            try {
-                return CompletableFuture.supplyAsync(() -> runOnce(view), operation.workers())
-                        .thenCompose(Function.identity());
-            } catch (RejectedExecutionException e) {
-                return CompletableFuture.failedFuture(
-                        new PageException(new Failure.Overloaded("too many slow commands are queued")));
-            }
+            return CompletableFuture.supplyAsync(() -> runOnWorker(view), operation.workers())
+                    .thenCompose(Function.identity());
+        }
+
+        /** Skips a request that has failed in the queue. Clients that give up and retry would keep the queue full. */
+        private CompletableFuture<Object> runOnWorker(TransactionView view) {
+            return view.hasFailed() ? CompletableFuture.failedFuture(new CancellationException()) : runOnce(view);
         }
 
         private CompletableFuture<Object> runOnce(TransactionView view) {

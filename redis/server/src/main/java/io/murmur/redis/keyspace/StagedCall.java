@@ -3,6 +3,7 @@ package io.murmur.redis.keyspace;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.page.RunResult;
 import io.murmur.datatypes.page.TransactionRun;
+import io.murmur.datatypes.page.Workers;
 import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.StoredRoot;
@@ -31,7 +32,8 @@ import java.util.function.Supplier;
  *
  * @param <R> the result type
  */
-final class StagedCall<R> implements TransactionRun.Task<StagedCall.Outcome<R>>, StagedKeyspace.Environment {
+final class StagedCall<R>
+        implements TransactionRun.Task<StagedCall.Outcome<R>>, StagedKeyspace.Environment, AtomicExecutor.Caller {
 
     /**
      * The outcome of a run.
@@ -47,6 +49,7 @@ final class StagedCall<R> implements TransactionRun.Task<StagedCall.Outcome<R>>,
     private final CollectionCopies copies;
     private final List<Key> declaredKeys;
     private final Keyspace.TransactionBody<R> work;
+    private final ScriptPlacement scripts = new ScriptPlacement();
     private final long startMillis;
     private final long startNanos = System.nanoTime();
     private final long seed = ThreadLocalRandom.current().nextLong();
@@ -64,6 +67,7 @@ final class StagedCall<R> implements TransactionRun.Task<StagedCall.Outcome<R>>,
         this.copies = new CollectionCopies(keyspace);
         this.declaredKeys = declaredKeys;
         this.work = work;
+        operation.runFor(this);
     }
 
     AtomicExecutor operation() {
@@ -104,6 +108,21 @@ final class StagedCall<R> implements TransactionRun.Task<StagedCall.Outcome<R>>,
             run.discardWrites();
             return new Outcome<>(List.of(), callback -> call.reply(error.reply()));
         }
+    }
+
+    @Override
+    public boolean isClientWaiting() {
+        return call.isClientWaiting();
+    }
+
+    @Override
+    public Workers workers() {
+        return scripts.workers();
+    }
+
+    @Override
+    public ScriptPlacement scripts() {
+        return scripts;
     }
 
     @Override

@@ -40,12 +40,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StagedKeyspace implements Keyspace, StagingArea {
 
-    /** The time limit of a script on an event loop, where it delays all other requests. */
-    private static final Duration LOOP_TIMEOUT = Duration.ofMillis(10);
-
-    /** The time limit of a script on a worker thread. Redis accepts {@code SCRIPT KILL} after the same time. */
-    private static final Duration WORKER_TIMEOUT = Duration.ofSeconds(5);
-
     /** More accesses to keys would stall the event loop. */
     private static final int MAX_ACCESSES_ON_LOOP = 10_000;
 
@@ -60,6 +54,9 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
 
         /** Implements {@link StagingArea#startNanos}. */
         long startNanos();
+
+        /** Implements {@link StagedKeyspace#scripts}. */
+        ScriptPlacement scripts();
 
         /** Returns the root of an independent copy of a paged collection. */
         TypedValue copy(StoredRoot root, Key source, Key target);
@@ -149,17 +146,14 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
         writeCount++;
     }
 
-    /** Returns the time limit for a script, in nanoseconds. */
-    public long timeoutNanos() {
-        return (run.isOnWorker() ? WORKER_TIMEOUT : LOOP_TIMEOUT).toNanos();
+    /** Returns whether this run is on a worker thread. */
+    public boolean isOnWorker() {
+        return run.isOnWorker();
     }
 
-    /** Returns the exception to throw when a script exceeds the time limit. */
-    public RuntimeException timeoutException() {
-        return run.isOnWorker()
-                ? new CommandException("ERR the script exceeded the time limit of " + WORKER_TIMEOUT.toMillis()
-                        + " ms; split it into smaller steps")
-                : new RunResult.NeedWorker().toException();
+    /** Returns the placement of the transaction's scripts. */
+    public ScriptPlacement scripts() {
+        return environment.scripts();
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.murmur.redis.script;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.murmur.lua.ScriptTimeoutException;
 import io.murmur.model.Glob;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.StagedKeyspace;
@@ -26,9 +25,6 @@ import java.util.function.Consumer;
  * whole cluster.
  */
 final class FunctionCommands {
-
-    /** Time limit for running a library's code when it is loaded, as in Redis. */
-    private static final long LOAD_TIMEOUT_NANOS = 500_000_000L;
 
     private static final String ENGINE = "LUA";
 
@@ -140,18 +136,12 @@ final class FunctionCommands {
 
     private LuaLibrary read(byte[] code, StagedKeyspace staged) {
         LuaLibrary library = LuaLibrary.parse(code);
-        long timeoutNanos = Math.min(staged.timeoutNanos(), LOAD_TIMEOUT_NANOS);
-        try {
-            List<LuaFunction> functions = runner.machines().functionsOf(library.text(), timeoutNanos);
-            if (functions.isEmpty()) {
-                throw new CommandException("ERR No functions registered");
-            }
-            return library.with(functions);
-        } catch (ScriptTimeoutException e) {
-            throw timeoutNanos < LOAD_TIMEOUT_NANOS
-                    ? staged.timeoutException()
-                    : new CommandException("ERR Error registering functions: ERR FUNCTION LOAD timeout");
+        List<LuaFunction> functions =
+                ScriptRunner.withinLimit(staged, limit -> runner.machines().functionsOf(library.text(), limit));
+        if (functions.isEmpty()) {
+            throw new CommandException("ERR No functions registered");
         }
+        return library.with(functions);
     }
 
     private void delete(CommandCall call) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmur.lua.LuaException;
 import io.murmur.lua.LuaMachine;
+import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.Reply;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,17 @@ final class LuaReplies {
     /** Maximum nesting depth of tables. */
     private static final int MAX_DEPTH = 100;
 
-    private LuaReplies() {}
+    /** The size of an element of a Lua table. */
+    private static final int ELEMENT_BYTES = 16;
+
+    private final LuaMachine lua;
+    private final int protocol;
+    private long bytes;
+
+    private LuaReplies(LuaMachine lua, int protocol) {
+        this.lua = lua;
+        this.protocol = protocol;
+    }
 
     /**
      * Pushes a reply onto the Lua stack.
@@ -128,30 +139,46 @@ final class LuaReplies {
 
     /** Pops the top value off the Lua stack and converts it to a reply. */
     static Reply pop(LuaMachine lua, int protocol) {
-        Reply reply = reply(lua, protocol, 0);
+        Reply reply = new LuaReplies(lua, protocol).reply(0);
         lua.pop(1);
         return reply;
     }
 
-    private static Reply reply(LuaMachine lua, int protocol, int depth) {
+    private Reply reply(int depth) {
+        count(ELEMENT_BYTES);
         return switch (lua.type(-1)) {
-            case STRING -> new Reply.Bulk(Objects.requireNonNull(lua.text(-1)));
+            case STRING -> new Reply.Bulk(text());
             case NUMBER -> Reply.number((long) lua.number(-1));
             case BOOLEAN -> protocol == 3 ? new Reply.Bool(lua.isTrue(-1)) : lua.isTrue(-1) ? Reply.ONE : Reply.NIL;
-            case TABLE -> table(lua, protocol, depth);
+            case TABLE -> table(depth);
             case NIL, LIGHT_USERDATA, FUNCTION, USERDATA, THREAD -> Reply.NIL;
         };
     }
 
-    private static Reply table(LuaMachine lua, int protocol, int depth) {
+    private byte[] text() {
+        byte[] text = Objects.requireNonNull(lua.text(-1));
+        count(text.length);
+        return text;
+    }
+
+    /** Limits the size of the reply. Lua's memory does not, because many elements can refer to one value. */
+    private void count(int added) {
+        bytes += added;
+        if (bytes > Keyspace.MAX_VALUE_BYTES) {
+            throw new LuaException(
+                    "ERR the script's reply exceeds " + Keyspace.MAX_VALUE_BYTES + " bytes; return less at a time");
+        }
+    }
+
+    private Reply table(int depth) {
         if (depth == MAX_DEPTH) {
             throw new LuaException("ERR reached lua stack limit");
         }
-        String error = field(lua, "err");
+        String error = field("err");
         if (error != null) {
             return new Reply.Failed(error);
         }
-        String status = field(lua, "ok");
+        String status = field("ok");
         if (status != null) {
             return new Reply.Simple(status.replaceAll("[\r\n]", " "));
         }
@@ -162,19 +189,19 @@ final class LuaReplies {
             return new Reply.Real(number);
         }
         lua.pop(1);
-        String bigNumber = field(lua, "big_number");
+        String bigNumber = field("big_number");
         if (bigNumber != null) {
             return new Reply.BigNumber(bigNumber);
         }
-        Reply verbatim = verbatim(lua);
+        Reply verbatim = verbatim();
         if (verbatim != null) {
             return verbatim;
         }
-        List<Map.Entry<Reply, Reply>> map = entries(lua, "map", protocol, depth);
+        List<Map.Entry<Reply, Reply>> map = entries("map", depth);
         if (map != null) {
             return new Reply.Pairs(map);
         }
-        List<Map.Entry<Reply, Reply>> set = entries(lua, "set", protocol, depth);
+        List<Map.Entry<Reply, Reply>> set = entries("set", depth);
         if (set != null) {
             return new Reply.Distinct(set.stream().map(Map.Entry::getKey).toList());
         }
@@ -185,29 +212,28 @@ final class LuaReplies {
                 lua.pop(1);
                 return new Reply.Array(items);
             }
-            items.add(reply(lua, protocol, depth + 1));
+            items.add(reply(depth + 1));
             lua.pop(1);
         }
     }
 
-    private static @Nullable Reply verbatim(LuaMachine lua) {
+    private @Nullable Reply verbatim() {
         lua.get(-1, "verbatim_string");
         boolean isTable = lua.type(-1) == LuaMachine.Type.TABLE;
-        String format = isTable ? field(lua, "format") : null;
-        String text = isTable ? field(lua, "string") : null;
+        String format = isTable ? field("format") : null;
+        String text = isTable ? field("string") : null;
         lua.pop(1);
         return format == null || text == null ? null : new Reply.Verbatim("%-3.3s".formatted(format), text);
     }
 
-    private static @Nullable String field(LuaMachine lua, String name) {
+    private @Nullable String field(String name) {
         lua.get(-1, name);
-        byte[] text = lua.type(-1) == LuaMachine.Type.STRING ? lua.text(-1) : null;
+        byte[] text = lua.type(-1) == LuaMachine.Type.STRING ? text() : null;
         lua.pop(1);
         return text == null ? null : new String(text, UTF_8);
     }
 
-    private static @Nullable List<Map.Entry<Reply, Reply>> entries(
-            LuaMachine lua, String name, int protocol, int depth) {
+    private @Nullable List<Map.Entry<Reply, Reply>> entries(String name, int depth) {
         lua.get(-1, name);
         if (lua.type(-1) != LuaMachine.Type.TABLE) {
             lua.pop(1);
@@ -216,9 +242,9 @@ final class LuaReplies {
         List<Map.Entry<Reply, Reply>> entries = new ArrayList<>();
         lua.pushNil();
         while (lua.next(-2)) {
-            Reply value = reply(lua, protocol, depth + 1);
+            Reply value = reply(depth + 1);
             lua.pop(1);
-            entries.add(Map.entry(reply(lua, protocol, depth + 1), value));
+            entries.add(Map.entry(reply(depth + 1), value));
         }
         lua.pop(1);
         return entries;

@@ -2,7 +2,6 @@ package io.murmur.redis.script;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.murmur.lua.LuaException;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
@@ -31,6 +30,7 @@ public final class ScriptCommands implements CommandGroup {
     private static final CachedLibraries.Times LIBRARY_LEASE =
             new CachedLibraries.Times(Duration.ofMillis(20), Duration.ofMillis(25));
 
+    private final Keyspace keyspace;
     private final ScriptRunner runner;
     private final ScriptStore scripts;
     private final FunctionCommands functions;
@@ -40,6 +40,7 @@ public final class ScriptCommands implements CommandGroup {
     }
 
     private ScriptCommands(Keyspace keyspace, CachedLibraries.Times times) {
+        this.keyspace = keyspace;
         this.runner = new ScriptRunner(keyspace);
         this.scripts = new ScriptStore(keyspace);
         this.functions = new FunctionCommands(keyspace, runner, new LibraryStore(keyspace, times));
@@ -148,16 +149,13 @@ public final class ScriptCommands implements CommandGroup {
     private void load(CommandCall call) {
         byte[] text = call.request().argument(2);
         LuaScript script = LuaScript.of(text);
-        try {
-            runner.machines().check(script);
-        } catch (LuaException e) {
-            throw new CommandException(LuaScript.COMPILE_ERROR + e.getMessage());
-        }
-        scripts.store(
+        Reply digest = new Reply.Bulk(script.sha1().getBytes(UTF_8));
+        keyspace.transact(
                 call,
-                text,
-                script,
-                () -> call.reply(new Reply.Bulk(script.sha1().getBytes(UTF_8))));
+                List.of(),
+                staged -> ScriptRunner.withinLimit(
+                        staged, limit -> runner.machines().check(script, limit)),
+                checked -> scripts.store(call, text, checked, () -> call.reply(digest)));
     }
 
     private void exist(CommandCall call) {

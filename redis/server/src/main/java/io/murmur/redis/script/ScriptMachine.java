@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmur.lua.LuaException;
 import io.murmur.lua.LuaMachine;
-import io.murmur.lua.ScriptTimeoutException;
+import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
-import io.murmur.redis.session.CommandWorkerPool;
+import io.murmur.redis.script.ScriptWatchdog.LimitExceededException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,8 +35,11 @@ final class ScriptMachine {
 
     private static final Logger LOG = LoggerFactory.getLogger(ScriptMachine.class);
 
-    /** Timeout for internal Lua code, such as the prelude. */
-    private static final long INTERNAL_TIMEOUT_NANOS = 1_000_000_000L;
+    /** Disables the interpreter's own timeout, in favour of {@link ScriptWatchdog}. */
+    private static final long NO_TIMEOUT = Long.MAX_VALUE;
+
+    /** The limit for running a library's code when it is loaded, as in Redis. */
+    private static final long LOAD_LIMIT_NANOS = 500_000_000L;
 
     /** An interpreter whose heap has reached this size is not returned to the pool. */
     private static final int MAX_POOLED_HEAP_BYTES = 8 << 20;
@@ -82,41 +86,39 @@ final class ScriptMachine {
         }
     }
 
-    /** A pool of idle interpreters, which grows to the peak number of concurrent scripts. Thread-safe. */
+    /**
+     * A pool of idle interpreters, which grows to the peak number of concurrent scripts. Its methods take a limit of
+     * CPU time, and throw {@link LimitExceededException} beyond it. Thread-safe.
+     */
     static final class Pool {
         private final ConcurrentLinkedDeque<ScriptMachine> idle = new ConcurrentLinkedDeque<>();
 
-        /**
-         * Runs a script on a pooled interpreter.
-         *
-         * @throws ScriptTimeoutException if the script exceeds the timeout
-         */
+        /** Runs a script on a pooled interpreter. */
         Reply run(
                 LuaScript script,
                 List<byte[]> keys,
                 List<byte[]> arguments,
                 CommandExecutor executor,
-                long timeoutNanos) {
-            return use(machine -> machine.run(script, keys, arguments, executor, timeoutNanos));
+                long limitNanos) {
+            return use(machine -> machine.limit(limitNanos, () -> machine.run(script, keys, arguments, executor)));
         }
 
         /**
-         * Compiles a script without running it.
+         * Compiles a script without running it, and returns it.
          *
-         * @throws LuaException if the script is not valid Lua
+         * @throws CommandException if the script is not valid Lua
          */
-        void check(LuaScript script) {
-            use(machine -> machine.check(script));
+        LuaScript check(LuaScript script, long limitNanos) {
+            return use(machine -> machine.limit(limitNanos, () -> machine.check(script)));
         }
 
         /**
          * Runs a library's code and returns the functions that it registers.
          *
-         * @throws CommandException if the code does not compile or raises an error
-         * @throws ScriptTimeoutException if the code exceeds the timeout
+         * @throws CommandException if the code does not compile, raises an error, or runs longer than Redis allows
          */
-        List<LuaFunction> functionsOf(byte[] library, long timeoutNanos) {
-            return use(machine -> machine.functionsOf(library, timeoutNanos));
+        List<LuaFunction> functionsOf(byte[] library, long limitNanos) {
+            return use(machine -> machine.functionsOf(library, limitNanos));
         }
 
         private <R> R use(Function<ScriptMachine, R> work) {
@@ -175,7 +177,7 @@ final class ScriptMachine {
             failedLine = (int) machine.number(1);
             return 0;
         });
-        lua.call(8, 2, INTERNAL_TIMEOUT_NANOS);
+        lua.call(8, 2, NO_TIMEOUT);
         lua.push("KEYS");
         lua.push("ARGV");
         lua.pushTable(0);
@@ -219,6 +221,7 @@ final class ScriptMachine {
         if (arguments.length == 0) {
             return Reply.error("ERR Please specify at least one argument for this redis lib call");
         }
+        long bytes = 0;
         for (int i = 0; i < arguments.length; i++) {
             // Adding zero turns -0 into 0.
             byte[] argument = machine.type(i + 1) == LuaMachine.Type.NUMBER
@@ -227,29 +230,37 @@ final class ScriptMachine {
             if (argument == null) {
                 return Reply.error("ERR Lua redis lib command arguments must be strings or integers");
             }
+            // Many arguments can refer to one string, so Lua's memory does not limit their copies.
+            bytes += argument.length;
+            if (bytes > Keyspace.MAX_VALUE_BYTES) {
+                return Reply.error("ERR the arguments of a command exceed " + Keyspace.MAX_VALUE_BYTES
+                        + " bytes in total; send fewer at a time");
+            }
             arguments[i] = argument;
         }
         if (thrown != null) {
             throw new LuaException("the script was aborted");
         }
         try {
-            long blockedNanos = CommandWorkerPool.blockedNanos();
-            Reply reply = Objects.requireNonNull(executor).call(new CommandRequest(arguments));
-            // Waiting for locks, pages and listings does not count towards the time limit.
-            machine.extendTimeout(CommandWorkerPool.blockedNanos() - blockedNanos);
-            return reply;
+            CommandExecutor commands = Objects.requireNonNull(executor);
+            return ScriptWatchdog.runUninterrupted(() -> commands.call(new CommandRequest(arguments)));
         } catch (RuntimeException e) {
             thrown = e;
             throw new LuaException("the script was aborted");
         }
     }
 
-    private Reply run(
-            LuaScript script,
-            List<byte[]> keys,
-            List<byte[]> arguments,
-            CommandExecutor commandExecutor,
-            long timeoutNanos) {
+    /** Runs Lua code with a limit of CPU time. Exceeding it leaves the interpreter in an undefined state. */
+    private <R> R limit(long limitNanos, Supplier<R> work) {
+        try {
+            return ScriptWatchdog.run(limitNanos, work);
+        } catch (LimitExceededException e) {
+            isReusable = false;
+            throw e;
+        }
+    }
+
+    private Reply run(LuaScript script, List<byte[]> keys, List<byte[]> arguments, CommandExecutor commandExecutor) {
         executor = commandExecutor;
         thrown = null;
         failedLine = 0;
@@ -259,7 +270,7 @@ final class ScriptMachine {
         try {
             lua.get(PRELUDE, SEED);
             lua.push((double) commandExecutor.seed());
-            lua.call(1, 0, INTERNAL_TIMEOUT_NANOS);
+            lua.call(1, 0, NO_TIMEOUT);
             String function = script.function();
             lua.protect(LuaMachine.GLOBALS, false);
             setGlobal(KEYS_NAME, function == null ? keys : null);
@@ -271,11 +282,11 @@ final class ScriptMachine {
                 lua.push(function);
                 push(keys);
                 push(arguments);
-                lua.call(4, 1, ERROR_HANDLER, timeoutNanos);
+                lua.call(4, 1, ERROR_HANDLER, NO_TIMEOUT);
             } else {
                 pushCompiled(script);
                 isCompiled = true;
-                lua.call(0, 1, ERROR_HANDLER, timeoutNanos);
+                lua.call(0, 1, ERROR_HANDLER, NO_TIMEOUT);
             }
             Reply reply = LuaReplies.pop(lua, protocol);
             cleanUp();
@@ -335,14 +346,14 @@ final class ScriptMachine {
         }
     }
 
-    private boolean check(LuaScript script) {
+    private LuaScript check(LuaScript script) {
         try {
             pushCompiled(script);
             cleanUp();
-            return true;
+            return script;
         } catch (LuaException e) {
             cleanUp();
-            throw e;
+            throw new CommandException(LuaScript.COMPILE_ERROR + e.getMessage());
         }
     }
 
@@ -359,16 +370,32 @@ final class ScriptMachine {
 
     // ---- libraries
 
-    private List<LuaFunction> functionsOf(byte[] library, long timeoutNanos) {
+    private List<LuaFunction> functionsOf(byte[] library, long limitNanos) {
+        limit(limitNanos, () -> pushLibrary(library));
+        try {
+            return limit(Math.min(limitNanos, LOAD_LIMIT_NANOS), this::registerFunctions);
+        } catch (LimitExceededException e) {
+            throw limitNanos < LOAD_LIMIT_NANOS
+                    ? e
+                    : new CommandException("ERR Error registering functions: ERR FUNCTION LOAD timeout");
+        }
+    }
+
+    /** Pushes the prelude's loader and a compiled library, and returns the library. */
+    private byte[] pushLibrary(byte[] library) {
         lua.get(PRELUDE, LOAD_LIBRARY);
         try {
             lua.load(library, "@" + LuaScript.LIBRARY);
+            return library;
         } catch (LuaException e) {
             cleanUp();
             throw new CommandException("ERR Error compiling function: " + e.getMessage());
         }
+    }
+
+    private List<LuaFunction> registerFunctions() {
         try {
-            lua.call(1, 1, timeoutNanos);
+            lua.call(1, 1, NO_TIMEOUT);
             List<LuaFunction> functions = new ArrayList<>();
             for (int index = 1; index <= lua.length(-1); index++) {
                 lua.get(-1, index);

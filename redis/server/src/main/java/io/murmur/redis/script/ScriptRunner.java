@@ -1,7 +1,7 @@
 package io.murmur.redis.script;
 
-import io.murmur.lua.ScriptTimeoutException;
 import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.keyspace.ScriptPlacement;
 import io.murmur.redis.keyspace.StagedKeyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
@@ -13,6 +13,7 @@ import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.KeyPositions;
 import io.murmur.redis.session.ResolvedCommand;
 import java.util.List;
+import java.util.function.LongFunction;
 
 /** Runs a Lua script or function as a transaction. */
 final class ScriptRunner {
@@ -68,8 +69,9 @@ final class ScriptRunner {
                 new Keyspace.TransactionBody<Reply>() {
                     @Override
                     public Reply run(StagedKeyspace staged) {
+                        StagedExecutor executor = new StagedExecutor(call, staged, mayWrite);
                         Reply reply =
-                                execute(script, keys, arguments, new StagedExecutor(call, staged, mayWrite), staged);
+                                withinLimit(staged, limit -> machines.run(script, keys, arguments, executor, limit));
                         used.add(call.cache().name(), keys, staged);
                         return reply;
                     }
@@ -92,17 +94,22 @@ final class ScriptRunner {
                 });
     }
 
-    private Reply execute(
-            LuaScript script,
-            List<byte[]> keys,
-            List<byte[]> arguments,
-            ScriptMachine.CommandExecutor executor,
-            StagedKeyspace staged) {
+    /**
+     * Runs Lua code as part of a transaction, which may restart on another thread.
+     *
+     * @param work receives its limit of CPU time, in nanoseconds
+     */
+    static <R> R withinLimit(StagedKeyspace staged, LongFunction<R> work) {
+        ScriptPlacement placement = staged.scripts();
+        long limitNanos = placement.start(staged.isOnWorker());
         try {
-            return machines.run(script, keys, arguments, executor, staged.timeoutNanos());
-        } catch (ScriptTimeoutException e) {
-            throw staged.timeoutException();
+            return work.apply(limitNanos);
+        } catch (ScriptWatchdog.LimitExceededException e) {
+            // Handled below, once the run has been recorded.
+        } finally {
+            placement.end();
         }
+        throw placement.onLimitExceeded();
     }
 
     /** Connects one execution of a script to its staged keys. */

@@ -182,7 +182,7 @@ public final class CommandCall implements AtomicExecutor.Caller {
 
     @Override
     public Workers workers() {
-        return CommandWorkerPool.WORKERS;
+        return CommandWorkerPool.COMMANDS;
     }
 
     /** Returns whether the client disconnected while this node was paused. */
@@ -274,8 +274,6 @@ public final class CommandCall implements AtomicExecutor.Caller {
      * Runs a computation on {@code bytes} of input and passes on its result. Large inputs are processed on a worker
      * thread, and the callback returns to the event loop. An enclosing transaction or script moves to the worker as a
      * whole.
-     *
-     * @throws CommandException if the worker queue is full
      */
     public <R> void compute(long bytes, Supplier<R> compute, Consumer<R> onResult) {
         if (bytes <= MAX_INLINE_WORK_BYTES) {

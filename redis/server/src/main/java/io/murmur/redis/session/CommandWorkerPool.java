@@ -1,100 +1,121 @@
 package io.murmur.redis.session;
 
 import io.murmur.datatypes.page.Workers;
-import io.murmur.redis.resp.CommandException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** A thread pool for work that would stall an event loop, such as slow scripts and large sorts. */
-public final class CommandWorkerPool {
+/**
+ * A thread pool for work that would stall an event loop. Scripts have pools of their own, so that no number of them can
+ * keep other commands waiting for a thread. No task is rejected: each connection limits its commands in flight.
+ * Thread-safe.
+ */
+public final class CommandWorkerPool implements Workers {
 
-    private static final int MAX_QUEUED = 1000;
+    /** The number of running threads in each pool. */
+    static final int THREAD_COUNT = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
 
-    private static final ThreadPoolExecutor THREADS =
-            threads(Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
+    /** Maximum number of waiting scripts that another thread replaces. Each keeps its interpreter's memory. */
+    private static final int MAX_SPARE_THREADS = 4;
 
-    private static final ThreadLocal<long[]> BLOCKED_NANOS = ThreadLocal.withInitial(() -> new long[1]);
+    /** Runs large reads, sorts and transactions. Its size limits their memory, so it has no spare threads. */
+    public static final CommandWorkerPool COMMANDS = new CommandWorkerPool("long-work-", 0);
 
-    /** This pool, as the engine uses it. */
-    static final Workers WORKERS = new Workers() {
-        @Override
-        public void execute(Runnable task) {
-            THREADS.execute(task);
-        }
+    /** Runs the short scripts for which an event loop has no time. */
+    public static final CommandWorkerPool SHORT_SCRIPTS = new CommandWorkerPool("short-script-", MAX_SPARE_THREADS);
 
-        @Override
-        public boolean awaitLock(Supplier<CompletableFuture<Void>> lock) {
-            resize(1);
-            try {
-                await(lock.get());
-                return true;
-            } finally {
-                resize(-1);
-            }
-        }
-    };
+    /** Runs the scripts that are too slow for an event loop, or must wait for data. */
+    public static final CommandWorkerPool SLOW_SCRIPTS = new CommandWorkerPool("slow-script-", MAX_SPARE_THREADS);
 
-    private CommandWorkerPool() {}
+    /** The pool of the calling worker. */
+    private static final ThreadLocal<CommandWorkerPool> CURRENT = ThreadLocal.withInitial(() -> COMMANDS);
 
-    private static synchronized void resize(int change) {
-        int size = THREADS.getCorePoolSize() + change;
-        // The core size must not exceed the maximum size at any time.
-        THREADS.setMaximumPoolSize(Math.max(size, THREADS.getCorePoolSize()));
-        THREADS.setCorePoolSize(size);
-        THREADS.setMaximumPoolSize(size);
+    private final ThreadPoolExecutor threads;
+    private final Semaphore spareThreads;
+
+    private CommandWorkerPool(String threadName, int maxSpareThreads) {
+        ThreadFactory factory = Thread.ofPlatform().daemon().name(threadName, 1).factory();
+        this.threads = new ThreadPoolExecutor(
+                THREAD_COUNT,
+                THREAD_COUNT,
+                10,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                worker -> factory.newThread(() -> {
+                    CURRENT.set(this);
+                    worker.run();
+                }));
+        this.spareThreads = new Semaphore(maxSpareThreads);
+        threads.allowCoreThreadTimeOut(true);
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        threads.execute(task);
+    }
+
+    @Override
+    public boolean awaitLock(Supplier<CompletableFuture<Void>> lock) {
+        CURRENT.get().joinWithExtraThread(lock.get());
+        return true;
     }
 
     /** Blocks the calling worker until a future completes, and returns its result or throws its exception. */
     public static <T> T await(CompletableFuture<T> future) {
-        long startNanos = System.nanoTime();
+        return CURRENT.get().joinWithSpareThread(future);
+    }
+
+    private <T> T joinWithSpareThread(CompletableFuture<T> future) {
+        if (future.isDone() || !spareThreads.tryAcquire()) {
+            return join(future);
+        }
+        try {
+            return joinWithExtraThread(future);
+        } finally {
+            spareThreads.release();
+        }
+    }
+
+    private <T> T joinWithExtraThread(CompletableFuture<T> future) {
+        resize(1);
+        try {
+            return join(future);
+        } finally {
+            resize(-1);
+        }
+    }
+
+    private static <T> T join(CompletableFuture<T> future) {
         try {
             return future.join();
         } catch (CompletionException e) {
             throw e.getCause() instanceof RuntimeException cause ? cause : e;
-        } finally {
-            BLOCKED_NANOS.get()[0] += System.nanoTime() - startNanos;
         }
     }
 
-    /** Returns the total time that the calling thread has spent in {@link #await}, in nanoseconds. */
-    public static long blockedNanos() {
-        return BLOCKED_NANOS.get()[0];
-    }
-
-    private static ThreadPoolExecutor threads(int count) {
-        ThreadPoolExecutor threads = new ThreadPoolExecutor(
-                count,
-                count,
-                10,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(MAX_QUEUED),
-                Thread.ofPlatform().daemon().name("long-work-", 1).factory());
-        threads.allowCoreThreadTimeOut(true);
-        return threads;
+    private synchronized void resize(int change) {
+        int size = threads.getCorePoolSize() + change;
+        // The core size must not exceed the maximum size at any time.
+        threads.setMaximumPoolSize(Math.max(size, threads.getCorePoolSize()));
+        threads.setCorePoolSize(size);
+        threads.setMaximumPoolSize(size);
     }
 
     /**
-     * Runs a task on a worker thread, and passes its result to the callback on the command's event loop. An exception
+     * Runs a task in {@link #COMMANDS}, and passes its result to the callback on the command's event loop. An exception
      * becomes the command's error reply.
-     *
-     * @throws CommandException if the queue is full
      */
     public static <R> void submit(CommandCall call, Supplier<R> work, Consumer<R> callback) {
-        try {
-            THREADS.execute(() -> {
-                Runnable next = result(work, callback);
-                call.session().loop().execute(() -> call.runStep(next));
-            });
-        } catch (RejectedExecutionException e) {
-            throw new CommandException(
-                    "TRYAGAIN overloaded: too many slow commands are queued; the command had no effect");
-        }
+        COMMANDS.execute(() -> {
+            Runnable next = result(work, callback);
+            call.session().loop().execute(() -> call.runStep(next));
+        });
     }
 
     /** Runs the task and returns a continuation that delivers its result or rethrows its exception. */

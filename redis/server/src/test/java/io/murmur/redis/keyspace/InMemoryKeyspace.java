@@ -257,27 +257,29 @@ public final class InMemoryKeyspace implements Keyspace {
         }
         initialKeyCount = all.size();
         long seed = ++versionCounter;
-        callback.accept(pageStore.run(() -> commit(all, work, seed, false)));
+        // The test's thread does little but run scripts, so each script gets a full share of it.
+        Environment environment = new Environment(new ScriptPlacement(() -> new LoopShare(System.nanoTime())));
+        callback.accept(pageStore.run(() -> commit(all, work, environment, seed, false)));
     }
 
-    private <R> R commit(Set<Key> locked, TransactionBody<R> work, long seed, boolean isOnWorker) {
+    private <R> R commit(Set<Key> locked, TransactionBody<R> work, Environment environment, long seed, boolean isOnWorker) {
         TransactionRun run = new TransactionRun(
                 key -> Cell.valueOrTombstone(liveCell(key.bytes()), wallMillis), wallMillis, isOnWorker);
         StagedKeyspace staged =
-                new StagedKeyspace(run, new Environment(), wallMillis, seed, new KeyspaceNotifier(message -> {}));
+                new StagedKeyspace(run, environment, wallMillis, seed, new KeyspaceNotifier(message -> {}));
         R result;
         try {
             result = staged.run(work);
         } catch (RuntimeException e) {
             if (RunResult.of(e) instanceof RunResult.NeedWorker) {
                 workerRuns++;
-                return commit(locked, work, seed, true);
+                return commit(locked, work, environment, seed, true);
             }
             throw e;
         }
         if (locked.addAll(run.keys())) {
             dryRuns++;
-            return commit(locked, work, seed, isOnWorker);
+            return commit(locked, work, environment, seed, isOnWorker);
         }
         staged.afterCommit().forEach(Runnable::run);
         for (Key key : run.writtenKeys()) {
@@ -291,6 +293,17 @@ public final class InMemoryKeyspace implements Keyspace {
     }
 
     private final class Environment implements StagedKeyspace.Environment {
+        private final ScriptPlacement scripts;
+
+        Environment(ScriptPlacement scripts) {
+            this.scripts = scripts;
+        }
+
+        @Override
+        public ScriptPlacement scripts() {
+            return scripts;
+        }
+
         @Override
         public Keyspace cluster() {
             return InMemoryKeyspace.this;
