@@ -6,6 +6,7 @@ import io.murmur.cluster.message.SyncReply.Head;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.CacheRange;
 import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
@@ -112,7 +113,8 @@ final class Handover {
                                 after,
                                 SyncRequest.MAX_HEADS,
                                 0,
-                                null),
+                                null,
+                                KeyKind.ENTRY),
                         SyncReply.HeadsReply.class,
                         reply -> {
                             Version cleared = reply.cleared();
@@ -191,6 +193,7 @@ final class Handover {
         context.scan()
                 .runFor(
                         range.cache(),
+                        KeyKind.ENTRY,
                         range.firstSlot(),
                         lastSlot,
                         after,

@@ -8,6 +8,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.ExpiredStub;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
+import io.murmur.model.KeyKind;
 import io.murmur.model.Slots;
 import io.murmur.model.TypedValue;
 import java.util.ArrayList;
@@ -150,6 +151,7 @@ final class LiveKeyCounts implements CellObserver {
             lastScannedSlot = first;
             scan.runFor(
                     request.cache(),
+                    KeyKind.ENTRY,
                     first,
                     next - 1,
                     null,

@@ -5,6 +5,7 @@ import io.murmur.cluster.Storage.ScanOutcome;
 import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.cluster.Timers;
 import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import io.murmur.model.RangeTombstone;
 import java.time.Duration;
 import java.util.List;
@@ -88,18 +89,27 @@ final class SteppedScan {
     }
 
     /**
-     * Like {@link #run}, but seeks past system caches other than {@code cache}. The visitor still receives some
-     * entries of other caches.
+     * Like {@link #run}, but seeks past system caches other than {@code cache}, and past the keys that precede
+     * {@code kind} in each slot. The visitor still receives some keys of other caches and kinds.
      */
     void runFor(
             String cache,
+            KeyKind kind,
             int firstSlot,
             int lastSlot,
             @Nullable Key after,
             BooleanSupplier isActive,
             Predicate<KeyedCell> visitor,
             Consumer<Result> callback) {
-        UnaryOperator<Key> seek = last -> last.cache().equals(cache) ? last : RangeTombstone.skipSystemCache(last);
+        UnaryOperator<Key> seek = last -> {
+            if (!last.cache().equals(cache)) {
+                return RangeTombstone.skipSystemCache(last);
+            }
+            int previousKind = kind.code() - 1;
+            return last.kind().code() < previousKind
+                    ? Key.inSlot(cache, KeyKind.of(previousKind), last.slot(), "")
+                    : last;
+        };
         step(firstSlot, lastSlot, after, seek, isActive, visitor, callback);
     }
 

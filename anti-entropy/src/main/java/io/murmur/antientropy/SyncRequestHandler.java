@@ -453,15 +453,17 @@ final class SyncRequestHandler {
             Glob glob = m.pattern() == null ? null : new Glob(m.pattern());
             scan.runFor(
                     m.cache(),
+                    m.kind(),
                     m.firstSlot(),
                     m.lastSlot(),
                     m.after(),
                     this::isActive,
                     entry -> {
-                        if (!entry.key().isEntryOf(m.cache())) {
+                        Key key = entry.key();
+                        if (!key.cache().equals(m.cache()) || (key.kind() != m.kind() && !key.isEntry())) {
                             return true;
                         }
-                        if (glob != null && !glob.matches(entry.key().bytes())) {
+                        if (key.kind() != m.kind() || (glob != null && !glob.matches(key.bytes()))) {
                             return skipUnmatched(entry, page, m.limit());
                         }
                         Head head = Head.of(entry);

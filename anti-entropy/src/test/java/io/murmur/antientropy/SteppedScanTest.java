@@ -3,6 +3,7 @@ package io.murmur.antientropy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
 import io.murmur.model.SystemCache;
@@ -40,7 +41,15 @@ class SteppedScanTest {
         new SteppedScan(
                         sync.storage(Rings.A)::scan,
                         Objects.requireNonNull(sync.environment.get(Rings.A)).timers())
-                .runFor(cache, 0, Slots.COUNT - 1, null, () -> true, entry -> visited.add(entry.key()), results::add);
+                .runFor(
+                        cache,
+                        KeyKind.ENTRY,
+                        0,
+                        Slots.COUNT - 1,
+                        null,
+                        () -> true,
+                        entry -> visited.add(entry.key()),
+                        results::add);
         sync.await(() -> !results.isEmpty(), Duration.ofMinutes(1));
         return visited;
     }

@@ -19,6 +19,7 @@ import io.murmur.model.Clock;
 import io.murmur.model.Digest;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
@@ -376,7 +377,8 @@ class SyncRequestHandlerTest {
                 after,
                 limit,
                 changedSinceMillis,
-                null);
+                null,
+                KeyKind.ENTRY);
     }
 
     private SyncReply.HeadsReply headsOf(SyncRequest.Heads request) {
@@ -415,6 +417,24 @@ class SyncRequestHandlerTest {
         assertThat(rest.more()).isFalse();
 
         assertThat(headsOf(heads("another", null, 10)).heads()).isEmpty();
+    }
+
+    @Test
+    void listsScriptsWithoutReadingAllEntries() {
+        String cache = key(partition, 1).cache();
+        Key script = Key.inSlot(cache, KeyKind.SCRIPT, firstSlot, "");
+        storage.stored.put(script, live(1, 1));
+        storage.stored.put(Key.inSlot(cache, KeyKind.DECISION, firstSlot, "decision"), live(1, 1));
+        for (int i = 0; i < 1000; i++) {
+            storage.stored.put(Key.inSlot(cache, KeyKind.ENTRY, firstSlot, "entry" + i), live(1, 1));
+        }
+        long epoch = ring.ownershipEpoch(partition);
+
+        SyncReply.HeadsReply reply = headsOf(new SyncRequest.Heads(
+                1, epoch, Long.MAX_VALUE, partition, cache, firstSlot, lastSlot, null, 10, 0, null, KeyKind.SCRIPT));
+
+        assertThat(reply.heads()).extracting(SyncReply.Head::key).containsExactly(script);
+        assertThat(storage.limits).hasSize(2);
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.model.Cell;
 import io.murmur.model.Glob;
 import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.Ring;
@@ -239,7 +240,8 @@ final class ShardRouter {
                 request.level(),
                 request.deadlineNanos(),
                 request.changedSinceMillis(),
-                request.prefix() == null ? null : Glob.prefixPattern(request.prefix()));
+                request.prefix() == null ? null : Glob.prefixPattern(request.prefix()),
+                KeyKind.ENTRY);
         keys(call, callerLoop, outcome -> {
             ClientReply.Result result = switch (outcome) {
                 case KeysOutcome.ListedKeys page -> {

@@ -351,6 +351,29 @@ class RespCrossNodeTest {
     }
 
     @Test
+    void scriptFlushRemovesScriptsOfAllNodes() throws Exception {
+        String loaded = clientA.run("SCRIPT LOAD return(1)").replace("\"", "");
+        String evaluated = clientA.run("EVAL return(redis.sha1hex('return(2)')) 0").replace("\"", "");
+        assertThat(clientA.run("EVAL return(2) 0")).isEqualTo("2");
+        String exists = "SCRIPT EXISTS " + loaded + " " + evaluated;
+        Await.until("b finds both scripts", () -> execute(clientB, exists).equals("[1, 1]"));
+        clientA.run("SET kept 1");
+
+        try (RespClient clientC = client("c");
+                RespClient subscriber = client("b")) {
+            subscriber.run("PSUBSCRIBE *");
+            assertThat(clientC.run("SCRIPT FLUSH")).isEqualTo("OK");
+            assertThat(clientC.run(exists)).isEqualTo("[0, 0]");
+            clientC.run("PUBLISH next message");
+            assertThat(subscriber.receive()).contains("next");
+        }
+
+        assertThat(clientB.run("EVALSHA " + loaded + " 0")).contains("NOSCRIPT");
+        Await.until("a drops both scripts", () -> execute(clientA, exists).equals("[0, 0]"));
+        assertThat(clientA.run("GET kept")).isEqualTo("\"1\"");
+    }
+
+    @Test
     void lockSurvivesLossOfCoordinator() throws Exception {
         String lock = "if redis.call('exists', KEYS[1]) == 0 then redis.call('hset', KEYS[1], ARGV[1], 1)"
                 + " redis.call('pexpire', KEYS[1], 60000) return 1 end return 0";

@@ -10,6 +10,7 @@ import io.murmur.cli.backup.BulkEntryWriter;
 import io.murmur.cli.backup.ChangeArchive;
 import io.murmur.cli.common.Subcommand;
 import io.murmur.client.MurmurClient;
+import io.murmur.model.Cell;
 import io.murmur.model.Database;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
@@ -109,7 +110,10 @@ final class BackupRestoreCommand extends Subcommand {
                     }
                     List<TagGeneration> tags = TagEnvelope.tags(value);
                     if (key.kind() == KeyKind.SCRIPT) {
-                        writer.writeScript(key, value.bytes());
+                        // A script of EVAL has a TTL. Restoring it would keep it forever.
+                        if (value.expiresAtMillis() == Cell.NEVER) {
+                            writer.writeScript(key, value.bytes());
+                        }
                     } else if (areValid(tags, key.cache(), cells)) {
                         writer.write(
                                 key.cache(),

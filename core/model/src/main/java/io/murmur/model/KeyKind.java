@@ -3,7 +3,7 @@ package io.murmur.model;
 /**
  * Separates a cache's entries from its internal records. Keys of different kinds are never equal, so no key bytes are
  * reserved. All kinds share their cache's replicas and limits, and are removed when it is cleared. Only entries are
- * listed, counted and reported to change feeds.
+ * listed to clients, counted and reported to change feeds.
  *
  * <p>The position is stored in messages and files, in three bits, so only append constants.
  */

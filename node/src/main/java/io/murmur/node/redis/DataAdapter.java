@@ -83,7 +83,9 @@ public final class DataAdapter implements DataBackend {
                 Math.min(query.limit(), SyncRequest.MAX_HEADS),
                 query.level(),
                 query.deadlineNanos(),
-                query.pattern());
+                0,
+                query.pattern(),
+                query.kind());
         engine.keys(call, callerLoop, outcome -> {
             switch (outcome) {
                 case KeysOutcome.ListedKeys page -> onPage.accept(new KeyPage(page.live(), page.last()));

@@ -153,7 +153,8 @@ public final class KeyScanner {
                     call.after(),
                     call.limit(),
                     call.changedSinceMillis(),
-                    isMatchedByReplicas ? call.pattern() : null);
+                    isMatchedByReplicas ? call.pattern() : null,
+                    call.kind());
         }
 
         @Override

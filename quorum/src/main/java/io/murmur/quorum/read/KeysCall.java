@@ -2,6 +2,7 @@ package io.murmur.quorum.read;
 
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *     {@link io.murmur.protocol.ClientRequest.GetKeys}
  * @param pattern the {@link io.murmur.model.Glob} that live keys must match, or null for all keys; ignored for changed
  *     keys
+ * @param kind the kind of the keys; see {@link io.murmur.cluster.message.SyncRequest.Heads}
  */
 public record KeysCall(
         String cache,
@@ -28,9 +30,10 @@ public record KeysCall(
         @Nullable Consistency level,
         long deadlineNanos,
         long changedSinceMillis,
-        byte @Nullable [] pattern) {
+        byte @Nullable [] pattern,
+        KeyKind kind) {
 
-    /** Creates a request for live keys. */
+    /** Creates a request for the keys of live entries. */
     public KeysCall(
             String cache,
             int firstSlot,
@@ -40,6 +43,6 @@ public record KeysCall(
             @Nullable Consistency level,
             long deadlineNanos,
             byte @Nullable [] pattern) {
-        this(cache, firstSlot, lastSlot, after, limit, level, deadlineNanos, 0, pattern);
+        this(cache, firstSlot, lastSlot, after, limit, level, deadlineNanos, 0, pattern, KeyKind.ENTRY);
     }
 }

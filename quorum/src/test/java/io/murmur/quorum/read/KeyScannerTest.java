@@ -12,6 +12,7 @@ import io.murmur.cluster.message.SyncRequest.Heads;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
@@ -222,7 +223,8 @@ class KeyScannerTest {
                         Consistency.QUORUM,
                         bench.nanos() + 1_000_000_000L,
                         millis,
-                        null),
+                        null,
+                        KeyKind.ENTRY),
                 outcomes::add);
     }
 

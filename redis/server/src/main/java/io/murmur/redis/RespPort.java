@@ -139,7 +139,7 @@ public final class RespPort implements RespServer.Host {
         this.keyspace = new ClusterKeyspace(backend.data(), node, notifier);
         Databases databases = new Databases(node.caches(), backend.cluster()::createDatabase, this::route);
         this.keys = new CallKeyspace(keyspace, databases);
-        this.scripts = new ScriptCommands(keys);
+        this.scripts = new ScriptCommands(keys, backend);
         this.commands = new Commands(groups(databases, security));
         this.statistics = new Statistics(commands);
         statistics.observer().slowMicros(node.profile().slowThreshold().toMillis() * 1000);

@@ -2,6 +2,8 @@ package io.murmur.cluster.message;
 
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Message;
 import java.util.List;
@@ -130,6 +132,8 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
      *     0 selects all keys
      * @param pattern the {@link io.murmur.model.Glob} that keys must match, or null for all keys. To bound its work, the
      *     replica may end a page at a key that does not match, which it reports as a tombstone
+     * @param kind the kind of the keys. Any but {@link KeyKind#ENTRY} needs cluster version 5, and has no pattern.
+     *     Entries are then treated like keys that do not match
      */
     record Heads(
             long id,
@@ -142,7 +146,8 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
             @Nullable Key after,
             int limit,
             long changedSinceMillis,
-            byte @Nullable [] pattern)
+            byte @Nullable [] pattern,
+            KeyKind kind)
             implements SyncRequest {
         // NullAway does not see the annotation of the array in a compact constructor.
         public Heads(
@@ -156,8 +161,12 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
                 @Nullable Key after,
                 int limit,
                 long changedSinceMillis,
-                byte @Nullable [] pattern) {
+                byte @Nullable [] pattern,
+                KeyKind kind) {
             checkCount(limit, MAX_HEADS);
+            if (pattern != null && kind != KeyKind.ENTRY) {
+                throw new IllegalArgumentException("only entries can be listed by pattern");
+            }
             this.id = id;
             this.epoch = epoch;
             this.deadlineNanos = deadlineNanos;
@@ -169,6 +178,12 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
             this.limit = limit;
             this.changedSinceMillis = changedSinceMillis;
             this.pattern = pattern;
+            this.kind = kind;
+        }
+
+        @Override
+        public int sinceVersion() {
+            return kind == KeyKind.ENTRY ? ClusterVersion.V4 : ClusterVersion.V5;
         }
     }
 

@@ -9,6 +9,7 @@ import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.Glob;
 import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
@@ -29,6 +30,7 @@ import java.util.List;
 final class SyncCodec {
 
     private static final int MATCHING_HEADS = 68;
+    private static final int HEADS_OF_KIND = 69;
     private static final int PAGE = 70;
     private static final int SLOT_DIGESTS = 71;
     private static final int SLOT_VERSIONS = 72;
@@ -53,10 +55,12 @@ final class SyncCodec {
     /** Maximum number of entries in one reply. In practice, the frame size limit is reached first. */
     private static final int MAX_ENTRIES = 1 << 20;
 
+    private static final int MAX_KIND = KeyKind.values().length - 1;
+
     private SyncCodec() {}
 
     static boolean isRequest(int type) {
-        return type == MATCHING_HEADS || (type >= PAGE && type <= COUNT_KEYS);
+        return type >= MATCHING_HEADS && type <= COUNT_KEYS;
     }
 
     static boolean isReply(int type) {
@@ -89,6 +93,9 @@ final class SyncCodec {
             return LEAF_DIGESTS;
         }
         if (request instanceof SyncRequest.Heads m) {
+            if (m.kind() != KeyKind.ENTRY) {
+                return HEADS_OF_KIND;
+            }
             return m.pattern() == null ? HEADS : MATCHING_HEADS;
         }
         if (request instanceof SyncRequest.CountKeys) {
@@ -178,6 +185,8 @@ final class SyncCodec {
             out.writeVarint(m.changedSinceMillis());
             if (m.pattern() != null) {
                 out.writeBytes(m.pattern(), Glob.MAX_BYTES);
+            } else if (m.kind() != KeyKind.ENTRY) {
+                out.writeCount(m.kind().code(), MAX_KIND);
             }
         } else if (request instanceof SyncRequest.CountKeys m) {
             out.writeCount(m.partition(), Slots.COUNT - 1);
@@ -256,7 +265,7 @@ final class SyncCodec {
                 atLeastOne(partitions.size());
                 yield new SyncRequest.Purge(id, epoch, deadlineNanos, purgeBoundaryMillis, partitions);
             }
-            case HEADS, MATCHING_HEADS ->
+            case HEADS, MATCHING_HEADS, HEADS_OF_KIND ->
                 new SyncRequest.Heads(
                         id,
                         epoch,
@@ -268,7 +277,8 @@ final class SyncCodec {
                         CellCodec.readOptionalKey(in),
                         atLeastOne(in.readCount(SyncRequest.MAX_HEADS)),
                         in.readVarint(),
-                        type == HEADS ? null : in.readBytes(Glob.MAX_BYTES));
+                        type == MATCHING_HEADS ? in.readBytes(Glob.MAX_BYTES) : null,
+                        type == HEADS_OF_KIND ? KeyKind.of(atLeastOne(in.readCount(MAX_KIND))) : KeyKind.ENTRY);
             case COUNT_KEYS ->
                 new SyncRequest.CountKeys(
                         id,

@@ -780,7 +780,8 @@ final class Messages {
                                 after,
                                 limit,
                                 since,
-                                after != null && limit % 2 == 0 ? Glob.prefixPattern(after.bytes()) : null)));
+                                after != null && limit % 2 == 0 ? Glob.prefixPattern(after.bytes()) : null,
+                                limit % 4 == 1 ? KeyKind.SCRIPT : KeyKind.ENTRY)));
         kinds.put(
                 SyncRequest.CountKeys.class,
                 Combinators.combine(

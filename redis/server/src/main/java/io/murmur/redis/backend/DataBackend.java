@@ -4,6 +4,7 @@ import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
@@ -75,7 +76,8 @@ public interface DataBackend {
             int limit,
             @Nullable Consistency level,
             long deadlineNanos,
-            byte @Nullable [] pattern) {}
+            byte @Nullable [] pattern,
+            KeyKind kind) {}
 
     /** A request for the number of keys in a slot range. See {@link KeyQuery} for the components. */
     record CountQuery(

@@ -615,7 +615,8 @@ public final class ClusterKeyspace implements Keyspace {
                 limit,
                 call.levels().read(),
                 call.nanos() + Math.max(readTimeoutNanos, MIN_BULK_TIMEOUT_NANOS),
-                pattern);
+                pattern,
+                call.keyKind());
         data.listKeys(
                 query,
                 call.session().loop(),

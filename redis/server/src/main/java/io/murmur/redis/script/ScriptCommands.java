@@ -2,6 +2,7 @@ package io.murmur.redis.script;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.murmur.redis.backend.Backend;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
@@ -35,20 +36,21 @@ public final class ScriptCommands implements CommandGroup {
     private final ScriptStore scripts;
     private final FunctionCommands functions;
 
-    public ScriptCommands(Keyspace keyspace) {
-        this(keyspace, LIBRARY_LEASE);
+    public ScriptCommands(Keyspace keyspace, Backend backend) {
+        this(keyspace, LIBRARY_LEASE, new ScriptPeers(backend));
     }
 
-    private ScriptCommands(Keyspace keyspace, CachedLibraries.Times times) {
+    private ScriptCommands(Keyspace keyspace, CachedLibraries.Times times, ScriptStore.Peers peers) {
         this.keyspace = keyspace;
         this.runner = new ScriptRunner(keyspace);
-        this.scripts = new ScriptStore(keyspace);
+        this.scripts = new ScriptStore(keyspace, peers);
         this.functions = new FunctionCommands(keyspace, runner, new LibraryStore(keyspace, times));
     }
 
-    /** Creates commands that read the libraries on every use, so that changes never wait for a lease. */
+    /** Creates commands without peers. They read the libraries on every use, so changes never wait for a lease. */
     public static ScriptCommands withoutLibraryCache(Keyspace keyspace) {
-        return new ScriptCommands(keyspace, new CachedLibraries.Times(Duration.ZERO, Duration.ZERO));
+        return new ScriptCommands(
+                keyspace, new CachedLibraries.Times(Duration.ZERO, Duration.ZERO), new ScriptStore.Peers() {});
     }
 
     /**
@@ -124,12 +126,7 @@ public final class ScriptCommands implements CommandGroup {
     private void eval(CommandCall call) {
         byte[] text = call.request().argument(1);
         LuaScript script = LuaScript.of(text);
-        if (call.isStaged()) {
-            scripts.cache(script);
-        } else if (scripts.cached(script.sha1()) == null) {
-            // Store the script in the background, best effort, because EVALSHA may be sent to another node next.
-            scripts.store(call.detached(), text, script, () -> {});
-        }
+        scripts.remember(call, text, script);
         runner.run(call, script, CommandException.NOT_AN_INTEGER);
     }
 
@@ -155,7 +152,7 @@ public final class ScriptCommands implements CommandGroup {
                 List.of(),
                 staged -> ScriptRunner.withinLimit(
                         staged, limit -> runner.machines().check(script, limit)),
-                checked -> scripts.store(call, text, checked, () -> call.reply(digest)));
+                checked -> scripts.load(call, text, checked, () -> call.reply(digest)));
     }
 
     private void exist(CommandCall call) {
@@ -174,11 +171,11 @@ public final class ScriptCommands implements CommandGroup {
     }
 
     private void show(CommandCall call) {
-        scripts.text(call, call.request().text(2).toLowerCase(Locale.ROOT), text -> {
-            if (text == null) {
+        scripts.read(call, call.request().text(2).toLowerCase(Locale.ROOT), stored -> {
+            if (stored == null) {
                 call.fail("NOSCRIPT No matching script.");
             } else {
-                call.reply(new Reply.Bulk(text));
+                call.reply(new Reply.Bulk(stored.bytes()));
             }
         });
     }
@@ -188,7 +185,6 @@ public final class ScriptCommands implements CommandGroup {
         if (request.size() > 3 || (request.size() == 3 && !request.is(2, "sync") && !request.is(2, "async"))) {
             throw new CommandException("ERR SCRIPT FLUSH only support SYNC|ASYNC option");
         }
-        scripts.flush(call);
-        call.reply(Reply.OK);
+        scripts.flush(call, () -> call.reply(Reply.OK));
     }
 }

@@ -84,7 +84,7 @@ final class CommandBatcher {
         }
         Command command = next.command();
         if (command.isScript()) {
-            // The first run stores the script in the cluster.
+            // The first run shows which keys the script uses.
             return session.scripts().contains(next.request());
         }
         if (next.isExclusive() || command.flags().contains(Flag.NOSCRIPT)) {

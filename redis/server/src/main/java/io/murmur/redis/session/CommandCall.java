@@ -42,7 +42,7 @@ public final class CommandCall implements AtomicExecutor.Caller {
     private final @Nullable StagingArea staged;
     private @Nullable Consumer<Reply> callback;
     private @Nullable PageSource pages;
-    private KeyKind keyKind = KeyKind.ENTRY;
+    private KeyKind keyKind;
     private boolean hasChanged;
     private boolean isInHandler;
     private long startNanos;
@@ -74,6 +74,7 @@ public final class CommandCall implements AtomicExecutor.Caller {
         this.levels = levels;
         this.cache = cache;
         this.parent = parent;
+        this.keyKind = parent == null ? KeyKind.ENTRY : parent.keyKind();
         this.staged = staged;
         this.callback = callback;
     }
@@ -220,9 +221,9 @@ public final class CommandCall implements AtomicExecutor.Caller {
         return new CommandCall(request, session, levels, cache, isStaged() ? this : null, staged, onReply);
     }
 
-    /** Creates a detached execution whose reply, including any error, is discarded. */
+    /** Creates an execution outside any transaction, whose reply, including any error, is discarded. */
     public CommandCall detached() {
-        return new CommandCall(request, session, levels, cache, null, staged, ignored -> {});
+        return new CommandCall(request, session, levels, cache, null, null, ignored -> {});
     }
 
     /** Records that the command has changed a key. */

@@ -262,7 +262,8 @@ public final class InMemoryKeyspace implements Keyspace {
         callback.accept(pageStore.run(() -> commit(all, work, environment, seed, false)));
     }
 
-    private <R> R commit(Set<Key> locked, TransactionBody<R> work, Environment environment, long seed, boolean isOnWorker) {
+    private <R> R commit(
+            Set<Key> locked, TransactionBody<R> work, Environment environment, long seed, boolean isOnWorker) {
         TransactionRun run = new TransactionRun(
                 key -> Cell.valueOrTombstone(liveCell(key.bytes()), wallMillis), wallMillis, isOnWorker);
         StagedKeyspace staged =

@@ -13,6 +13,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.murmur.redis.command.data.CommandLine;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
@@ -176,6 +177,55 @@ final class ScriptCommandsTest {
         assertEquals("[1, 0]", commands.execute("SCRIPT EXISTS e0e1f9fabfc9d4800c877a703b823ac0578ff8db 00"));
         assertEquals("OK", commands.execute("SCRIPT FLUSH"));
         assertEquals("[0]", commands.execute("SCRIPT EXISTS e0e1f9fabfc9d4800c877a703b823ac0578ff8db"));
+    }
+
+    private static String exists(CommandLine node, String script) {
+        return node.execute("SCRIPT EXISTS " + ScriptStore.sha1(script.getBytes(UTF_8)));
+    }
+
+    @Test
+    void keepsTheMostRecentlyUsedScriptsOfEval() {
+        for (int i = 0; i < 600; i++) {
+            eval("return " + i, "0");
+            eval("return 'often'", "0");
+        }
+
+        // This keyspace counts keys of all kinds.
+        assertEquals("500", commands.execute("DBSIZE"));
+        for (CommandLine node : List.of(commands, new CommandLine(commands.keyspace))) {
+            assertEquals("[1]", exists(node, "return 'often'"));
+            assertEquals("[0]", exists(node, "return 100"));
+            assertEquals("[1]", exists(node, "return 101"));
+        }
+    }
+
+    @Test
+    void evalNeverRemovesAScriptThatAnotherNodeHasLoaded() {
+        CommandLine other = new CommandLine(commands.keyspace);
+        other.execute("SCRIPT LOAD return'before'");
+        eval("return'before'", "0");
+        eval("return'after'", "0");
+        other.execute("SCRIPT LOAD return'after'");
+
+        for (int i = 0; i < 500; i++) {
+            eval("return " + i, "0");
+        }
+        commands.keyspace.advanceClock(Duration.ofDays(2).toMillis());
+
+        CommandLine restarted = new CommandLine(commands.keyspace);
+        assertEquals("[1]", exists(restarted, "return'before'"));
+        assertEquals("[1]", exists(restarted, "return'after'"));
+        assertEquals("[0]", exists(restarted, "return 499"));
+    }
+
+    @Test
+    void storesScriptOfATransactionAfterTheCommit() {
+        commands.execute("MULTI");
+        commands.execute("EVAL return(1) 0");
+        commands.execute("EVALSHA " + ScriptStore.sha1("return(1)".getBytes(UTF_8)) + " 0");
+
+        assertEquals("[1, 1]", commands.execute("EXEC"));
+        assertEquals("[1]", exists(new CommandLine(commands.keyspace), "return(1)"));
     }
 
     @Test

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * the previous one is consumed, which bounds memory use. The first failure ends the scan and becomes the command's
  * reply. Confined to the connection's event loop.
  */
-final class FullKeyScan {
+public final class FullKeyScan {
 
     private static final int RANGE_COUNT = 16;
 
@@ -41,8 +41,13 @@ final class FullKeyScan {
         this.firstReply = firstReply;
     }
 
+    /** Passes each page of the keys of the command's {@linkplain CommandCall#keyKind kind} to {@code onPage}. */
+    public static void listAll(Keyspace keyspace, CommandCall call, Consumer<List<Key>> onPage, Runnable onDone) {
+        new FullKeyScan(keyspace, new FirstReply(call)).list(null, onPage, onDone);
+    }
+
     /** Passes each page of the keys that match a glob pattern to {@code onPage}, and then runs {@code onDone}. */
-    void list(byte[] pattern, Consumer<List<Key>> onPage, Runnable onDone) {
+    void list(byte @Nullable [] pattern, Consumer<List<Key>> onPage, Runnable onDone) {
         start((first, last, next) -> listPages(first, last, null, pattern, onPage, next), onDone);
     }
 
