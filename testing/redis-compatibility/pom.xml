@@ -20,8 +20,10 @@
     <!-- The latest version of each; Bucket4j releases its modules separately. -->
     <bucket4j-jedis.version>8.17.0</bucket4j-jedis.version>
     <bucket4j-lettuce.version>8.19.0</bucket4j-lettuce.version>
+    <glide.version>2.3.1</glide.version>
     <shedlock.version>7.10.1</shedlock.version>
     <spring-cloud-gateway.version>5.1.0</spring-cloud-gateway.version>
+    <vertx.version>5.2.3</vertx.version>
     <!-- The version that Spring Integration and Spring Session require. -->
     <spring-data-redis.version>4.2.0</spring-data-redis.version>
     <spring-session.version>4.2.0</spring-session.version>
@@ -56,6 +58,18 @@
     <dependency>
       <groupId>org.redisson</groupId>
       <artifactId>redisson</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.valkey</groupId>
+      <artifactId>valkey-glide</artifactId>
+      <version>${glide.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-redis-client</artifactId>
+      <version>${vertx.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

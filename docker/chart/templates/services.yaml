@@ -30,4 +30,5 @@ spec:
   ports:
     - {name: cluster, port: 7101}
     - {name: redis, port: 6379}
+    - {name: redis-cluster, port: 16379}
     - {name: http, port: 8101}

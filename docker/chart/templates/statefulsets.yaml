@@ -65,6 +65,7 @@ spec:
           ports:
             - {name: cluster, containerPort: 7101}
             - {name: redis, containerPort: 6379}
+            - {name: redis-cluster, containerPort: 16379}
             - {name: http, containerPort: 8101}
           env:
             - name: POD_NAME

@@ -105,11 +105,13 @@ async function manyKeys(client) {
 }
 
 async function scanned(client, match) {
-  const found = new Set();
+  const found = [];
   for (const node of clustered ? client.nodes('master') : [client]) {
-    for await (const batch of node.scanStream({ match, count: 100 })) batch.forEach((key) => found.add(key));
+    for await (const batch of node.scanStream({ match, count: 100 })) found.push(...batch);
   }
-  return found;
+  const distinct = new Set(found);
+  assert.equal(found.length, distinct.size, 'each key is found once');
+  return distinct;
 }
 
 async function pipelines(client) {

@@ -125,7 +125,7 @@ def many_keys(client):
     else:
         client.mset(values)
         equal(client.mget(list(values)), list(values.values()))
-    equal(set(client.scan_iter(match=prefix + "many:*", count=100)), set(values))
+    equal(sorted(client.scan_iter(match=prefix + "many:*", count=100)), sorted(values))
     equal(client.delete(*values), KEYS)
 
 

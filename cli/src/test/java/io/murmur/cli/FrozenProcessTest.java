@@ -42,7 +42,7 @@ class FrozenProcessTest {
                 known.sendRaw("SET key old\r\nINCR count\r\n".getBytes(ISO_8859_1));
                 Await.until(
                         "peers detect the paused node",
-                        () -> !execute(elsewhere, "CLUSTER SLOTS").contains(String.valueOf(cluster.respPort(0))));
+                        () -> !execute(elsewhere, "CLUSTER NODES").contains("@" + cluster.port(0) + " "));
                 Await.until("the client timeout passes", () -> System.nanoTime() - frozenNanos > CLIENT_TIMEOUT_NANOS);
                 known.close();
             }

@@ -80,19 +80,19 @@ class KilledProcessTest {
         try (LocalCluster cluster = cluster(2, true);
                 Socket client = new Socket(InetAddress.getLoopbackAddress(), cluster.respPort(0))) {
             Process node = cluster.process(0);
-            String port = ":" + cluster.respPort(0) + "@";
+            String port = "@" + cluster.port(0) + " ";
             Await.until(
                     "both nodes are listed",
                     () -> clusterNodes(cluster.respPort(1)).contains(port));
             Await.until(
                     "the socket keeper holds the client's socket and one of the peer",
-                    () -> node.children().anyMatch(keeper -> sockets(keeper) >= 5));
+                    () -> node.children().anyMatch(keeper -> sockets(keeper) >= 6));
 
             signal(node, "STOP");
 
             assertThat(connectionOutcome(client)).isEqualTo("closed");
             assertThat(clusterNodes(cluster.respPort(1)))
-                    .contains(":" + cluster.respPort(1) + "@")
+                    .contains("@" + cluster.port(1) + " ")
                     .doesNotContain(port);
             signal(node, "CONT");
         }
@@ -113,8 +113,8 @@ class KilledProcessTest {
 
     private static void awaitSocketHeld(Process node) {
         Await.until(
-                "the socket keeper holds the client's socket and its three permanent sockets",
-                () -> node.children().anyMatch(keeper -> sockets(keeper) == 4));
+                "the socket keeper holds the client's socket and its four permanent sockets",
+                () -> node.children().anyMatch(keeper -> sockets(keeper) == 5));
     }
 
     private static String connectionOutcome(Socket client) throws IOException {

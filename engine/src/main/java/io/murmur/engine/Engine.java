@@ -57,6 +57,7 @@ import io.murmur.storage.runtime.StoreThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -676,6 +677,11 @@ public final class Engine implements Receiver {
     /** Estimates the number of keys that this node stores for each cache. The future may complete on any thread. */
     public CompletableFuture<Map<String, KeyCount>> keyCounts() {
         return keyCountEstimator.counts();
+    }
+
+    /** Like {@link #keyCounts()}, for the partitions that consist of the given slots. The set must not change. */
+    public CompletableFuture<Map<String, KeyCount>> keyCounts(BitSet slots) {
+        return keyCountEstimator.counts(slots);
     }
 
     /** Returns the shard that a key belongs to. */

@@ -6,9 +6,11 @@ import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import io.murmur.model.SystemCache;
 import io.murmur.model.ring.Ring;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -34,9 +36,10 @@ final class KeyCountEstimator {
     private final Clock clock;
     private final List<EngineShard> shards;
     private final Supplier<@Nullable Ring> rings;
-    private volatile @Nullable CachedEstimate last;
+    private volatile @Nullable CachedEstimate lastOfAllSlots;
+    private volatile @Nullable CachedEstimate lastOfSomeSlots;
 
-    private record CachedEstimate(long nanos, CompletableFuture<Map<String, KeyCount>> counts) {}
+    private record CachedEstimate(long nanos, @Nullable BitSet slots, CompletableFuture<Map<String, KeyCount>> counts) {}
 
     /**
      * Creates an estimator for the given shards.
@@ -52,22 +55,32 @@ final class KeyCountEstimator {
 
     /** Returns the key count of each non-empty cache. The future may complete on any event loop. */
     CompletableFuture<Map<String, KeyCount>> counts() {
-        long now = clock.monotonicNanos();
-        CachedEstimate cached = last;
-        if (cached == null || now - cached.nanos() >= RESULT_TTL_NANOS) {
-            cached = new CachedEstimate(now, estimate());
-            last = cached;
-        }
-        return cached.counts();
+        CachedEstimate estimate = refreshed(lastOfAllSlots, null);
+        lastOfAllSlots = estimate;
+        return estimate.counts();
     }
 
-    private CompletableFuture<Map<String, KeyCount>> estimate() {
+    /** Like {@link #counts()}, for the partitions that consist of the given slots. */
+    CompletableFuture<Map<String, KeyCount>> counts(BitSet slots) {
+        CachedEstimate estimate = refreshed(lastOfSomeSlots, slots);
+        lastOfSomeSlots = estimate;
+        return estimate.counts();
+    }
+
+    private CachedEstimate refreshed(@Nullable CachedEstimate cached, @Nullable BitSet slots) {
+        long now = clock.monotonicNanos();
+        return cached == null || now - cached.nanos() >= RESULT_TTL_NANOS || !Objects.equals(cached.slots(), slots)
+                ? new CachedEstimate(now, slots, estimate(slots))
+                : cached;
+    }
+
+    private CompletableFuture<Map<String, KeyCount>> estimate(@Nullable BitSet slots) {
         Ring ring = rings.get();
         if (ring == null) {
             return CompletableFuture.completedFuture(Map.of());
         }
         List<CompletableFuture<Map<String, KeyCount>>> perShard =
-                shards.stream().map(shard -> estimate(shard, ring)).toList();
+                shards.stream().map(shard -> estimate(shard, ring, slots)).toList();
         return CompletableFuture.allOf(perShard.toArray(CompletableFuture<?>[]::new))
                 .thenApply(done -> {
                     Map<String, KeyCount> all = new HashMap<>();
@@ -77,7 +90,7 @@ final class KeyCountEstimator {
                 });
     }
 
-    private CompletableFuture<Map<String, KeyCount>> estimate(EngineShard shard, Ring ring) {
+    private CompletableFuture<Map<String, KeyCount>> estimate(EngineShard shard, Ring ring, @Nullable BitSet slots) {
         CompletableFuture<Map<String, KeyCount>> counts = new CompletableFuture<>();
         shard.loop()
                 .execute(() -> ShardSample.take(
@@ -86,7 +99,8 @@ final class KeyCountEstimator {
                         shard.loop(),
                         ring,
                         partition -> partition % shards.size() == shard.index()
-                                && ring.isOwner(self, partition, ring.replicas()),
+                                && ring.isOwner(self, partition, ring.replicas())
+                                && (slots == null || slots.get(ring.firstSlot(partition))),
                         name -> !SystemCache.is(name),
                         SAMPLE_SIZE,
                         found -> counts.complete(found == null ? Map.of() : count(found))));

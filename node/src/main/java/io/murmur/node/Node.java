@@ -1,6 +1,7 @@
 package io.murmur.node;
 
 import io.murmur.cluster.Fatal;
+import io.murmur.cluster.message.ClusterModePorts;
 import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineEnvironment;
@@ -67,6 +68,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -253,7 +255,7 @@ public final class Node implements NodeView, AutoCloseable {
                             descriptors::respConnections,
                             server::channels);
             if (resp != null && respSettings != null) {
-                listenForRedisClients(resp, respSettings.port());
+                listenForRedisClients(resp, respSettings);
                 warnIfReduced(respSettings, descriptors);
             }
             if (security != null) {
@@ -265,7 +267,14 @@ public final class Node implements NodeView, AutoCloseable {
                     }
                 });
             }
-            control.start(connectionSettings(), droppedMessages, server, http.port(), respPort(), loadMeter());
+            control.start(
+                    connectionSettings(),
+                    droppedMessages,
+                    server,
+                    http.port(),
+                    respPort(),
+                    clusterModePorts(),
+                    loadMeter());
         } catch (IOException | RuntimeException | InvariantError e) {
             teardown.run(e);
             throw e;
@@ -347,15 +356,31 @@ public final class Node implements NodeView, AutoCloseable {
                         this::respPort));
     }
 
-    private void listenForRedisClients(RespPort redis, int port) throws IOException {
+    private void listenForRedisClients(RespPort redis, RespSettings settings) throws IOException {
+        OptionalInt clusterModePort = settings.clusterModePort();
         shards().forEach(shard ->
                 shard.loop().execute(() -> shard.cache().expiries().setListener(redis::expired)));
         redis.listen(
                 acceptor,
                 loops,
-                bootstrap -> Server.bind(bootstrap, configuration.host(), port, "resp.port"),
+                bootstrap -> Server.bind(bootstrap, configuration.host(), settings.port(), "resp.port"),
+                clusterModePort.isEmpty()
+                        ? null
+                        : bootstrap -> Server.bind(
+                                bootstrap, configuration.host(), clusterModePort.getAsInt(), "resp.cluster-mode-port"),
                 httpLoop(),
                 httpWorker);
+    }
+
+    /** Returns the ports to advertise to Redis cluster clients, or null if they use the Redis port. */
+    private @Nullable ClusterModePorts clusterModePorts() {
+        RespSettings settings = configuration.resp();
+        int port = clusterModePort();
+        if (settings == null || port == 0) {
+            return null;
+        }
+        int externalPort = settings.externalClusterModePort();
+        return new ClusterModePorts(port, externalPort == 0 ? port : externalPort);
     }
 
     private ExecutorService threads(int count, String role) {
@@ -539,6 +564,11 @@ public final class Node implements NodeView, AutoCloseable {
     @Override
     public int respPort() {
         return resp == null ? 0 : resp.server().port();
+    }
+
+    /** Returns the port for Redis cluster clients, or 0 if there is none. */
+    public int clusterModePort() {
+        return resp == null ? 0 : resp.server().clusterModePort();
     }
 
     @Nullable

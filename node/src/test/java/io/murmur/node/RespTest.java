@@ -415,7 +415,7 @@ class RespTest {
     // ---- Cluster commands
 
     @Test
-    void slotMapCoversEverySlotWithLiveReplicas() throws Exception {
+    void slotMapCoversEverySlotWithOneMaster() throws Exception {
         // Nodes learn each other's Redis ports through gossip.
         for (String port : List.of(port("b"), port("c"))) {
             Await.until(
@@ -428,7 +428,8 @@ class RespTest {
                 .matcher(slots);
         while (range.find()) {
             assertThat(OWNER.matcher(range.group(3)).results().map(owner -> owner.group(1)))
-                    .containsExactlyInAnyOrder(port("a"), port("b"), port("c"));
+                    .singleElement()
+                    .isIn(port("a"), port("b"), port("c"));
             for (int slot = Integer.parseInt(range.group(1)); slot <= Integer.parseInt(range.group(2)); slot++) {
                 covered[slot]++;
             }
@@ -440,7 +441,8 @@ class RespTest {
                 .contains(":" + port("b") + "@" + cluster.port("b") + " master - 0 0 ");
         assertThat(client.run("CLUSTER SHARDS"))
                 .contains("\"role\", \"master\"")
-                .contains("\"health\", \"online\"");
+                .contains("\"health\", \"online\"")
+                .doesNotContain("\"replica\"");
         assertThat(client.run("CLUSTER INFO")).contains("cluster_state:ok\r\n").contains("cluster_known_nodes:3\r\n");
         assertThat(client.run("CLUSTER MYID")).matches("\"[0-9a-f]{40}\"");
         assertThat(client.run("CLUSTER KEYSLOT foo")).isEqualTo("12182");
@@ -450,7 +452,7 @@ class RespTest {
     }
 
     private String port(String node) {
-        return Integer.toString(cluster.node(node).respPort());
+        return Integer.toString(cluster.node(node).clusterModePort());
     }
 
     @Test

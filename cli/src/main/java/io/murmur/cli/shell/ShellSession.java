@@ -1,5 +1,6 @@
 package io.murmur.cli.shell;
 
+import com.google.common.primitives.Ints;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +38,9 @@ final class ShellSession implements Closeable {
         }
     }
 
-    private static final List<byte[]> CLUSTER_SLOTS = List.of(ShellWords.bytes("CLUSTER"), ShellWords.bytes("SLOTS"));
+    /** Lists the other nodes. CLUSTER SLOTS would give their cluster-mode ports, where KEYS covers only some slots. */
+    private static final List<byte[]> OTHER_NODES =
+            List.of(ShellWords.bytes("SENTINEL"), ShellWords.bytes("SENTINELS"), ShellWords.bytes("mymaster"));
 
     /** Commands that change connection state and are replayed after reconnecting. */
     private static final Set<String> STATE_COMMANDS =
@@ -97,7 +101,8 @@ final class ShellSession implements Closeable {
                 onNotice.accept(address + " rejected " + name(command) + ": " + failed.text());
             }
         }
-        known.addAll(nodes(fresh.call(CLUSTER_SLOTS), address));
+        known.add(address);
+        known.addAll(nodes(fresh.call(OTHER_NODES)));
     }
 
     /**
@@ -210,34 +215,38 @@ final class ShellSession implements Closeable {
         return STATE_COMMANDS.contains(both) ? both : first;
     }
 
-    /** Returns the node addresses in a {@code CLUSTER SLOTS} reply, or an empty list for any other reply. */
-    static List<Address> nodes(ServerReply slots, Address queried) {
+    /** Returns the addresses in a reply to {@code SENTINEL SENTINELS}, or an empty list for any other reply. */
+    static List<Address> nodes(ServerReply sentinels) {
         List<Address> nodes = new ArrayList<>();
-        if (slots instanceof ServerReply.ArrayReply ranges) {
-            for (ServerReply range : ranges.items()) {
-                if (range instanceof ServerReply.ArrayReply fields) {
-                    // Each range lists its first slot, its last slot and then its nodes.
-                    fields.items().stream().skip(2).forEach(node -> addNode(node, queried, nodes));
+        if (sentinels instanceof ServerReply.ArrayReply all) {
+            for (ServerReply node : all.items()) {
+                String host = field(node, "ip");
+                Integer port = Ints.tryParse(field(node, "port"));
+                if (!host.isEmpty() && port != null && port > 0 && port < 65_536) {
+                    nodes.add(new Address(host, port));
                 }
             }
         }
         return nodes;
     }
 
-    private static void addNode(ServerReply node, Address queried, List<Address> nodes) {
-        if (node instanceof ServerReply.ArrayReply fields
-                && fields.items().size() > 1
-                && fields.items().get(1) instanceof ServerReply.Int port
-                && port.value() > 0
-                && port.value() < 65_536) {
-            // An empty host means the host that was queried.
-            String host = fields.items().get(0) instanceof ServerReply.Bulk name && name.bytes().length > 0
-                    ? ShellWords.text(name.bytes())
-                    : queried.host();
-            Address address = new Address(host, (int) port.value());
-            if (!nodes.contains(address)) {
-                nodes.add(address);
+    /** Returns a string field of a map, which RESP2 sends as an array, or an empty string if there is none. */
+    private static String field(ServerReply reply, String name) {
+        List<ServerReply> items = switch (reply) {
+            case ServerReply.ArrayReply array -> array.items();
+            case ServerReply.MapReply map ->
+                map.pairs().stream()
+                        .flatMap(pair -> Stream.of(pair.getKey(), pair.getValue()))
+                        .toList();
+            default -> List.of();
+        };
+        for (int index = 0; index + 1 < items.size(); index += 2) {
+            if (items.get(index) instanceof ServerReply.Bulk key
+                    && ShellWords.text(key.bytes()).equals(name)
+                    && items.get(index + 1) instanceof ServerReply.Bulk value) {
+                return ShellWords.text(value.bytes());
             }
         }
+        return "";
     }
 }

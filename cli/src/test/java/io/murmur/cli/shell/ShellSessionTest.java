@@ -44,17 +44,13 @@ class ShellSessionTest {
         return session.call(words(command));
     }
 
-    /** Connects to the first server, whose CLUSTER SLOTS reply lists both servers. */
+    /** Connects to the first server, which lists the second one as a sentinel. */
     private void discoverBothNodes() throws IOException {
+        String port = Integer.toString(second.address().port());
         first.reply(
-                "CLUSTER SLOTS",
-                "*1\r\n*4\r\n:0\r\n:16383\r\n" + node(first.address().port())
-                        + node(second.address().port()));
+                "SENTINEL SENTINELS",
+                "*1\r\n%2\r\n$2\r\nip\r\n$9\r\n127.0.0.1\r\n$4\r\nport\r\n$" + port.length() + "\r\n" + port + "\r\n");
         session.connect();
-    }
-
-    private static String node(int port) {
-        return "*3\r\n$9\r\n127.0.0.1\r\n:" + port + "\r\n$1\r\nn\r\n";
     }
 
     @Test
@@ -232,18 +228,21 @@ class ShellSessionTest {
     }
 
     @Test
-    void parsesNodesFromClusterSlots() {
-        ServerReply bulk = new ServerReply.Bulk(ShellWords.bytes("10.0.0.1"));
-        ServerReply node = new ServerReply.ArrayReply(List.of(bulk, new ServerReply.Int(7)));
-        ServerReply itself = new ServerReply.ArrayReply(List.of(new ServerReply.Nil(), new ServerReply.Int(8)));
-        ServerReply broken = new ServerReply.ArrayReply(List.of(bulk, new ServerReply.Int(70_000)));
-        ServerReply range = new ServerReply.ArrayReply(
-                List.of(new ServerReply.Int(0), new ServerReply.Int(9), node, itself, broken, node));
+    void parsesNodesFromSentinels() {
+        ServerReply sentinels = new ServerReply.ArrayReply(
+                List.of(node("10.0.0.1", "7"), node("10.0.0.2", "70000"), node("", "7"), new ServerReply.Nil()));
 
-        assertThat(ShellSession.nodes(new ServerReply.ArrayReply(List.of(range)), new Address("here", 1)))
-                .containsExactly(new Address("10.0.0.1", 7), new Address("here", 8));
-        assertThat(ShellSession.nodes(new ServerReply.ErrorReply("ERR no cluster"), new Address("here", 1)))
+        assertThat(ShellSession.nodes(sentinels)).containsExactly(new Address("10.0.0.1", 7));
+        assertThat(ShellSession.nodes(new ServerReply.ErrorReply("ERR unknown command")))
                 .isEmpty();
+    }
+
+    private static ServerReply node(String host, String port) {
+        return new ServerReply.ArrayReply(List.of(bulk("ip"), bulk(host), bulk("port"), bulk(port)));
+    }
+
+    private static ServerReply bulk(String text) {
+        return new ServerReply.Bulk(ShellWords.bytes(text));
     }
 
     @Test

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -41,6 +42,12 @@ import org.jspecify.annotations.Nullable;
  * variables, the YAML file and the defaults.
  */
 public final class ConfigurationReader {
+
+    /** Redis Cluster also uses its port plus this number, so firewalls and network policies often allow it. */
+    private static final int CLUSTER_MODE_PORT_OFFSET = 10_000;
+
+    /** Linux assigns ports from here to outgoing connections, so a fixed port could be in use at startup. */
+    private static final int FIRST_EPHEMERAL_PORT = 32_768;
 
     /** Environment variables of the launcher and the CLI. They are allowed although they are not node settings. */
     private static final Set<String> CLI_VARIABLES =
@@ -309,8 +316,13 @@ public final class ConfigurationReader {
             }
             return named;
         });
+        int port = number(Setting.RESP_PORT, 0, 65535);
+        int externalClusterModePort = number(Setting.EXTERNAL_RESP_CLUSTER_MODE_PORT, 0, 65535);
         return new RespSettings(
-                number(Setting.RESP_PORT, 0, 65535),
+                port,
+                clusterModePort(port),
+                // Where ports are mapped one by one, only the mapped Redis port is known to be reachable.
+                externalClusterModePort == 0 ? number(Setting.EXTERNAL_RESP_PORT, 0, 65535) : externalClusterModePort,
                 cache,
                 number(Setting.RESP_MAX_CONNECTIONS, 1, 1_000_000),
                 get(Setting.RESP_CACHE_BY_PREFIX, Setting::parseBoolean),
@@ -324,11 +336,24 @@ public final class ConfigurationReader {
                 }));
     }
 
+    private OptionalInt clusterModePort(int respPort) {
+        String text = raw(Setting.RESP_CLUSTER_MODE_PORT).strip();
+        if (text.isEmpty()) {
+            int port = respPort + CLUSTER_MODE_PORT_OFFSET;
+            return OptionalInt.of(respPort == 0 || port >= FIRST_EPHEMERAL_PORT ? 0 : port);
+        }
+        // YAML 1.1 tools, such as Helm, turn an unquoted 'off' into 'false'.
+        return text.equalsIgnoreCase("off") || text.equals("false")
+                ? OptionalInt.empty()
+                : OptionalInt.of(number(Setting.RESP_CLUSTER_MODE_PORT, 0, 65535));
+    }
+
     private @Nullable ExternalAddress external() {
         int port = number(Setting.EXTERNAL_PORT, 0, 65535);
         int respPort = number(Setting.EXTERNAL_RESP_PORT, 0, 65535);
         int httpPort = number(Setting.EXTERNAL_HTTP_PORT, 0, 65535);
-        if (raw(Setting.EXTERNAL_HOST).isBlank() && port + respPort + httpPort == 0) {
+        int clusterModePort = number(Setting.EXTERNAL_RESP_CLUSTER_MODE_PORT, 0, 65535);
+        if (raw(Setting.EXTERNAL_HOST).isBlank() && port + respPort + clusterModePort + httpPort == 0) {
             return null;
         }
         return get(Setting.EXTERNAL_HOST, text -> {

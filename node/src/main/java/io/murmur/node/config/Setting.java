@@ -31,6 +31,12 @@ public enum Setting {
     HTTP_TOKEN_FILE("http.token-file", "", "file that contains the HTTP token; an alternative to 'http.token'"),
     RESP_ENABLED("resp.enabled", "true", "whether to accept Redis clients"),
     RESP_PORT("resp.port", "6379", "the port for Redis clients, on 'host'; 0 picks a free port"),
+    RESP_CLUSTER_MODE_PORT(
+            "resp.cluster-mode-port",
+            "",
+            "the port to which Redis cluster clients are directed, on 'host'; 0 picks a free port, and 'off' leaves"
+                    + " them on 'resp.port'; by default 'resp.port' + 10000 if that is below 32768, or else a free"
+                    + " port"),
     RESP_CACHE("resp.cache", "default", "the cache that Redis clients use unless they select another"),
     RESP_SERIAL_LEVEL(
             "resp.serial-level",
@@ -61,6 +67,11 @@ public enum Setting {
             "external.resp-port",
             "0",
             "the port on 'external.host' that leads to 'resp.port'; 0 means the same number"),
+    EXTERNAL_RESP_CLUSTER_MODE_PORT(
+            "external.resp-cluster-mode-port",
+            "0",
+            "the port on 'external.host' that leads to 'resp.cluster-mode-port'; 0 means 'external.resp-port' if"
+                    + " that is set, or else the same number"),
     EXTERNAL_HTTP_PORT(
             "external.http-port",
             "0",

@@ -2,6 +2,7 @@ package io.murmur.node.control;
 
 import io.murmur.cluster.Fatal;
 import io.murmur.cluster.Loop;
+import io.murmur.cluster.message.ClusterModePorts;
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.cluster.message.EndpointStatus;
@@ -131,6 +132,7 @@ public final class ControlLoop implements MembershipListener {
             Server inboundServer,
             int httpPort,
             int respPort,
+            @Nullable ClusterModePorts clusterModePorts,
             LoadMeter meter) {
         Ring storedRing = engine.get().ring();
         if (storedRing != null && isMember(storedRing)) {
@@ -173,7 +175,7 @@ public final class ControlLoop implements MembershipListener {
                                 Release.VERSION,
                                 ClusterVersion.SUPPORTED,
                                 configuration.external(),
-                                null));
+                                clusterModePorts));
             } catch (IOException e) {
                 onJoinRejected(String.valueOf(e.getMessage()));
             }

@@ -1,5 +1,6 @@
 package io.murmur.node.redis;
 
+import io.murmur.cluster.message.ClusterModePorts;
 import io.murmur.cluster.message.EndpointStatus;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.Engine;
@@ -14,6 +15,7 @@ import io.murmur.node.net.ShardLinks;
 import io.murmur.redis.backend.ClusterBackend;
 import io.murmur.redis.backend.RedisTopology;
 import java.net.SocketAddress;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -100,6 +102,7 @@ public final class ClusterAdapter implements ClusterBackend {
                 nodes.put(member.id(), new RedisTopology.NodeEndpoint(member, 0, isAlive, 0));
             }
         }
+        Map<NodeId, ClusterModePorts> clusterModePorts = new HashMap<>();
         for (EndpointView endpoint : view.endpoints()) {
             NodeId id = endpoint.state().digest().node();
             RedisTopology.NodeEndpoint entry = nodes.get(id);
@@ -122,8 +125,12 @@ public final class ClusterAdapter implements ClusterBackend {
                                 serves,
                                 endpoint.state().attributes().status() == EndpointStatus.STOPPING,
                                 endpoint.state().digest().generation()));
+                ClusterModePorts ports = endpoint.state().attributes().clusterMode();
+                if (ports != null) {
+                    clusterModePorts.put(id, ports);
+                }
             }
         }
-        return new RedisTopology(self, ring, nodes, view.externalAddresses());
+        return new RedisTopology(self, ring, nodes, view.externalAddresses(), clusterModePorts);
     }
 }

@@ -2,6 +2,7 @@ package io.murmur.node.redis;
 
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineShard;
+import io.murmur.engine.KeyCount;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Caches;
@@ -11,6 +12,7 @@ import io.murmur.redis.backend.CacheCounts;
 import io.murmur.redis.backend.NodeInfo;
 import io.murmur.storage.runtime.StoreCounter;
 import io.murmur.storage.runtime.StoreCounters;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -68,9 +70,16 @@ public record NodeInfoAdapter(
 
     @Override
     public CompletableFuture<Map<String, StoredKeys>> keys() {
-        return mapValues(
-                engine.keyCounts(),
-                count -> new StoredKeys(count.keys(), count.bytes(), count.expiring(), count.meanTtlMillis()));
+        return mapValues(engine.keyCounts(), NodeInfoAdapter::storedKeys);
+    }
+
+    @Override
+    public CompletableFuture<Map<String, StoredKeys>> keys(BitSet slots) {
+        return mapValues(engine.keyCounts(slots), NodeInfoAdapter::storedKeys);
+    }
+
+    private static StoredKeys storedKeys(KeyCount count) {
+        return new StoredKeys(count.keys(), count.bytes(), count.expiring(), count.meanTtlMillis());
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Consistency;
 import io.murmur.model.Durability;
+import io.murmur.redis.RespSettings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -279,6 +280,26 @@ class ConfigurationReaderTest {
         assertThat(isExternal)
                 .rejects("10.244.0.0", "10.245.255.255", "fdff::1")
                 .accepts("10.243.255.255", "10.246.0.0", "fc00::1", "::af4:1");
+    }
+
+    @Test
+    void derivesClusterModePortsFromRedisPorts() {
+        assertThat(resp().clusterModePort()).hasValue(16_379);
+        assertThat(resp("resp.port", "0").clusterModePort()).hasValue(0);
+        assertThat(resp("resp.port", "22768").clusterModePort()).hasValue(0);
+        assertThat(resp("resp.cluster-mode-port", "7000").clusterModePort()).hasValue(7000);
+        assertThat(resp("resp.cluster-mode-port", "off").clusterModePort()).isEmpty();
+
+        assertThat(resp("external.host", "a").externalClusterModePort()).isZero();
+        assertThat(resp("external.host", "a", "external.resp-port", "1").externalClusterModePort())
+                .isEqualTo(1);
+        assertThat(resp("external.host", "a", "external.resp-port", "1", "external.resp-cluster-mode-port", "2")
+                        .externalClusterModePort())
+                .isEqualTo(2);
+    }
+
+    private RespSettings resp(String... settings) {
+        return Objects.requireNonNull(flags(settings).resp());
     }
 
     @Test

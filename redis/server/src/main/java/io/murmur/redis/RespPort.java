@@ -29,6 +29,7 @@ import io.murmur.redis.command.admin.MonitorCommand;
 import io.murmur.redis.command.admin.ServerCommands;
 import io.murmur.redis.command.admin.SlowLogCommands;
 import io.murmur.redis.command.cluster.ClusterCommands;
+import io.murmur.redis.command.cluster.MasterSlots;
 import io.murmur.redis.command.cluster.SentinelCommands;
 import io.murmur.redis.command.cluster.SentinelNotifier;
 import io.murmur.redis.command.cluster.SlotMap;
@@ -63,6 +64,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.SocketAddress;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -91,6 +93,7 @@ public final class RespPort implements RespServer.Host {
     private final RespSettings settings;
     private final Levels levels;
     private final RedisTopology.Source topologySource;
+    private final MasterSlots masterSlots;
     private final Backend backend;
     private final NodeInfo node;
     private final ScriptCommands scripts;
@@ -128,9 +131,8 @@ public final class RespPort implements RespServer.Host {
         this.levels = settings.serialLevel().equals(Consistency.LOCAL_SERIAL)
                 ? new Levels(null, null, Consistency.LOCAL_SERIAL)
                 : Levels.CACHE_DEFAULTS;
-        this.topologySource = levels.isLocalSerial()
-                ? () -> backend.cluster().topology().thenApply(RedisTopology::withinLocalRegion)
-                : backend.cluster()::topology;
+        this.topologySource = this::fetchTopology;
+        this.masterSlots = new MasterSlots(backend.node().profile().id());
         this.backend = backend;
         this.node = backend.node();
         this.channels = new Channels(backend.pubSub()::broadcast);
@@ -158,6 +160,14 @@ public final class RespPort implements RespServer.Host {
                 ? new SocketKeeper(server::listening, otherSockets)
                 : null;
         node.caches().onChanged(this::cachesChanged);
+    }
+
+    private CompletableFuture<RedisTopology> fetchTopology() {
+        return backend.cluster().topology().thenApply(whole -> {
+            RedisTopology topology = levels.isLocalSerial() ? whole.withinLocalRegion() : whole;
+            masterSlots.update(topology);
+            return topology;
+        });
     }
 
     private Multimap<CommandFamily, CommandGroup> groups(Databases databases, @Nullable Security security) {
@@ -232,9 +242,10 @@ public final class RespPort implements RespServer.Host {
     }
 
     /**
-     * Opens the port and starts the periodic checks.
+     * Opens the ports and starts the periodic checks.
      *
      * @param loops the event loops that serve the connections
+     * @param clusterModeBinding binds the port for cluster clients; null if there is none
      * @param timer runs the periodic checks, which are short
      * @param worker computes slot maps, which takes too long for an event loop
      */
@@ -242,10 +253,11 @@ public final class RespPort implements RespServer.Host {
             EventLoopGroup acceptor,
             EventLoopGroup loops,
             RespServer.Binding binding,
+            RespServer.@Nullable Binding clusterModeBinding,
             ScheduledExecutorService timer,
             Executor worker)
             throws IOException {
-        server.listen(acceptor, loops, keeper == null ? ignored -> {} : keeper::add, binding);
+        server.listen(acceptor, loops, keeper == null ? ignored -> {} : keeper::add, binding, clusterModeBinding);
         timer.scheduleWithFixedDelay(
                 () -> runPeriodicChecks(worker), CHECK_INTERVAL_MILLIS, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         Thread.ofPlatform().daemon().name("warm-up").start(() -> {
@@ -260,28 +272,29 @@ public final class RespPort implements RespServer.Host {
         server.tracking().expireAndTrim(node.clock().wallMillis());
         // Compute slot maps on the worker. The future completes on a shard, whose requests would be delayed.
         sentinelNotifier.refresh().thenAccept(topology -> {
-            if (!topology.equals(lastHealthyTopology)) {
+            if (!topology.equals(lastHealthyTopology)
+                    || masterSlots.getIfComputed(cache().replicas()) == null) {
                 worker.execute(() -> updateRedirects(topology));
             }
         });
     }
 
     private void updateRedirects(RedisTopology topology) {
+        BitSet localSlots = masterSlots.get(cache().replicas()).localSlots();
         if (!topology.equals(lastHealthyTopology) && topology.isMostlyHealthy()) {
             lastHealthyTopology = topology;
-            int replicas = cache().replicas();
-            server.redirects().addSlotMap(SlotMap.localMasterSlots(topology, replicas), redirectTargets(topology));
+            server.redirects().addSlotMap(localSlots, redirectTargets(topology));
         }
     }
 
     private Redirects.Targets redirectTargets(RedisTopology topology) {
         int replicas = cache().replicas();
-        List<String> internal = SlotMap.redirectAddresses(topology, replicas);
+        List<String> internal = SlotMap.redirectAddresses(topology.forClusterClient(false), replicas);
         return new Redirects.Targets(
                 internal,
                 topology.externalAddresses().isEmpty()
                         ? internal
-                        : SlotMap.redirectAddresses(topology.forClient(true), replicas));
+                        : SlotMap.redirectAddresses(topology.forClusterClient(true), replicas));
     }
 
     /**
@@ -342,6 +355,11 @@ public final class RespPort implements RespServer.Host {
     @Override
     public CacheSettings cache() {
         return currentSettings(settings.cache());
+    }
+
+    @Override
+    public MasterSlots masterSlots() {
+        return masterSlots;
     }
 
     @Override

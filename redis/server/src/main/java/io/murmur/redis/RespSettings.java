@@ -2,11 +2,14 @@ package io.murmur.redis;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
+import java.util.OptionalInt;
 
 /**
  * Configuration of the Redis port.
  *
  * @param port the TCP port, or 0 to pick a free port
+ * @param clusterModePort the port for cluster clients, 0 to pick a free port, or empty if they use {@code port}
+ * @param externalClusterModePort the port that external cluster clients are given, or 0 for {@code clusterModePort}
  * @param cache the default cache of a new connection
  * @param maxConnections the maximum number of concurrent connections
  * @param routesByPrefix whether a key with the prefix {@code name:} is stored in the cache of that name
@@ -15,6 +18,8 @@ import io.murmur.model.Consistency;
  */
 public record RespSettings(
         int port,
+        OptionalInt clusterModePort,
+        int externalClusterModePort,
         CacheSettings cache,
         int maxConnections,
         boolean routesByPrefix,

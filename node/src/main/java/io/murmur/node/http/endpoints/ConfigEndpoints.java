@@ -8,6 +8,7 @@ import io.murmur.node.config.Release;
 import io.murmur.node.config.SettingValue;
 import io.murmur.node.http.HttpEndpointGroup;
 import io.murmur.node.http.Routes;
+import io.murmur.redis.server.RespServer;
 
 /** Serves {@code /config}, the effective settings, and {@code /version}. */
 final class ConfigEndpoints implements HttpEndpointGroup {
@@ -50,6 +51,12 @@ final class ConfigEndpoints implements HttpEndpointGroup {
             case ADVERTISED_HOST -> configuration.advertisedHost();
             case HTTP_PORT -> Integer.toString(node.httpPort());
             case RESP_PORT -> node.respServer() == null ? configured.displayValue() : Integer.toString(node.respPort());
+            case RESP_CLUSTER_MODE_PORT -> {
+                RespServer resp = node.respServer();
+                yield resp == null || resp.clusterModePort() == 0
+                        ? configured.displayValue()
+                        : Integer.toString(resp.clusterModePort());
+            }
             case INITIAL_NODES -> Integer.toString(configuration.initialNodes());
             case SHARDS -> Integer.toString(configuration.shards());
             default -> configured.displayValue();

@@ -6,6 +6,7 @@ import io.murmur.model.NodeId;
 import io.murmur.model.ring.Caches;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -40,6 +41,9 @@ public interface NodeInfo {
 
     /** Returns the estimated number and size of the keys stored on this node, by cache name. */
     CompletableFuture<Map<String, StoredKeys>> keys();
+
+    /** Like {@link #keys()}, for the partitions that consist of the given slots. */
+    CompletableFuture<Map<String, StoredKeys>> keys(BitSet slots);
 
     /** Returns this node's hit, miss, expiry and eviction counts and cache sizes, by cache name. */
     CompletableFuture<Map<String, Usage>> cacheUsage();

@@ -1,5 +1,6 @@
 package io.murmur.redis.backend;
 
+import io.murmur.cluster.message.ClusterModePorts;
 import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
@@ -17,16 +18,18 @@ import org.jspecify.annotations.Nullable;
  * @param ring null until this node has a ring
  * @param endpoints the status of each ring member and of each node known to be joining
  * @param externalAddresses the addresses for clients outside the nodes' network
+ * @param clusterModePorts the ports for cluster clients, of the nodes that have published them
  */
 public record RedisTopology(
         NodeId self,
         @Nullable Ring ring,
         Map<NodeId, NodeEndpoint> endpoints,
-        Map<NodeId, ExternalAddress> externalAddresses) {
+        Map<NodeId, ExternalAddress> externalAddresses,
+        Map<NodeId, ClusterModePorts> clusterModePorts) {
 
-    /** Creates a topology without external addresses. */
+    /** Creates a topology without external addresses or cluster-mode ports. */
     public RedisTopology(NodeId self, @Nullable Ring ring, Map<NodeId, NodeEndpoint> endpoints) {
-        this(self, ring, endpoints, Map.of());
+        this(self, ring, endpoints, Map.of(), Map.of());
     }
 
     /**
@@ -91,10 +94,10 @@ public record RedisTopology(
                         endpoint.isAlive() && isReachable.test(node),
                         endpoint.isStopping() && isConnected.test(node),
                         endpoint.startedSeconds())));
-        return new RedisTopology(self, ring, reached, externalAddresses);
+        return new RedisTopology(self, ring, reached, externalAddresses, clusterModePorts);
     }
 
-    /** Returns the topology whose {@link #endpoints} have the addresses for an internal or an external client. */
+    /** Returns the topology whose {@link #endpoints} have the addresses for a standalone or Sentinel client. */
     public RedisTopology forClient(boolean isExternal) {
         if (!isExternal) {
             return this;
@@ -102,6 +105,37 @@ public record RedisTopology(
         Map<NodeId, NodeEndpoint> mapped = new LinkedHashMap<>();
         endpoints.forEach((node, endpoint) -> mapped.put(node, withExternalAddress(endpoint)));
         return new RedisTopology(self, ring, mapped);
+    }
+
+    /** Returns the topology whose {@link #endpoints} have the addresses for a cluster client. */
+    public RedisTopology forClusterClient(boolean isExternal) {
+        Map<NodeId, NodeEndpoint> mapped = new LinkedHashMap<>();
+        endpoints.forEach((node, endpoint) -> mapped.put(node, forClusterClient(endpoint, isExternal)));
+        return new RedisTopology(self, ring, mapped);
+    }
+
+    /**
+     * Returns the endpoint with the address for a cluster client. A single node is the master of all slots, so its
+     * clients stay on the Redis port, and need no second port to be reachable.
+     */
+    public NodeEndpoint forClusterClient(NodeEndpoint endpoint, boolean isExternal) {
+        NodeEndpoint standalone = isExternal ? withExternalAddress(endpoint) : endpoint;
+        NodeId node = endpoint.member().id();
+        ClusterModePorts ports = clusterModePorts.get(node);
+        return ports == null || endpoints.size() == 1
+                ? standalone
+                : new NodeEndpoint(
+                        standalone.member(),
+                        isExternal && externalAddresses.containsKey(node) ? ports.externalPort() : ports.port(),
+                        endpoint.isAlive(),
+                        endpoint.isStopping(),
+                        endpoint.startedSeconds());
+    }
+
+    /** Returns whether a node is in the region of this node. */
+    public boolean isInLocalRegion(NodeEndpoint node) {
+        NodeEndpoint local = endpoints.get(self);
+        return local == null || local.member().region().equals(node.member().region());
     }
 
     /** Returns the endpoint with its node's external address, or unchanged if the node has none. */
@@ -134,14 +168,9 @@ public record RedisTopology(
 
     /** Returns a copy without the nodes of other regions, so that clients cannot discover them. */
     public RedisTopology withinLocalRegion() {
-        NodeEndpoint local = endpoints.get(self);
-        if (local == null) {
-            return this;
-        }
         Map<NodeId, NodeEndpoint> near = new LinkedHashMap<>(endpoints);
-        near.values()
-                .removeIf(node -> !node.member().region().equals(local.member().region()));
-        return new RedisTopology(self, ring, near, externalAddresses);
+        near.values().removeIf(node -> !isInLocalRegion(node));
+        return new RedisTopology(self, ring, near, externalAddresses, clusterModePorts);
     }
 
     /** Returns the ring's epoch, or 0 if there is no ring yet. */

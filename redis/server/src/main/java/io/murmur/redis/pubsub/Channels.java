@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.murmur.cluster.message.Publication;
 import io.murmur.model.Database;
+import io.murmur.model.Slots;
 import io.murmur.redis.backend.PubSubBackend;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
@@ -12,6 +13,7 @@ import io.murmur.redis.session.Subscriptions;
 import io.murmur.redis.session.Subscriptions.Kind;
 import io.murmur.security.Permission;
 import io.murmur.security.User;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -162,7 +164,10 @@ public final class Channels implements PubSubBackend.Listener {
 
     private static boolean mayReceive(ClientSession session, Publication notification) {
         User user = session.user();
-        return notification.cache().equals(Database.of(session.cache().name()).parent())
+        BitSet slots = session.connection().masterSlots();
+        // Cluster clients subscribe on every master, and expect each notification from one of them.
+        return (slots == null || slots.get(Slots.of(KeyspaceNotifier.keyOf(notification))))
+                && notification.cache().equals(Database.of(session.cache().name()).parent())
                 && (user == null || user.hasPermission(Permission.READ, notification.source()));
     }
 

@@ -99,6 +99,24 @@ public final class KeyspaceNotifier {
         this.channels = channels;
     }
 
+    /** Returns the key that a notification of this class is about. */
+    static byte[] keyOf(Publication notification) {
+        String channel = new String(notification.channel(), ISO_8859_1);
+        String subject = channel.substring(channel.indexOf(':') + 1);
+        String key = switch (channel.substring("__".length(), channel.indexOf('@'))) {
+            case "keyevent" -> new String(notification.content(), ISO_8859_1);
+            case "subkeyevent" -> {
+                String content = new String(notification.content(), ISO_8859_1);
+                int start = content.indexOf(':') + 1;
+                yield content.substring(start, start + Integer.parseInt(content.substring(0, start - 1)));
+            }
+            case "subkeyspaceitem" -> subject.substring(0, subject.indexOf('\n'));
+            case "subkeyspaceevent" -> subject.substring(subject.indexOf('|') + 1);
+            default -> subject;
+        };
+        return key.getBytes(ISO_8859_1);
+    }
+
     private static Map<String, Event> byCommand() {
         Map<String, Event> events = new HashMap<>();
         EVENTS.forEach((kind, definitions) -> {

@@ -4,6 +4,7 @@ import io.murmur.model.CacheSettings;
 import io.murmur.redis.command.CommandPermissions;
 import io.murmur.redis.command.Commands;
 import io.murmur.redis.command.LevelOptions;
+import io.murmur.redis.command.cluster.MasterSlots;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
@@ -15,6 +16,7 @@ import io.murmur.redis.session.ResolvedCommand;
 import io.murmur.security.User;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves a request to its command, cache and consistency levels, and checks that the client may run it on this node.
@@ -67,7 +69,7 @@ final class CommandResolver {
             server.statistics().of(command).reject();
             throw new CommandException("LOADING " + notReady);
         }
-        String moved = keys.isEmpty() ? null : routing.redirect(keys.get(0));
+        String moved = keys.isEmpty() ? null : redirect(command, keys.get(0));
         if (moved != null) {
             throw new CommandException(moved);
         }
@@ -77,6 +79,21 @@ final class CommandResolver {
             hashes[i] = Arrays.hashCode(keys.get(i));
         }
         return new ResolvedCommand(command, inner, levels, cache, hashes);
+    }
+
+    /** Returns the {@code MOVED} error for a command, or null if the command should run on this node. */
+    private @Nullable String redirect(Command command, byte[] key) {
+        String moved = routing.redirect(key);
+        // Transactions may use any keys, and clients do not follow redirects within them.
+        if (moved != null
+                || !routing.isClusterMode()
+                || session.transaction().isOpen()
+                || command.name().equals("watch")) {
+            return moved;
+        }
+        MasterSlots.Assignment masters =
+                server.host().masterSlots().getIfComputed(session.cache().replicas());
+        return masters == null ? null : routing.redirectIfMapIsStale(key, masters, System::nanoTime);
     }
 
     /** Resolves a command issued by a script; see {@link ClientSession.Connection#resolve}. */

@@ -1,24 +1,29 @@
 package io.murmur.redis.server;
 
 import io.murmur.model.Slots;
+import io.murmur.redis.command.cluster.MasterSlots;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when to redirect a client to another node with {@code MOVED}. This happens in two cases:
+ * Decides when to redirect a client to another node with {@code MOVED}. This happens in three cases:
  * <ul>
  *   <li>This node is shutting down. Cluster-aware clients then refresh their slot map while they can still reach it.
  *       Otherwise they would find a closed port, and might know no other valid address.
  *   <li>A command failed without effect because this node was paused or partitioned. A client that is still waiting
  *       retries it on the other node.
+ *   <li>A client of the cluster-mode port keeps using an outdated slot map. Its commands would succeed here, but it may
+ *       not know all masters, and would then miss keys when it lists or counts them.
  * </ul>
  *
  * <p>Standalone clients treat {@code MOVED} as an error, so they are never redirected; any node can serve any key. A
- * client counts as cluster-aware if all its keys are in slots that one slot map assigns to this node. Previous maps
- * count too, because clients use a map for as long as it works.
+ * client is cluster-aware if it uses the cluster-mode port. Cluster clients use the Redis port if there is no such port
+ * or an upgrade is not finalized. There, a client counts as cluster-aware if all its keys are in slots that one slot
+ * map assigns to this node. Previous maps count too, because clients use a map for as long as it works.
  */
 public final class Redirects {
 
@@ -27,6 +32,15 @@ public final class Redirects {
 
     /** How long a shutdown waits for an idle client to send a command that can be redirected. */
     private static final long IDLE_NANOS = 2_000_000_000;
+
+    /**
+     * How long a client may send keys of other masters before it is redirected. Nodes detect a failure at different
+     * times, so the client's slot map may briefly be newer than this node's. The delay also prevents redirect loops.
+     */
+    private static final long STALE_MAP_NANOS = 3_000_000_000L;
+
+    /** After this many consecutive keys of this node's slots, a client is assumed to have the current slot map. */
+    private static final int KEYS_OF_CURRENT_MAP = 64;
 
     /**
      * Number of keys to skip between samples once a client is classified as cluster-aware or not. Reduces the cost per
@@ -110,6 +124,7 @@ public final class Redirects {
     final class ClientRouting {
 
         private final boolean isExternal;
+        private final boolean isClusterMode;
         private int keysToSkip;
         /** Bit mask of the slot maps that assign all keys sampled in {@link #seenBuckets} to this node. */
         private int matchingMaps;
@@ -121,8 +136,24 @@ public final class Redirects {
         /** The {@link System#nanoTime} of the last redirect, or 0 if there was none. */
         private volatile long lastRedirectNanos;
 
-        ClientRouting(boolean isExternal) {
+        /** The slot map that the client has contradicted since {@link #misroutedSinceNanos}, or null. */
+        private MasterSlots.@Nullable Assignment contradictedMap;
+
+        private long misroutedSinceNanos;
+        private int keysSinceMisrouted;
+
+        /**
+         * Creates the state of one connection.
+         *
+         * @param isClusterMode whether the client connected to the cluster-mode port
+         */
+        ClientRouting(boolean isExternal, boolean isClusterMode) {
             this.isExternal = isExternal;
+            this.isClusterMode = isClusterMode;
+        }
+
+        boolean isClusterMode() {
+            return isClusterMode;
         }
 
         /** Returns whether the client routes commands by slot. Thread-safe. */
@@ -135,11 +166,15 @@ public final class Redirects {
          */
         @Nullable
         String redirect(byte[] key) {
+            // A connection that never sends a key cannot be redirected, so it must not delay a shutdown.
+            if (isClusterMode && !isClusterAware) {
+                isClusterAware = true;
+            }
             Targets perSlot = addresses;
             if (perSlot == null) {
                 if (keysToSkip > 0) {
                     keysToSkip--;
-                } else {
+                } else if (!isClusterMode) {
                     sample(Slots.of(key));
                 }
                 return null;
@@ -149,6 +184,32 @@ public final class Redirects {
                 lastRedirectNanos = System.nanoTime();
             }
             return moved;
+        }
+
+        /**
+         * Returns a {@code MOVED} error if the client has sent keys of other masters for {@link #STALE_MAP_NANOS} while
+         * the slot map was unchanged, or else null.
+         */
+        @Nullable
+        String redirectIfMapIsStale(byte[] key, MasterSlots.Assignment masters, LongSupplier nanoTime) {
+            int slot = Slots.of(key);
+            if (masters.localSlots().get(slot)) {
+                if (contradictedMap != null && ++keysSinceMisrouted == KEYS_OF_CURRENT_MAP) {
+                    contradictedMap = null;
+                }
+                return null;
+            }
+            keysSinceMisrouted = 0;
+            if (!masters.equals(contradictedMap)) {
+                contradictedMap = masters;
+                misroutedSinceNanos = nanoTime.getAsLong();
+            }
+            if (nanoTime.getAsLong() - misroutedSinceNanos < STALE_MAP_NANOS) {
+                return null;
+            }
+            contradictedMap = null;
+            String address = masters.masterAddress(slot, isExternal);
+            return address == null ? null : "MOVED " + slot + " " + address;
         }
 
         /**

@@ -25,6 +25,7 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
+import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -63,6 +64,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     private final ClientBuffers.Account buffers;
     private final OutputStall stall;
     private final Channel channel;
+    private final boolean isClusterMode;
     private final LongSupplier nanoTime;
     private final long openedNanos = System.nanoTime();
     private final ConnectionAuth auth;
@@ -77,6 +79,13 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
 
     private boolean isAbandoned;
     private String lastCommand = "NULL";
+
+    /**
+     * Whether the current command counts keys directly after CLUSTER NODES. {@code redis-cli --cluster} counts the keys
+     * of its seed node that way, without reconnecting to the cluster-mode port.
+     */
+    private boolean isCountingForCluster;
+
     /** The time at which input was last received or reading last resumed, from {@link #nanoTime}. */
     private long quietSinceNanos;
 
@@ -114,16 +123,17 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         }
     }
 
-    RespConnection(RespServer server, long id, Channel channel, LongSupplier nanoTime) {
+    RespConnection(RespServer server, long id, Channel channel, boolean isClusterMode, LongSupplier nanoTime) {
         this.server = server;
         this.channel = channel;
+        this.isClusterMode = isClusterMode;
         this.nanoTime = nanoTime;
         this.quietSinceNanos = nanoTime.getAsLong();
         this.session = new ClientSession(id, channel.eventLoop(), server.host().cache(), this);
         session.setDefaultLevels(server.host().levels());
         this.requests = new RequestStream(
                 server.boundsOf(session), server.requestBytes(), channel.eventLoop(), new RequestListener());
-        this.routing = server.redirects().new ClientRouting(isExternal());
+        this.routing = server.redirects().new ClientRouting(isExternal(), isClusterMode);
         this.pipeline = new CommandPipeline(server.maxUnreadReplyBytes());
         this.auth = new ConnectionAuth(server, session, channel);
         this.resolver = new CommandResolver(server, session, routing);
@@ -413,10 +423,17 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         return null;
     }
 
+    /** Returns whether a command continues the sequence that {@link #isCountingForCluster} describes. */
+    private boolean countsForCluster(String command) {
+        return command.equals("cluster|countkeysinslot") || (command.equals("dbsize") && !isCountingForCluster);
+    }
+
     private void run(ResolvedCommand next, boolean isBatched) {
         long nowNanos = commandTimer.onStarted(next);
         boolean isReplyWanted = session.shouldReplyToNext() || next.enablesReplies();
         PendingCommand pending = new PendingCommand(next, isReplyWanted, nowNanos, this::onReply);
+        isCountingForCluster = (isCountingForCluster || lastCommand.equals("cluster|nodes"))
+                && countsForCluster(next.command().name());
         lastCommand = next.command().name();
         auth.onCommand(lastCommand);
         pipeline.add(pending, next);
@@ -529,6 +546,13 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     @Override
     public boolean isExternal() {
         return server.host().isExternalClient(channel.remoteAddress());
+    }
+
+    @Override
+    public @Nullable BitSet masterSlots() {
+        return isClusterMode || isCountingForCluster
+                ? server.host().masterSlots().get(session.cache().replicas()).localSlots()
+                : null;
     }
 
     /** Returns the client's host without the port, which differs on every connection attempt. */

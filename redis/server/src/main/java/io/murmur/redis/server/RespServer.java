@@ -5,6 +5,7 @@ import io.murmur.model.CacheSettings;
 import io.murmur.redis.backend.ChangeBackend;
 import io.murmur.redis.command.CommandPermissions;
 import io.murmur.redis.command.Commands;
+import io.murmur.redis.command.cluster.MasterSlots;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.pubsub.Channels;
@@ -46,6 +47,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -120,6 +122,9 @@ public final class RespServer implements Clients {
             return session.cache();
         }
 
+        /** Returns the slots of which this node is the master. */
+        MasterSlots masterSlots();
+
         /** Returns the maximum size of a value in bytes. */
         int maxValueBytes();
 
@@ -163,7 +168,10 @@ public final class RespServer implements Clients {
     private final Map<Long, RespConnection> connections = new ConcurrentHashMap<>();
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicLong lastId = new AtomicLong();
-    private volatile @Nullable Channel listening;
+
+    /** The channel of the Redis port, followed by that of the cluster-mode port if there is one. */
+    private volatile List<Channel> listening = List.of();
+
     private volatile boolean isDraining;
 
     /**
@@ -195,26 +203,33 @@ public final class RespServer implements Clients {
     }
 
     /**
-     * Binds the port and distributes connections over the event loops.
+     * Binds the ports and distributes connections over the event loops. Both ports share the connection limit.
      *
+     * @param acceptor must have a single thread
      * @param opened called for each new connection
+     * @param clusterModeBinding binds the port for cluster clients; null if there is none
      */
-    public void listen(EventLoopGroup acceptor, EventLoopGroup loops, Consumer<Channel> opened, Binding binding)
+    public void listen(
+            EventLoopGroup acceptor,
+            EventLoopGroup loops,
+            Consumer<Channel> opened,
+            Binding binding,
+            @Nullable Binding clusterModeBinding)
             throws IOException {
-        Channel port = binding.bind(ServerBootstraps.bootstrap(
-                        acceptor,
-                        new ClientAffinityEventLoopGroup(loops),
-                        WATER_MARKS,
-                        DEAD_PEER_TIMEOUT_SECONDS,
-                        security,
-                        channel -> {
-                            channel.pipeline().addLast(connection(channel));
+        EventLoopGroup clientLoops = new ClientAffinityEventLoopGroup(loops);
+        AcceptLimit limit = new AcceptLimit(maxConnections);
+        Function<Boolean, ServerBootstrap> bootstraps = isClusterMode -> ServerBootstraps.bootstrap(
+                        acceptor, clientLoops, WATER_MARKS, DEAD_PEER_TIMEOUT_SECONDS, security, channel -> {
+                            channel.pipeline().addLast(connection(channel, isClusterMode, System::nanoTime));
                             opened.accept(channel);
                         })
-                .handler(new AcceptLimit(maxConnections))
+                .handler(limit)
                 .childOption(ChannelOption.MESSAGE_SIZE_ESTIMATOR, () -> RespServer::sizeOf)
-                .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true));
-        listening = port;
+                .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+        Channel port = binding.bind(bootstraps.apply(false));
+        listening = clusterModeBinding == null
+                ? List.of(port)
+                : List.of(port, clusterModeBinding.bind(bootstraps.apply(true)));
         long intervalNanos = ProcessPauseDetector.CHECK_INTERVAL.toNanos();
         port.eventLoop()
                 .scheduleWithFixedDelay(
@@ -231,25 +246,36 @@ public final class RespServer implements Clients {
         return write instanceof LargeArrayWrite value ? (int) value.count() : ((ByteBuf) write).readableBytes();
     }
 
-    /** Creates the handler for a new connection. */
+    /** Creates the handler for a new connection to the Redis port. */
     RespConnection connection(Channel channel) {
-        return connection(channel, System::nanoTime);
+        return connection(channel, false, System::nanoTime);
     }
 
     /** Creates a connection that measures the age of its input with the given monotonic clock. */
-    RespConnection connection(Channel channel, LongSupplier nanoTime) {
-        return new RespConnection(this, lastId.incrementAndGet(), channel, nanoTime);
+    RespConnection connection(Channel channel, boolean isClusterMode, LongSupplier nanoTime) {
+        return new RespConnection(this, lastId.incrementAndGet(), channel, isClusterMode, nanoTime);
     }
 
-    /** Returns the listening channel, or null before the port is bound. */
-    public @Nullable Channel listening() {
+    /** Returns the listening channels, or an empty list before the ports are bound. */
+    public List<Channel> listening() {
         return listening;
     }
 
-    /** Returns the port number, or 0 before the port is bound. */
+    /** Returns the number of the Redis port, or 0 before it is bound. */
     public int port() {
-        Channel port = listening;
-        return port != null && port.localAddress() instanceof InetSocketAddress address ? address.getPort() : 0;
+        return port(0);
+    }
+
+    /** Returns the number of the cluster-mode port, or 0 if it is not bound. */
+    public int clusterModePort() {
+        return port(1);
+    }
+
+    private int port(int index) {
+        List<Channel> ports = listening;
+        return index < ports.size() && ports.get(index).localAddress() instanceof InetSocketAddress address
+                ? address.getPort()
+                : 0;
     }
 
     Host host() {
@@ -444,10 +470,7 @@ public final class RespServer implements Clients {
             LockSupport.parkNanos(DRAIN_POLL_NANOS);
         }
         isDraining = true;
-        Channel port = listening;
-        if (port != null) {
-            port.close().awaitUninterruptibly();
-        }
+        listening.forEach(port -> port.close().awaitUninterruptibly());
         connections.values().forEach(RespConnection::closeGracefully);
     }
 

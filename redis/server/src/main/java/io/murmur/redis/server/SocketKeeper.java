@@ -53,9 +53,6 @@ public final class SocketKeeper {
     /** The interval between heartbeats to the helper process. */
     private static final int HEARTBEAT_MILLIS = 200;
 
-    /** The number by which the helper identifies the listening socket. */
-    private static final String LISTENING = "0";
-
     /** Number of periodic checks to skip before restarting a failed helper. */
     private static final int BACKOFF_CHECKS = 5;
 
@@ -65,8 +62,8 @@ public final class SocketKeeper {
     /** The open connections of Redis clients. */
     private final Set<Channel> clients = ConcurrentHashMap.newKeySet();
 
-    /** Supplies the listening channel of the Redis port. */
-    private final Supplier<@Nullable Channel> listening;
+    /** Supplies the listening channels of the Redis ports. */
+    private final Supplier<List<Channel>> listening;
 
     private final Supplier<Collection<Channel>> clusterConnections;
     private @Nullable Helper helper;
@@ -76,10 +73,10 @@ public final class SocketKeeper {
     /**
      * Starts the periodic checks and heartbeats.
      *
-     * @param listening supplies the listening channel of the Redis port, or null until it is bound
+     * @param listening supplies the listening channels of the Redis ports, or an empty list until they are bound
      * @param clusterConnections supplies the open connections to the cluster port, which the helper also holds
      */
-    public SocketKeeper(Supplier<@Nullable Channel> listening, Supplier<Collection<Channel>> clusterConnections) {
+    public SocketKeeper(Supplier<List<Channel>> listening, Supplier<Collection<Channel>> clusterConnections) {
         this.listening = listening;
         this.clusterConnections = clusterConnections;
         thread.scheduleWithFixedDelay(this::check, CHECK_INTERVAL_SECONDS, CHECK_INTERVAL_SECONDS, TimeUnit.SECONDS);
@@ -98,14 +95,16 @@ public final class SocketKeeper {
     }
 
     /**
-     * Prepares for shutdown: makes the helper release the listening socket, and stops supervising it, because Ctrl-C
+     * Prepares for shutdown: makes the helper release the listening sockets, and stops supervising it, because Ctrl-C
      * terminates both processes.
      */
     public void onNodeStopping() {
         isNodeStopping = true;
         thread.execute(() -> {
             if (helper != null) {
-                helper.write(LISTENING);
+                for (int number = 0; number < listening.get().size(); number++) {
+                    helper.write(String.valueOf(number));
+                }
             }
         });
     }
@@ -142,14 +141,14 @@ public final class SocketKeeper {
             checksToSkip--;
             return;
         }
-        // The first clients can connect before the bind call has returned the listening channel.
-        Channel port = listening.get();
-        if (clients.isEmpty() || port == null) {
+        // The first clients can connect before the bind call has returned the listening channels.
+        List<Channel> ports = listening.get();
+        if (clients.isEmpty() || ports.isEmpty()) {
             return;
         }
         try {
             if (helper == null) {
-                helper = new Helper(((EpollServerSocketChannel) port).fd().intValue());
+                helper = new Helper(ports);
             }
             Helper to = helper;
             Stream.concat(clients.stream(), clusterConnections.get().stream())
@@ -171,20 +170,24 @@ public final class SocketKeeper {
         private long lastNumber;
 
         /** Starts the helper process, and blocks until it is listening. */
-        Helper(int port) throws IOException {
+        Helper(List<Channel> ports) throws IOException {
             Path folder = Files.createTempDirectory("murmur-sockets");
             Path path = folder.resolve("sockets");
             try {
-                process = start(path);
+                process = start(command(path, ports.size()));
                 stdin = process.outputWriter();
                 sockets = Socket.newSocketDomain();
                 try {
                     if (process.inputReader().readLine() == null) {
                         throw new IOException(
-                                "it exited immediately; run '" + String.join(" ", command(path)) + "' to see why");
+                                "it exited immediately; run '" + String.join(" ", command(path, ports.size()))
+                                        + "' to see why");
                     }
                     sockets.connect(new DomainSocketAddress(path.toFile()));
-                    sockets.sendFd(port);
+                    for (Channel port : ports) {
+                        sockets.sendFd(((EpollServerSocketChannel) port).fd().intValue());
+                    }
+                    lastNumber = ports.size() - 1L;
                 } catch (IOException e) {
                     // The helper exits when its standard input is closed.
                     close();
@@ -196,7 +199,7 @@ public final class SocketKeeper {
             }
         }
 
-        private static List<String> command(Path path) {
+        private static List<String> command(Path path, int ports) {
             return List.of(
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                     "-Xmx16m",
@@ -207,11 +210,12 @@ public final class SocketKeeper {
                     "-cp",
                     System.getProperty("java.class.path"),
                     SocketKeeperProcess.class.getName(),
-                    path.toString());
+                    path.toString(),
+                    String.valueOf(ports));
         }
 
-        private static Process start(Path path) throws IOException {
-            ProcessBuilder builder = new ProcessBuilder(command(path)).redirectError(ProcessBuilder.Redirect.DISCARD);
+        private static Process start(List<String> command) throws IOException {
+            ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
             // The node's JVM options must not apply to the helper.
             builder.environment().keySet().removeAll(List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"));
             return builder.start();

@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The helper process of {@link SocketKeeper}. It receives socket descriptors over a Unix socket and numbers them in
- * order; number 0 is the listening socket. On standard input, a line with a number releases that socket, an empty line
- * is a heartbeat, and end of file means that the node has exited.
+ * order, the listening sockets first. On standard input, a line with a number releases that socket, an empty line is a
+ * heartbeat, and end of file means that the node has exited.
  */
 final class SocketKeeperProcess {
 
@@ -57,12 +57,11 @@ final class SocketKeeperProcess {
     /** Limits the connections accepted for a stalled node to fewer descriptors than the node reserves for storage. */
     private static final int MAX_NEW_CONNECTIONS = 48;
 
-    private static final Long LISTENING = 0L;
-
     /** The size of a client address as written by Netty's native code. */
     private static final int ADDRESS_BYTES = 26;
 
     private final EventLoopGroup loop = Transport.loops(1, "sockets");
+    private final int listeningCount;
     private final Map<Long, FileDescriptor> held = new HashMap<>();
 
     /** The numbers of sockets that the node released before their descriptors arrived. */
@@ -75,13 +74,15 @@ final class SocketKeeperProcess {
     private long nextNumber;
     private @Nullable Channel node;
 
-    private SocketKeeperProcess() {}
+    private SocketKeeperProcess(int listeningCount) {
+        this.listeningCount = listeningCount;
+    }
 
-    /** Runs the helper. The only argument is the path of the Unix socket to create. */
+    /** Runs the helper. The arguments are the path of the Unix socket to create, and the number of Redis ports. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         // Unconfigured Logback would write to standard output, which the node reads.
         InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
-        new SocketKeeperProcess().run(new DomainSocketAddress(arguments[0]));
+        new SocketKeeperProcess(Integer.parseInt(arguments[1])).run(new DomainSocketAddress(arguments[0]));
     }
 
     private void run(DomainSocketAddress address) throws IOException, InterruptedException {
@@ -105,7 +106,9 @@ final class SocketKeeperProcess {
             onLine(line);
         }
         rejectNewConnections(Integer.MAX_VALUE);
-        release(LISTENING);
+        for (int number = 0; number < listeningCount; number++) {
+            release(number);
+        }
         Channel ended = node();
         if (ended != null) {
             // Wait until all descriptors that the node sent have arrived.
@@ -158,17 +161,17 @@ final class SocketKeeperProcess {
      * for disconnects before running commands.
      */
     private synchronized void checkHeartbeat() {
-        FileDescriptor listening = held.get(LISTENING);
-        if (listening == null || ++checksSinceHeartbeat < PEER_DISCONNECT_CHECKS) {
+        List<Socket> listening = listening();
+        if (listening.isEmpty() || ++checksSinceHeartbeat < PEER_DISCONNECT_CHECKS) {
             return;
         }
-        Socket port = new Socket(listening.intValue());
         if (checksSinceHeartbeat == PEER_DISCONNECT_CHECKS || checksSinceHeartbeat == CLIENT_DISCONNECT_CHECKS) {
+            List<Integer> redisPorts =
+                    listening.stream().map(port -> port.localAddress().getPort()).toList();
             held.forEach((number, socket) -> {
-                boolean isRedisClient =
-                        new Socket(socket.intValue()).localAddress().getPort()
-                                == port.localAddress().getPort();
-                if (!LISTENING.equals(number) && isRedisClient == (checksSinceHeartbeat == CLIENT_DISCONNECT_CHECKS)) {
+                boolean isRedisClient = redisPorts.contains(
+                        new Socket(socket.intValue()).localAddress().getPort());
+                if (number >= listeningCount && isRedisClient == (checksSinceHeartbeat == CLIENT_DISCONNECT_CHECKS)) {
                     shutdownOutput(socket);
                 }
             });
@@ -180,13 +183,24 @@ final class SocketKeeperProcess {
         rejectNewConnections(MAX_NEW_CONNECTIONS);
     }
 
-    private synchronized void rejectNewConnections(int maxOpen) {
-        FileDescriptor listening = held.get(LISTENING);
-        if (listening == null) {
-            return;
+    /** Returns the listening sockets that this process holds. */
+    private synchronized List<Socket> listening() {
+        List<Socket> ports = new ArrayList<>();
+        for (long number = 0; number < listeningCount; number++) {
+            FileDescriptor port = held.get(number);
+            if (port != null) {
+                ports.add(new Socket(port.intValue()));
+            }
         }
+        return ports;
+    }
+
+    private synchronized void rejectNewConnections(int maxOpen) {
+        listening().forEach(port -> rejectNewConnections(port, maxOpen));
+    }
+
+    private void rejectNewConnections(Socket port, int maxOpen) {
         try {
-            Socket port = new Socket(listening.intValue());
             byte[] address = new byte[ADDRESS_BYTES];
             while (newConnections.get() < maxOpen) {
                 int socket = port.accept(address);

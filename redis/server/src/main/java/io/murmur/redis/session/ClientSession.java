@@ -12,10 +12,12 @@ import io.murmur.security.User;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -90,6 +92,13 @@ public final class ClientSession {
         /** Returns whether the client is given the nodes' external addresses. */
         boolean isExternal();
 
+        /**
+         * Returns the slots whose keys are listed, counted and notified to a cluster client, or null for a standalone
+         * client, which sees all keys. The caller must not modify the set.
+         */
+        @Nullable
+        BitSet masterSlots();
+
         /** Returns the client's {@code host:port}. */
         String address();
 
@@ -145,6 +154,12 @@ public final class ClientSession {
         this.cache = cache;
         this.cacheOutsideTransaction = cache;
         this.connection = connection;
+    }
+
+    /** Returns a test of whether the client sees a slot's keys at present; see {@link Connection#masterSlots}. */
+    public IntPredicate visibleSlots() {
+        BitSet slots = connection.masterSlots();
+        return slots == null ? slot -> true : slots::get;
     }
 
     public long id() {

@@ -85,7 +85,7 @@ class CommandBatcherTest {
                     new ByteBudget(1 << 20, Duration.ofSeconds(1), () -> false),
                     new ClientBuffers(20 << 20, System::nanoTime, line -> {}),
                     new ProcessPauseDetector(Duration.ofDays(1), System.nanoTime(), (client, since) -> false))
-            .connection(channel, channel.eventLoop().ticker()::nanoTime);
+            .connection(channel, false, channel.eventLoop().ticker()::nanoTime);
 
     private static Databases databases() {
         return new Databases(

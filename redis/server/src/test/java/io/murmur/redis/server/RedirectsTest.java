@@ -3,6 +3,9 @@ package io.murmur.redis.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.Slots;
+import io.murmur.redis.backend.RedisTopology;
+import io.murmur.redis.command.cluster.MasterSlots;
+import io.murmur.redis.command.cluster.SlotMapTest;
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.Collections;
@@ -17,7 +20,7 @@ class RedirectsTest {
     private static final int THIRD = Slots.COUNT / 3;
 
     private final Redirects redirects = new Redirects();
-    private Redirects.ClientRouting routing = redirects.new ClientRouting(false);
+    private Redirects.ClientRouting routing = redirects.new ClientRouting(false, false);
 
     static Redirects.Targets targets(String host) {
         return new Redirects.Targets(
@@ -132,8 +135,54 @@ class RedirectsTest {
     }
 
     @Test
+    void redirectsClientOfClusterModePortWhateverItsKeys() {
+        routing = redirects.new ClientRouting(false, true);
+
+        assertThat(redirectOfFoo()).isEqualTo("MOVED 12182 other:6379");
+    }
+
+    /** Returns the slot map of the last of three nodes. */
+    private static MasterSlots.Assignment currentMap() {
+        RedisTopology topology = SlotMapTest.topology(3, 0);
+        MasterSlots slots = new MasterSlots(topology.self());
+        slots.update(topology);
+        return slots.get(3);
+    }
+
+    private @Nullable String sendAt(int seconds, MasterSlots.Assignment map, boolean isLocal) {
+        byte[] key = IntStream.range(0, 100)
+                .mapToObj(RedirectsTest::key)
+                .filter(each -> map.localSlots().get(Slots.of(each)) == isLocal)
+                .findFirst()
+                .orElseThrow();
+        return routing.redirectIfMapIsStale(key, map, () -> seconds * 1_000_000_000L);
+    }
+
+    @Test
+    void redirectsOnceAfterClientHasUsedStaleMapForSomeTime() {
+        MasterSlots.Assignment map = currentMap();
+
+        assertThat(sendAt(0, map, false)).isNull();
+        assertThat(sendAt(2, map, false)).isNull();
+        assertThat(sendAt(3, map, true)).isNull();
+        assertThat(sendAt(3, map, false)).matches("MOVED \\d+ 10\\.1\\.0\\.[01]:6379");
+        assertThat(sendAt(3, map, false)).isNull();
+    }
+
+    /** The client may have noticed a failure before this node, and must not be sent to the failed node. */
+    @Test
+    void restartsDelayWhenMapChangesOrClientCatchesUp() {
+        assertThat(sendAt(0, currentMap(), false)).isNull();
+        MasterSlots.Assignment next = currentMap();
+        assertThat(sendAt(10, next, false)).isNull();
+        IntStream.range(0, 64).forEach(i -> sendAt(10, next, true));
+
+        assertThat(sendAt(20, next, false)).isNull();
+    }
+
+    @Test
     void redirectsExternalClientToExternalAddress() {
-        routing = redirects.new ClientRouting(true);
+        routing = redirects.new ClientRouting(true, false);
         assignSlots(0, THIRD);
         sendCommands(slot -> slot < THIRD);
 

@@ -101,7 +101,7 @@ class RespConnectionTest {
 
     RespConnectionTest() {
         channel.pipeline()
-                .addLast(server.connection(channel, channel.eventLoop().ticker()::nanoTime));
+                .addLast(server.connection(channel, false, channel.eventLoop().ticker()::nanoTime));
         channel.pipeline().fireChannelActive();
     }
 

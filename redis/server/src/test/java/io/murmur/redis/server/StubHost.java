@@ -1,7 +1,9 @@
 package io.murmur.redis.server;
 
 import io.murmur.model.CacheSettings;
+import io.murmur.model.NodeId;
 import io.murmur.redis.backend.ChangeBackend;
+import io.murmur.redis.command.cluster.MasterSlots;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.pubsub.Channels;
 import io.murmur.redis.session.Levels;
@@ -17,6 +19,11 @@ class StubHost implements RespServer.Host {
 
     StubHost(Keyspace keyspace) {
         this.keyspace = keyspace;
+    }
+
+    @Override
+    public MasterSlots masterSlots() {
+        return new MasterSlots(new NodeId(0, 1));
     }
 
     @Override

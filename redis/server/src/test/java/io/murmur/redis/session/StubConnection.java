@@ -4,6 +4,7 @@ import io.murmur.model.CacheSettings;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.security.User;
+import java.util.BitSet;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,11 @@ public class StubConnection implements ClientSession.Connection {
     @Override
     public ClientInfo info() {
         throw new UnsupportedOperationException("there is no connection");
+    }
+
+    @Override
+    public @Nullable BitSet masterSlots() {
+        return null;
     }
 
     @Override

@@ -15,6 +15,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -46,6 +47,16 @@ abstract class ClientContract {
     /** Returns whether the library raises this error whenever a server dies, regardless of the remaining servers. */
     boolean isUnavoidableClientError(Throwable error) {
         return false;
+    }
+
+    /** Returns a server's error message as the library reports it. */
+    String asReported(String serverError) {
+        return serverError;
+    }
+
+    /** Returns whether the client routes commands by slot. */
+    boolean isClusterClient() {
+        return true;
     }
 
     /** Returns the servers that the client can use as seeds. */
@@ -159,9 +170,40 @@ abstract class ClientContract {
             List<@Nullable String> expected = new ArrayList<>(values.values());
             expected.add(7, null);
             assertThat(client.getAll(keys)).isEqualTo(expected);
-            assertThat(client.scan(prefix + "*")).isEqualTo(values.keySet());
+            assertThat(client.scan(prefix + "*")).containsExactlyInAnyOrderElementsOf(values.keySet());
             assertThat(client.delete(keys.toArray(new String[0]))).isEqualTo(KEYS);
             assertThat(client.scan(prefix + "*")).isEmpty();
+        }
+    }
+
+    @Test
+    void seesEachKeyOnce() {
+        try (RedisClientAdapter client = connect()) {
+            assertSeesEachKeyOnce(client);
+        }
+    }
+
+    private void assertSeesEachKeyOnce(RedisClientAdapter client) {
+        client.flushAll();
+        List<String> keys = IntStream.range(0, 30).mapToObj(i -> prefix + i).toList();
+        keys.forEach(key -> client.set(key, "v"));
+
+        assertThat(client.size()).isEqualTo(keys.size());
+        assertThat(client.keys("*")).containsExactlyInAnyOrderElementsOf(keys);
+        assertThat(client.scan("*")).containsExactlyInAnyOrderElementsOf(keys);
+    }
+
+    @Test
+    void onlyClusterClientSpreadsCommandsOverServers() {
+        try (RedisClientAdapter client = connect()) {
+            List<String> before = endpoints().stream().map(Servers::statisticsOfGet).toList();
+            for (int i = 0; i < 100; i++) {
+                client.get(prefix + i);
+            }
+            assertThat(IntStream.range(0, before.size())
+                            .filter(server ->
+                                    !Servers.statisticsOfGet(endpoints().get(server)).equals(before.get(server))))
+                    .hasSize(isClusterClient() ? 3 : 1);
         }
     }
 
@@ -170,26 +212,28 @@ abstract class ClientContract {
         try (RedisClientAdapter client = connect()) {
             String key = prefix + "word";
             client.set(key, "abc");
-            assertThat(errorOf(() -> client.increment(key))).isEqualTo("ERR value is not an integer or out of range");
+            assertThat(errorOf(() -> client.increment(key)))
+                    .isEqualTo(asReported("ERR value is not an integer or out of range"));
             client.set(key, String.valueOf(Long.MAX_VALUE));
-            assertThat(errorOf(() -> client.increment(key))).isEqualTo("ERR increment or decrement would overflow");
+            assertThat(errorOf(() -> client.increment(key)))
+                    .isEqualTo(asReported("ERR increment or decrement would overflow"));
             assertThat(errorOf(() -> client.command("GETRANGE", key)))
-                    .isEqualTo("ERR wrong number of arguments for 'getrange' command");
+                    .isEqualTo(asReported("ERR wrong number of arguments for 'getrange' command"));
             assertThat(errorOf(() -> client.command("NOSUCH", key)))
-                    .startsWith("ERR unknown command 'NOSUCH', with args beginning with: '" + key + "'");
+                    .startsWith(asReported("ERR unknown command 'NOSUCH', with args beginning with: '" + key + "'"));
             // The connection is still usable after the errors.
             assertThat(client.get(key)).isEqualTo(String.valueOf(Long.MAX_VALUE));
         }
     }
 
-    /** Returns the server's error message, without the client's exception wrappers. */
+    /** Returns the first line of the server's error message, without the client's exception wrappers. */
     private static String errorOf(ThrowingCallable call) {
         Throwable error = catchThrowable(call);
         assertThat(error).isNotNull();
         while (error.getCause() != null) {
             error = error.getCause();
         }
-        return String.valueOf(error.getMessage()).strip();
+        return String.valueOf(error.getMessage()).lines().findFirst().orElse("").strip();
     }
 
     @Test
@@ -242,6 +286,7 @@ abstract class ClientContract {
                         assertThat(another.getAll(batch))
                                 .isEqualTo(batch.stream().map(acknowledged::get).toList());
                     }
+                    assertSeesEachKeyOnce(another);
                 }
             } finally {
                 servers.recreate();
@@ -252,7 +297,7 @@ abstract class ClientContract {
     private boolean hasCurrentSlotMap(RedisClientAdapter client, int victim, Endpoint survivor) {
         List<String> owners = client.slotOwners();
         return owners.isEmpty()
-                || (!owners.contains(servers.endpoint(victim).toString())
+                || (!owners.contains(servers.slotMapEndpoint(victim).toString())
                         && owners.equals(Servers.slotOwners(survivor)));
     }
 }

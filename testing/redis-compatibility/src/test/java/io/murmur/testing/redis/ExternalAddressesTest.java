@@ -49,12 +49,13 @@ class ExternalAddressesTest {
     private final List<RelayedNode> nodes = new ArrayList<>();
     private Path folder = Path.of("");
 
-    private record RelayedNode(Node node, PortRelay java, PortRelay resp, PortRelay http) {
+    private record RelayedNode(Node node, PortRelay java, PortRelay resp, PortRelay clusterMode, PortRelay http) {
 
         void stop() throws IOException {
             node.close();
             java.close();
             resp.close();
+            clusterMode.close();
             http.close();
         }
     }
@@ -70,9 +71,11 @@ class ExternalAddressesTest {
     /** Starts a node with new external ports. */
     private RelayedNode start(int index) throws IOException {
         int respPort = FreePorts.reserve();
+        int clusterModePort = FreePorts.reserve();
         int httpPort = FreePorts.reserve();
         PortRelay java = new PortRelay(ports.get(index));
         PortRelay resp = new PortRelay(respPort);
+        PortRelay clusterMode = new PortRelay(clusterModePort);
         PortRelay http = new PortRelay(httpPort);
         Map<String, String> flags = Map.ofEntries(
                 Map.entry("name", "n" + index),
@@ -82,10 +85,12 @@ class ExternalAddressesTest {
                         ports.stream().map(port -> INTERNAL_HOST + ":" + port).collect(Collectors.joining(","))),
                 Map.entry("port", ports.get(index).toString()),
                 Map.entry("resp.port", Integer.toString(respPort)),
+                Map.entry("resp.cluster-mode-port", Integer.toString(clusterModePort)),
                 Map.entry("http.port", Integer.toString(httpPort)),
                 Map.entry("external.host", PortRelay.HOST),
                 Map.entry("external.port", Integer.toString(java.port())),
                 Map.entry("external.resp-port", Integer.toString(resp.port())),
+                Map.entry("external.resp-cluster-mode-port", Integer.toString(clusterMode.port())),
                 Map.entry("external.http-port", Integer.toString(http.port())),
                 Map.entry("internal-networks", INTERNAL_HOST + "/32"),
                 Map.entry("resp.hold-sockets", "false"),
@@ -95,7 +100,7 @@ class ExternalAddressesTest {
         Node node = Node.start(ConfigurationReader.read(null, Map.of(), flags), (reason, cause) -> {
             throw new AssertionError(reason, cause);
         });
-        return new RelayedNode(node, java, resp, http);
+        return new RelayedNode(node, java, resp, clusterMode, http);
     }
 
     @BeforeEach
@@ -103,7 +108,7 @@ class ExternalAddressesTest {
         for (RelayedNode observer : nodes) {
             Await.until("all external addresses are known", TIMEOUT, () -> {
                 try (RespClient client = outside(observer)) {
-                    return addresses(RelayedNode::resp).stream().allMatch(client.run("CLUSTER NODES")::contains);
+                    return addresses(RelayedNode::clusterMode).stream().allMatch(client.run("CLUSTER NODES")::contains);
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
                 }
@@ -159,7 +164,8 @@ class ExternalAddressesTest {
                 assertThat(reader.get("key-" + key)).isEqualTo("value");
             }
 
-            assertThat(jedis.getClusterNodes()).containsOnlyKeys(addresses(RelayedNode::resp));
+            assertThat(jedis.getClusterNodes()).containsOnlyKeys(addresses(RelayedNode::clusterMode));
+            assertThat(reader.keys("key-*")).hasSize(20);
             assertThat(lettuce.getPartitions())
                     .hasSize(3)
                     .allMatch(node -> node.getUri().getHost().equals(PortRelay.HOST));

@@ -80,6 +80,12 @@ final class FaultInjectingCluster {
         return all;
     }
 
+    /** Returns the index of the node with this Redis port or cluster-mode port, or -1 if there is none. */
+    private static int indexOf(HostAndPort address) {
+        return nodes().indexOf(
+                new HostAndPort(address.getHost(), address.getPort() % MurmurServers.CLUSTER_MODE_OFFSET));
+    }
+
     static List<Endpoint> endpoints() {
         return nodes().stream().map(node -> Endpoint.local(node.getPort())).toList();
     }
@@ -123,14 +129,15 @@ final class FaultInjectingCluster {
                 CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS));
     }
 
-    /** Returns the socket inodes of the connections to a node's Redis port. */
+    /** Returns the socket inodes of the connections to a node's Redis ports. */
     private static Set<String> socketsOfClients(int node) {
-        String port = String.format(":%04X", CLUSTER.respPort(node));
+        String ports = String.format(
+                ".*:(%04X|%04X)", CLUSTER.respPort(node), CLUSTER.respPort(node) + MurmurServers.CLUSTER_MODE_OFFSET);
         Set<String> inodes = new HashSet<>();
         for (String table : List.of("/proc/net/tcp", "/proc/net/tcp6")) {
             try (Stream<String> lines = Files.lines(Path.of(table))) {
                 lines.map(line -> line.strip().split(" +"))
-                        .filter(columns -> columns[1].endsWith(port) && columns[3].equals(ESTABLISHED))
+                        .filter(columns -> columns[1].matches(ports) && columns[3].equals(ESTABLISHED))
                         .forEach(columns -> inodes.add(columns[9]));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
@@ -182,7 +189,7 @@ final class FaultInjectingCluster {
      */
     static void checkDuringFaults(Supplier<HostAndPort> activeNode, Check check) throws Exception {
         step("at first", check);
-        int killed = nodes().indexOf(activeNode.get());
+        int killed = indexOf(activeNode.get());
         kill(killed);
         try {
             step("killed", check);
@@ -190,7 +197,7 @@ final class FaultInjectingCluster {
             // Restart even after a failure, because later tests need all nodes.
             restart(killed);
         }
-        int frozen = nodes().indexOf(activeNode.get());
+        int frozen = indexOf(activeNode.get());
         step("restarted", check);
         CompletableFuture<Void> thawed = freeze(frozen);
         try {
@@ -198,7 +205,7 @@ final class FaultInjectingCluster {
         } finally {
             thawed.join();
         }
-        assertThat(nodes()).contains(activeNode.get());
+        assertThat(indexOf(activeNode.get())).isNotNegative();
         step("thawed", check);
     }
 

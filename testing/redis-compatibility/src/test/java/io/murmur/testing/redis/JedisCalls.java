@@ -3,10 +3,8 @@ package io.murmur.testing.redis;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.DefaultJedisClientConfig;
@@ -105,13 +103,28 @@ class JedisCalls implements RedisClientAdapter {
     }
 
     @Override
-    public Set<String> scan(String pattern) {
-        Set<String> found = new HashSet<>();
+    public List<String> scan(String pattern) {
+        List<String> found = new ArrayList<>();
         ScanIteration scan = jedis.scanIteration(BATCH, pattern);
         while (!scan.isIterationCompleted()) {
             found.addAll(scan.nextBatch().getResult());
         }
         return found;
+    }
+
+    @Override
+    public List<String> keys(String pattern) {
+        return List.copyOf(jedis.keys(pattern));
+    }
+
+    @Override
+    public long size() {
+        return jedis.dbSize();
+    }
+
+    @Override
+    public void flushAll() {
+        jedis.flushAll();
     }
 
     @Override

@@ -12,6 +12,11 @@ class JedisTest extends ClientContract {
     }
 
     @Override
+    boolean isClusterClient() {
+        return false;
+    }
+
+    @Override
     List<Endpoint> endpoints() {
         return servers.standaloneEndpoints();
     }

@@ -12,10 +12,8 @@ import io.lettuce.core.protocol.ProtocolKeyword;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Adapts Lettuce's standalone and cluster clients. */
@@ -107,11 +105,26 @@ class LettuceCalls implements RedisClientAdapter {
     }
 
     @Override
-    public Set<String> scan(String pattern) {
-        Set<String> found = new HashSet<>();
+    public List<String> scan(String pattern) {
+        List<String> found = new ArrayList<>();
         ScanIterator.scan(lettuce, ScanArgs.Builder.matches(pattern).limit(BATCH))
                 .forEachRemaining(found::add);
         return found;
+    }
+
+    @Override
+    public List<String> keys(String pattern) {
+        return lettuce.keys(pattern);
+    }
+
+    @Override
+    public long size() {
+        return lettuce.dbsize();
+    }
+
+    @Override
+    public void flushAll() {
+        lettuce.flushall();
     }
 
     @Override

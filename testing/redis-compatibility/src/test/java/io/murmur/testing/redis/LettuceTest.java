@@ -12,6 +12,11 @@ class LettuceTest extends ClientContract {
     }
 
     @Override
+    boolean isClusterClient() {
+        return false;
+    }
+
+    @Override
     List<Endpoint> endpoints() {
         return servers.standaloneEndpoints();
     }

@@ -327,7 +327,12 @@ class LibrariesTest {
         BlockingQueue<Object> events = new LinkedBlockingQueue<>();
         sessions.setApplicationEventPublisher(events::add);
         RedisMessageListenerContainer channels = new RedisMessageListenerContainer();
-        channels.setConnectionFactory(factory);
+        // The container subscribes on one node, so a cluster connection would get only that node's events.
+        LettuceConnectionFactory standalone = new LettuceConnectionFactory(
+                "127.0.0.1", FaultInjectingCluster.nodes().getFirst().getPort());
+        standalone.afterPropertiesSet();
+        clients.add(standalone::destroy);
+        channels.setConnectionFactory(standalone);
         channels.addMessageListener(
                 sessions,
                 List.of(

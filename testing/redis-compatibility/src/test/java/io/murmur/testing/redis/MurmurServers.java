@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import redis.clients.jedis.exceptions.JedisException;
 
 /** Three Murmur node processes, each of which serves both standalone and cluster clients. */
@@ -13,6 +14,9 @@ final class MurmurServers implements Servers {
 
     /** Selects several shards, so that commands cross event loops even on a machine with two cores. */
     static final List<String> FLAGS = List.of("--set", "shards=3");
+
+    /** The distance of the default cluster-mode port from the Redis port. */
+    static final int CLUSTER_MODE_OFFSET = 10_000;
 
     private static final int NODES = 3;
     private static final int BASE_PORT = 7501;
@@ -44,7 +48,7 @@ final class MurmurServers implements Servers {
                 List<List<String>> slotMaps =
                         endpoints().stream().map(Servers::slotOwners).distinct().toList();
                 return slotMaps.size() == 1
-                        && endpoints().stream().allMatch(node -> slotMaps.get(0).contains(node.toString()));
+                        && slotMaps.get(0).containsAll(slotMapAddresses());
             } catch (JedisException | AssertionError notYet) {
                 return false;
             }
@@ -62,6 +66,17 @@ final class MurmurServers implements Servers {
     }
 
     @Override
+    public Endpoint slotMapEndpoint(int server) {
+        return Endpoint.local(cluster.respPort(server) + CLUSTER_MODE_OFFSET);
+    }
+
+    private List<String> slotMapAddresses() {
+        return IntStream.range(0, NODES)
+                .mapToObj(node -> slotMapEndpoint(node).toString())
+                .toList();
+    }
+
+    @Override
     public List<Endpoint> standaloneEndpoints() {
         return endpoints();
     }
@@ -70,7 +85,7 @@ final class MurmurServers implements Servers {
     @Override
     public int victim() {
         String first = Servers.slotOwners(endpoint(0)).get(0);
-        return endpoints().stream().map(Endpoint::toString).toList().indexOf(first);
+        return slotMapAddresses().indexOf(first);
     }
 
     @Override

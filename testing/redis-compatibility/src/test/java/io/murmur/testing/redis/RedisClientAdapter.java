@@ -3,7 +3,6 @@ package io.murmur.testing.redis;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Adapts a Redis client library for {@link ClientContract}. Methods throw the library's own exceptions. */
@@ -45,8 +44,16 @@ interface RedisClientAdapter extends AutoCloseable {
 
     long delete(String... keys);
 
-    /** Returns all keys that {@code SCAN MATCH} finds on the nodes that the client uses. */
-    Set<String> scan(String pattern);
+    /** Returns all keys that {@code SCAN MATCH} finds on the nodes that the client uses, with any duplicates. */
+    List<String> scan(String pattern);
+
+    /** Runs {@code KEYS} on the nodes that the client uses. */
+    List<String> keys(String pattern);
+
+    /** Runs {@code DBSIZE} on the nodes that the client uses. */
+    long size();
+
+    void flushAll();
 
     /** Sends an arbitrary command with one key, to test its error reply. */
     void command(String name, String key);

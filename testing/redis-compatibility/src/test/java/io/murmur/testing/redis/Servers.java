@@ -21,6 +21,11 @@ interface Servers extends AutoCloseable {
     /** Returns the address of the cluster member with the given index. */
     Endpoint endpoint(int server);
 
+    /** Returns the address under which slot maps list a cluster member. */
+    default Endpoint slotMapEndpoint(int server) {
+        return endpoint(server);
+    }
+
     /** Returns the addresses of all cluster members, in index order. */
     default List<Endpoint> endpoints() {
         List<Endpoint> all = new ArrayList<>();
@@ -50,6 +55,17 @@ interface Servers extends AutoCloseable {
 
     @Override
     void close();
+
+    /** Returns the server's line about {@code GET} in {@code INFO commandstats}, or an empty string. */
+    static String statisticsOfGet(Endpoint server) {
+        try (RedisClient jedis = RedisClient.create(server.host(), server.port())) {
+            return jedis.info("commandstats")
+                    .lines()
+                    .filter(line -> line.startsWith("cmdstat_get:"))
+                    .findAny()
+                    .orElse("");
+        }
+    }
 
     /** Returns the master of each slot according to the server's {@code CLUSTER SLOTS}. */
     static List<String> slotOwners(Endpoint server) {

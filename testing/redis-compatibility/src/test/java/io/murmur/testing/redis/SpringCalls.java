@@ -5,11 +5,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.redis.connection.RedisClusterConnection;
@@ -107,8 +105,8 @@ final class SpringCalls implements RedisClientAdapter {
     }
 
     @Override
-    public Set<String> scan(String pattern) {
-        Set<String> found = new HashSet<>();
+    public List<String> scan(String pattern) {
+        List<String> found = new ArrayList<>();
         ScanOptions options =
                 ScanOptions.scanOptions().match(pattern).count(BATCH).build();
         try (RedisClusterConnection connection = factory.getClusterConnection()) {
@@ -121,6 +119,25 @@ final class SpringCalls implements RedisClientAdapter {
             }
         }
         return found;
+    }
+
+    @Override
+    public List<String> keys(String pattern) {
+        return List.copyOf(template.keys(pattern));
+    }
+
+    @Override
+    public long size() {
+        try (RedisClusterConnection connection = factory.getClusterConnection()) {
+            return Objects.requireNonNull(connection.serverCommands().dbSize());
+        }
+    }
+
+    @Override
+    public void flushAll() {
+        try (RedisClusterConnection connection = factory.getClusterConnection()) {
+            connection.serverCommands().flushAll();
+        }
     }
 
     @Override

@@ -118,6 +118,7 @@ class RollingUpgradeTest {
 
         restart(0, NEXT);
         assertThat(murmur(0, "upgrade", "status")).contains("next: upgrade b, c");
+        assertThat(slotMapHasRedisPort(0)).isTrue();
         assertThat(murmur(1, "upgrade", "finalize")).contains("not supported by 'b', 'c'");
         assertThat(useNewFeature().body()).contains("needs cluster version " + ClusterVersion.TEST_ONLY);
         // The previous release must read a ring that this build has proposed and stored.
@@ -134,6 +135,7 @@ class RollingUpgradeTest {
             Nodes.await("the new version has spread", () -> clusterVersion(node) == ClusterVersion.TEST_ONLY);
         }
         assertThat(murmur(0, "upgrade", "status")).contains("no upgrade to finalize");
+        Nodes.await("cluster clients are directed to the cluster-mode port", () -> !slotMapHasRedisPort(0));
         for (int node = 0; node < NODES; node++) {
             assertCountsAndMatchesKeys(node);
             assertCollectionsGrow(node);
@@ -254,6 +256,13 @@ class RollingUpgradeTest {
             redis.set("listed:" + listedKeys, "value");
             assertThat(redis.dbsize()).isEqualTo(listedKeys);
             assertThat(redis.keys("*:" + listedKeys)).containsExactly("listed:" + listedKeys);
+        }
+    }
+
+    /** Returns whether a node lists itself with its Redis port in {@code CLUSTER NODES}. */
+    private boolean slotMapHasRedisPort(int node) {
+        try (RedisClient client = RedisClient.create("redis://127.0.0.1:" + cluster.respPort(node))) {
+            return client.connect().sync().clusterNodes().contains(":" + cluster.respPort(node) + "@");
         }
     }
 

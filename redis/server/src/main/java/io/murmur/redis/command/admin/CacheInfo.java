@@ -6,6 +6,7 @@ import io.murmur.model.ring.Caches;
 import io.murmur.redis.backend.CacheCounts;
 import io.murmur.redis.backend.NodeInfo.StoredKeys;
 import io.murmur.redis.backend.NodeInfo.Usage;
+import io.murmur.redis.session.ClientSession;
 import io.murmur.security.Permission;
 import io.murmur.security.User;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param selected the client's selected cache
  * @param user the client's user, or null if security is off
  * @param counts the keys stored on this node, by cache
+ * @param visibleCounts the part of {@code counts} that the client sees; see {@link ClientSession#visibleSlots}
  * @param usage this node's usage statistics, by cache
  * @param sinceReset counts since the last CONFIG RESETSTAT, by cache
  */
@@ -27,6 +29,7 @@ record CacheInfo(
         CacheSettings selected,
         @Nullable User user,
         Map<String, StoredKeys> counts,
+        Map<String, StoredKeys> visibleCounts,
         Map<String, Usage> usage,
         Map<String, CacheCounts> sinceReset) {
 
@@ -72,7 +75,7 @@ record CacheInfo(
      */
     void addKeyspace(Map<String, Object> lines) {
         for (CacheSettings cache : caches.databases(selected.name())) {
-            StoredKeys keys = storedKeys(cache);
+            StoredKeys keys = visibleCounts.getOrDefault(cache.name(), StoredKeys.NONE);
             if (keys.keys() > 0 && (user == null || user.hasPermission(Permission.READ, cache.name()))) {
                 lines.put(
                         "db" + Database.of(cache.name()).index(),

@@ -6,6 +6,7 @@ import io.murmur.model.KeyEvent;
 import io.murmur.redis.backend.CacheCounts;
 import io.murmur.redis.backend.ClusterBackend;
 import io.murmur.redis.backend.NodeInfo;
+import io.murmur.redis.backend.NodeInfo.StoredKeys;
 import io.murmur.redis.backend.NodeInfo.Usage;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandSupport;
@@ -20,6 +21,7 @@ import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -131,11 +133,18 @@ public final class ServerCommands implements CommandGroup {
         ClientSession session = call.session();
         CompletableFuture<Map<String, Usage>> usageFuture = nodeInfo.cacheUsage();
         CompletableFuture<Map<String, CacheCounts>> sinceReset = baseline.sinceReset();
-        CompletableFuture<CacheInfo> cacheInfo = nodeInfo.keys()
-                .thenCompose(keys -> usageFuture.thenCombine(
-                        sinceReset,
-                        (uses, counts) ->
-                                new CacheInfo(nodeInfo.caches(), session.cache(), session.user(), keys, uses, counts)));
+        CompletableFuture<Map<String, StoredKeys>> keys = nodeInfo.keys();
+        BitSet slots = session.connection().masterSlots();
+        CompletableFuture<Map<String, StoredKeys>> visibleKeys = slots == null ? keys : nodeInfo.keys(slots);
+        CompletableFuture<CacheInfo> cacheInfo = CompletableFuture.allOf(keys, visibleKeys, usageFuture, sinceReset)
+                .thenApply(done -> new CacheInfo(
+                        nodeInfo.caches(),
+                        session.cache(),
+                        session.user(),
+                        keys.join(),
+                        visibleKeys.join(),
+                        usageFuture.join(),
+                        sinceReset.join()));
         CommandSupport.onResult(
                 nodeInfo.pendingRequests()
                         .thenCombine(

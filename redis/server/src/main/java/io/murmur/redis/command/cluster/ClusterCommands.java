@@ -16,6 +16,7 @@ import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.security.Permission;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -95,13 +96,13 @@ public final class ClusterCommands implements CommandGroup {
                         "cluster|slots",
                         2,
                         "3.0.0",
-                        "Lists slot ranges and their nodes.",
+                        "Lists slot ranges and their masters.",
                         caching("slots", ClusterCommands::slots)),
                 Command.keyless(
                         "cluster|shards",
                         2,
                         "7.0.0",
-                        "Lists replica groups and their slots.",
+                        "Lists the masters and their slots.",
                         caching("shards", this::shards)),
                 Command.keyless(
                         "cluster|nodes",
@@ -221,7 +222,7 @@ public final class ClusterCommands implements CommandGroup {
         return call -> CommandSupport.onResult(source.fetch(), call, whole -> {
             boolean isLocal = call.levels().isLocalSerial();
             boolean isExternal = call.session().connection().isExternal();
-            RedisTopology topology = (isLocal ? whole.withinLocalRegion() : whole).forClient(isExternal);
+            RedisTopology topology = (isLocal ? whole.withinLocalRegion() : whole).forClusterClient(isExternal);
             int replicas = call.session().cache().replicas();
             CachedReply cached = cachedReplies.compute(
                     name + replicas + isLocal + isExternal,
@@ -232,52 +233,54 @@ public final class ClusterCommands implements CommandGroup {
         });
     }
 
+    /**
+     * Builds the CLUSTER SLOTS reply. It lists no replicas, because a Redis node has only one role. Valkey GLIDE, for
+     * example, treats masters that share a replica as one shard.
+     */
     private static Reply slots(RedisTopology topology, List<SlotMap.Range> ranges) {
-        List<Reply> lines = new ArrayList<>();
-        for (SlotMap.Range range : ranges) {
-            if (range.owners().isEmpty()) {
-                continue;
-            }
-            List<Reply> line = new ArrayList<>();
-            line.add(Reply.number(range.first()));
-            line.add(Reply.number(range.last()));
-            for (NodeEndpoint owner : range.owners()) {
-                line.add(Reply.array(
-                        Reply.bulk(owner.member().host()),
-                        Reply.number(owner.respPort()),
-                        Reply.bulk(owner.id()),
-                        Reply.EMPTY_ARRAY));
-            }
-            lines.add(new Reply.Array(line));
-        }
-        return new Reply.Array(lines);
+        List<SlotMap.Range> merged = SlotMap.byMaster(ranges).values().stream()
+                .flatMap(List::stream)
+                .sorted(Comparator.comparingInt(SlotMap.Range::first))
+                .toList();
+        return Reply.arrayOf(merged, range -> {
+            NodeEndpoint master = range.owners().getFirst();
+            return Reply.array(
+                    Reply.number(range.first()),
+                    Reply.number(range.last()),
+                    Reply.array(
+                            Reply.bulk(master.member().host()),
+                            Reply.number(master.respPort()),
+                            Reply.bulk(master.id()),
+                            Reply.EMPTY_ARRAY));
+        });
     }
 
+    /** Builds the CLUSTER SHARDS reply, with one shard for each master. */
     private Reply shards(RedisTopology topology, List<SlotMap.Range> ranges) {
-        Map<List<NodeEndpoint>, List<Reply>> slotsOf = new LinkedHashMap<>();
-        for (SlotMap.Range range : ranges) {
-            if (!range.owners().isEmpty()) {
-                List<Reply> slots = slotsOf.computeIfAbsent(range.owners(), owners -> new ArrayList<>());
+        List<Reply> shards = new ArrayList<>();
+        for (List<SlotMap.Range> owned : SlotMap.byMaster(ranges).values()) {
+            List<Reply> slots = new ArrayList<>();
+            for (SlotMap.Range range : owned) {
                 slots.add(Reply.number(range.first()));
                 slots.add(Reply.number(range.last()));
             }
+            shards.add(new Reply.Pairs(List.of(
+                    CommandSupport.pair("slots", new Reply.Array(slots)),
+                    CommandSupport.pair(
+                            "nodes",
+                            Reply.array(shardNode(owned.getFirst().owners().getFirst()))))));
         }
-        List<Reply> shards = new ArrayList<>();
-        slotsOf.forEach((owners, slots) -> shards.add(new Reply.Pairs(List.of(
-                CommandSupport.pair("slots", new Reply.Array(slots)),
-                CommandSupport.pair(
-                        "nodes", Reply.arrayOf(owners, owner -> shardNode(owner, owner.equals(owners.get(0)))))))));
         return new Reply.Array(shards);
     }
 
-    private Reply shardNode(NodeEndpoint node, boolean isMaster) {
+    private Reply shardNode(NodeEndpoint node) {
         String host = node.member().host();
         return new Reply.Pairs(List.of(
                 CommandSupport.pair("id", Reply.bulk(node.id())),
                 CommandSupport.pair(isTls ? "tls-port" : "port", Reply.number(node.respPort())),
                 CommandSupport.pair("ip", Reply.bulk(host)),
                 CommandSupport.pair("endpoint", Reply.bulk(host)),
-                CommandSupport.pair("role", Reply.bulk(isMaster ? "master" : "replica")),
+                CommandSupport.pair("role", Reply.bulk("master")),
                 CommandSupport.pair("replication-offset", Reply.ZERO),
                 CommandSupport.pair("health", Reply.bulk(node.isAlive() ? "online" : "failed"))));
     }
@@ -286,6 +289,9 @@ public final class ClusterCommands implements CommandGroup {
      * Builds the CLUSTER NODES reply. Lists serving nodes, and stopping nodes without slots. Unlike Redis, it omits
      * failed nodes: Lettuce would queue commands for a node marked as failed until it recovers. When a node is no
      * longer listed, Lettuce closes the connection immediately and fails the commands in flight.
+     *
+     * <p>Nodes of other regions are listed only if they have slots. They have their own slot map, so a client that asks
+     * every master would see each key once per region.
      *
      * <p>A node must list itself, and Lettuce prefers the reply that lists the most nodes it knows. A node therefore
      * replies with an error until its peers know its address.
@@ -301,7 +307,8 @@ public final class ClusterCommands implements CommandGroup {
         for (NodeEndpoint node : topology.endpoints().values()) {
             NodeId id = node.member().id();
             boolean isSelf = id.equals(topology.self());
-            if (!isSelf && !node.isServing() && !node.isStopping()) {
+            boolean isRelevant = topology.isInLocalRegion(node) || owned.containsKey(id);
+            if (!isSelf && !(isRelevant && (node.isServing() || node.isStopping()))) {
                 continue;
             }
             text.append(node.id())
@@ -372,11 +379,17 @@ public final class ClusterCommands implements CommandGroup {
 
     // ---- local keys
 
+    private CompletableFuture<Boolean> visitKeys(CommandCall call, int slot, Predicate<byte[]> visitor) {
+        return call.session().visibleSlots().test(slot)
+                ? localKeys.ofSlot(call.session().cache().name(), slot, visitor)
+                : CompletableFuture.completedFuture(true);
+    }
+
     private void countKeys(CommandCall call) {
         int slot = slot(call.request(), "ERR Invalid slot");
         AtomicLong count = new AtomicLong();
         CommandSupport.onResult(
-                localKeys.ofSlot(call.session().cache().name(), slot, key -> count.incrementAndGet() > 0),
+                visitKeys(call, slot, key -> count.incrementAndGet() > 0),
                 call,
                 all -> call.reply(Reply.number(count.get())));
     }
@@ -391,7 +404,7 @@ public final class ClusterCommands implements CommandGroup {
         }
         KeyCollector found = new KeyCollector(Math.min(max, MAX_KEYS));
         CommandSupport.onResult(
-                localKeys.ofSlot(call.session().cache().name(), slot, found::add),
+                visitKeys(call, slot, found::add),
                 call,
                 all -> call.reply(new Reply.Array(found.keys)));
     }

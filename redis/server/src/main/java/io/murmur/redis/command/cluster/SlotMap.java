@@ -6,7 +6,6 @@ import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.redis.backend.RedisTopology;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -17,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Presents the ring as a Redis Cluster slot map. All owners of a slot can serve it. One live owner, chosen by
- * {@link SlotMasters}, is shown as master and the others as replicas, so clients avoid dead nodes immediately. Owners
- * in the local region come first, because the client is probably close to them.
+ * {@link SlotMasters}, is shown as master, so clients avoid dead nodes immediately. The others are redirect targets.
+ * Owners in the local region come first, because the client is probably close to them.
  */
 public final class SlotMap {
 
@@ -103,10 +102,7 @@ public final class SlotMap {
             return member.region().equals(region);
         }
 
-        /**
-         * Rotates the nearby owners so that the master is first. This also varies the first replica, which some clients
-         * read from.
-         */
+        /** Rotates the nearby owners so that the master is first. This also spreads redirects over the others. */
         List<RedisTopology.NodeEndpoint> startingWith(RedisTopology.@Nullable NodeEndpoint master) {
             int index = master == null ? 0 : near.indexOf(master);
             List<RedisTopology.NodeEndpoint> all = new ArrayList<>(near.subList(index, near.size()));
@@ -114,17 +110,6 @@ public final class SlotMap {
             all.addAll(far);
             return all;
         }
-    }
-
-    /** Returns the slots for which the local node is shown as master. */
-    public static BitSet localMasterSlots(RedisTopology topology, int replicas) {
-        BitSet slots = new BitSet(Slots.COUNT);
-        for (Range range : of(topology, replicas)) {
-            if (!range.owners().isEmpty() && range.owners().get(0).member().id().equals(topology.self())) {
-                slots.set(range.first(), range.last() + 1);
-            }
-        }
-        return slots;
     }
 
     /** Returns the {@code host:port} of another owner for each slot, or an empty string if there is none. */

@@ -7,6 +7,7 @@ import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.CommandCall;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,7 @@ public final class FullKeyScan {
     private static final int PAGE_SIZE = 256;
 
     private final Keyspace keyspace;
+    private final IntPredicate slots;
     private final FirstReply firstReply;
     private int activeRanges = RANGE_COUNT;
     private long count;
@@ -34,16 +36,18 @@ public final class FullKeyScan {
     /**
      * Creates a scan, which can be run once.
      *
+     * @param slots selects the slots to scan, in whole partitions
      * @param firstReply receives the error if the scan fails; any reply stops the scan
      */
-    FullKeyScan(Keyspace keyspace, FirstReply firstReply) {
+    FullKeyScan(Keyspace keyspace, IntPredicate slots, FirstReply firstReply) {
         this.keyspace = keyspace;
+        this.slots = slots;
         this.firstReply = firstReply;
     }
 
     /** Passes each page of the keys of the command's {@linkplain CommandCall#keyKind kind} to {@code onPage}. */
     public static void listAll(Keyspace keyspace, CommandCall call, Consumer<List<Key>> onPage, Runnable onDone) {
-        new FullKeyScan(keyspace, new FirstReply(call)).list(null, onPage, onDone);
+        new FullKeyScan(keyspace, slot -> true, new FirstReply(call)).list(null, onPage, onDone);
     }
 
     /** Passes each page of the keys that match a glob pattern to {@code onPage}, and then runs {@code onDone}. */
@@ -68,15 +72,19 @@ public final class FullKeyScan {
     }
 
     private void start(SlotTask step, Runnable onDone) {
-        int slots = Slots.COUNT / RANGE_COUNT;
-        for (int first = 0; first < Slots.COUNT; first += slots) {
-            scanRange(first, first + slots - 1, step, onDone);
+        int width = Slots.COUNT / RANGE_COUNT;
+        for (int first = 0; first < Slots.COUNT; first += width) {
+            scanRange(first, first + width - 1, step, onDone);
         }
     }
 
-    private void scanRange(int first, int last, SlotTask step, Runnable onDone) {
+    private void scanRange(int from, int last, SlotTask step, Runnable onDone) {
         if (firstReply.isSent()) {
             return;
+        }
+        int first = from;
+        while (first <= last && !slots.test(first)) {
+            first++;
         }
         if (first <= last) {
             int end = Math.min(last, keyspace.lastSlotOfPartition(first));

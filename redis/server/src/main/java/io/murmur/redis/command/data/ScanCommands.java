@@ -12,6 +12,7 @@ import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
@@ -22,12 +23,14 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Implements SCAN, KEYS, DBSIZE, RANDOMKEY, FLUSHDB and FLUSHALL. On any node, these commands cover the whole cluster.
- * Reads use the connection's read level.
+ * Reads use the connection's read level. A cluster client sends SCAN, KEYS and DBSIZE to every master, so for such a
+ * client they cover only the {@linkplain ClientSession#visibleSlots slots of this node}.
  *
  * <p>SCAN visits slots, and the keys within each slot, in order. It returns every key that exists throughout the scan,
  * possibly more than once. KEYS and DBSIZE scan slot ranges concurrently ({@link FullKeyScan}) and buffer only a few
@@ -106,18 +109,23 @@ public final class ScanCommands implements CommandGroup {
     // ---- SCAN
 
     private void scan(CommandCall call) {
-        scan(call, KeyScanCursor.parse(call.request().argument(1)), cursor -> Long.toString(cursor.number()));
+        scan(
+                call,
+                KeyScanCursor.parse(call.request().argument(1)),
+                call.session().visibleSlots(),
+                cursor -> Long.toString(cursor.number()));
     }
 
-    /** Handles Valkey's CLUSTERSCAN. Like SCAN, it covers all slots from any node. */
+    /** Handles Valkey's CLUSTERSCAN. It covers all slots from any node, also for cluster clients. */
     private void scanCluster(CommandCall call) {
-        scan(call, KeyScanCursor.parseTagged(call.request().argument(1)), KeyScanCursor::tagged);
+        scan(call, KeyScanCursor.parseTagged(call.request().argument(1)), slot -> true, KeyScanCursor::tagged);
     }
 
-    private void scan(CommandCall call, KeyScanCursor from, Function<KeyScanCursor, String> formatter) {
+    private void scan(
+            CommandCall call, KeyScanCursor from, IntPredicate slots, Function<KeyScanCursor, String> formatter) {
         CommandRequest request = call.request();
         KeyScanCursor cursor = from;
-        Scan scan = new Scan(call, formatter);
+        Scan scan = new Scan(call, slots, formatter);
         for (int index = 2; index < request.size(); index += 2) {
             if (index + 1 == request.size()) {
                 throw CommandException.syntax();
@@ -189,15 +197,18 @@ public final class ScanCommands implements CommandGroup {
         private int roundTrips;
         private int lastSlot = Slots.COUNT - 1;
         private final FullKeyScan.FirstReply reply;
+        private final IntPredicate slots;
         private final Function<KeyScanCursor, String> formatter;
 
         /**
          * Creates a scan.
          *
+         * @param slots selects the slots to list, in whole partitions
          * @param formatter formats the cursor for the reply
          */
-        Scan(CommandCall call, Function<KeyScanCursor, String> formatter) {
+        Scan(CommandCall call, IntPredicate slots, Function<KeyScanCursor, String> formatter) {
             this.reply = new FullKeyScan.FirstReply(call);
+            this.slots = slots;
             this.formatter = formatter;
         }
 
@@ -231,19 +242,18 @@ public final class ScanCommands implements CommandGroup {
             int first = slot;
             Key resumeAfter = after;
             for (RangeResult range : batch) {
-                keyspace.list(
-                        reply.subRequest(),
-                        first,
-                        range.lastSlot,
-                        resumeAfter,
-                        Math.max(count, MIN_PAGE_SIZE),
-                        pattern,
-                        listed -> {
-                            range.listed = listed;
-                            if (--pending[0] == 0 && !reply.isSent()) {
-                                collect(batch);
-                            }
-                        });
+                Consumer<Keyspace.KeyspacePage> onListed = listed -> {
+                    range.listed = listed;
+                    if (--pending[0] == 0 && !reply.isSent()) {
+                        collect(batch);
+                    }
+                };
+                if (slots.test(first)) {
+                    int limit = Math.max(count, MIN_PAGE_SIZE);
+                    keyspace.list(reply.subRequest(), first, range.lastSlot, resumeAfter, limit, pattern, onListed);
+                } else {
+                    onListed.accept(new Keyspace.KeyspacePage(List.of(), null));
+                }
                 first = range.lastSlot + 1;
                 resumeAfter = null;
             }
@@ -367,12 +377,14 @@ public final class ScanCommands implements CommandGroup {
                         + " bytes of keys; use SCAN or a more specific pattern"));
             }
         };
-        new FullKeyScan(keyspace, reply).list(pattern, onPage, () -> reply.send(new Reply.Array(found)));
+        new FullKeyScan(keyspace, call.session().visibleSlots(), reply)
+                .list(pattern, onPage, () -> reply.send(new Reply.Array(found)));
     }
 
     private void count(CommandCall call) {
         FullKeyScan.FirstReply reply = new FullKeyScan.FirstReply(call);
-        new FullKeyScan(keyspace, reply).count(count -> reply.send(Reply.number(count)));
+        new FullKeyScan(keyspace, call.session().visibleSlots(), reply)
+                .count(count -> reply.send(Reply.number(count)));
     }
 
     private void flush(CommandCall call, List<CacheSettings> caches) {

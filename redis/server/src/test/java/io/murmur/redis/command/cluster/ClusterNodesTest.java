@@ -59,6 +59,13 @@ class ClusterNodesTest {
         assertThat(reply.toString()).doesNotContain("10.1.0.0:").contains("10.1.0.1:", "10.1.0.2:6379@7101 myself");
     }
 
+    @Test
+    void omitsOtherRegionsWhileTheyHaveNoSlots() throws Exception {
+        assertThat(nodes(SlotMapTest.topology(4, 0, 2)).toString())
+                .contains("10.1.0.1:", "10.1.0.3:")
+                .doesNotContain("10.1.0.0:", "10.1.0.2:");
+    }
+
     /** If the node were not listed, Lettuce would fail the commands in flight on its connection. */
     @Test
     void listsStoppingNodeWithoutSlots() throws Exception {

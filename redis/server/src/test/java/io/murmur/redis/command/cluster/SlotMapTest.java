@@ -16,15 +16,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class SlotMapTest {
+public class SlotMapTest {
 
     private static final int PARTITIONS = 1024;
 
     /** Returns the topology as seen by the last node, with the first {@code dead} nodes down. */
-    static RedisTopology topology(int nodes, int dead) {
+    public static RedisTopology topology(int nodes, int dead) {
+        return topology(nodes, dead, 1);
+    }
+
+    /** Like {@link #topology(int, int)}, with node i in region i modulo {@code regions}. */
+    static RedisTopology topology(int nodes, int dead, int regions) {
         List<Member> members = new ArrayList<>();
         for (int i = 0; i < nodes; i++) {
-            members.add(new Member(new NodeId(i * 31L, i + 1), "n" + i, "10.1.0." + i, 7101, "r", "z" + i, 1));
+            members.add(new Member(
+                    new NodeId(i * 31L, i + 1), "n" + i, "10.1.0." + i, 7101, "r" + i % regions, "z" + i, 1));
         }
         Ring ring = RingPlanner.first(PARTITIONS, 3, members);
         Map<NodeId, RedisTopology.NodeEndpoint> nodeStates = new LinkedHashMap<>();
