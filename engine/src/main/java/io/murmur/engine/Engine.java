@@ -163,7 +163,7 @@ public final class Engine implements Receiver {
         this.cleanup = new Cleanup(settings, control, testHooks.cleanup(new ShardCleanupSteps(shards, store)));
         this.pages = new PageStore(
                 settings.pages(),
-                testHooks.pageCluster(new ShardAtomicBackend(router, shards, clock)),
+                testHooks.pageCluster(new ShardAtomicBackend(router, shards, rings, clock)),
                 clock,
                 settings.self().id());
         SizeLimitShares shares = new SizeLimitShares();

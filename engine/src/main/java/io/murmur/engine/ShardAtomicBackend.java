@@ -1,6 +1,7 @@
 package io.murmur.engine;
 
 import io.murmur.cluster.Loop;
+import io.murmur.cluster.RingSource;
 import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.UpdateFunction;
@@ -8,6 +9,7 @@ import io.murmur.datatypes.page.AtomicBackend;
 import io.murmur.model.Clock;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import java.util.List;
@@ -15,7 +17,13 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** Runs the requests of the page store on the shards of their keys. Thread-safe. */
-record ShardAtomicBackend(ShardRouter router, List<EngineShard> shards, Clock clock) implements AtomicBackend {
+record ShardAtomicBackend(ShardRouter router, List<EngineShard> shards, RingSource rings, Clock clock)
+        implements AtomicBackend {
+
+    @Override
+    public Ring ring() {
+        return rings.current();
+    }
     @Override
     public Loop loopOf(Key key) {
         return router.shardOf(key).loop();

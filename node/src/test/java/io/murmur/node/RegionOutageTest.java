@@ -108,6 +108,25 @@ class RegionOutageTest {
     }
 
     @Test
+    void pagedCollectionsGrowAndAreRenamed() throws IOException {
+        try (RespClient redis = redis("c")) {
+            // The list is too large to be copied inline.
+            String element = "x".repeat(100_000);
+            for (int size = 1; size <= 30; size++) {
+                assertThat(redis.run("RPUSH list " + size + element)).isEqualTo(Integer.toString(size));
+            }
+            redis.run("XADD stream 1-1 field " + "x".repeat(5_000));
+
+            assertThat(redis.run("RENAME list list2")).isEqualTo("OK");
+            assertThat(redis.run("RENAME stream stream2")).isEqualTo("OK");
+            assertThat(redis.run("EXISTS list stream")).isEqualTo("0");
+            assertThat(redis.run("LPOP list2")).isEqualTo("\"1" + element + "\"");
+            assertThat(redis.run("LLEN list2")).isEqualTo("29");
+            assertThat(redis.run("XRANGE stream2 - +")).contains("1-1", "x".repeat(5_000));
+        }
+    }
+
+    @Test
     void nodeDefaultNeverWeakensAnExplicitLevel() throws IOException {
         try (RespClient redis = redis("c")) {
             for (String command : List.of(

@@ -7,6 +7,7 @@ import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.datatypes.page.AtomicBackend;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import java.util.concurrent.Executor;
@@ -20,6 +21,11 @@ import java.util.function.Consumer;
  */
 record InterceptedAtomicBackend(AtomicBackend cluster, Mutant mutant, BiConsumer<Object, Runnable> gate)
         implements AtomicBackend {
+    @Override
+    public Ring ring() {
+        return mutant.mutatePageRing(cluster.ring());
+    }
+
     @Override
     public Loop loopOf(Key key) {
         return cluster.loopOf(key);
@@ -43,7 +49,7 @@ record InterceptedAtomicBackend(AtomicBackend cluster, Mutant mutant, BiConsumer
                 step,
                 () -> cluster.step(
                         key,
-                        mutant.mutatePageStepLevel(level),
+                        mutant.mutatePageStepLevel(step, level),
                         deadlineNanos,
                         (UpdateFunction<R>) mutant.mutateStep(step),
                         callback));

@@ -34,10 +34,12 @@ import io.murmur.cluster.message.TransactionMessage.Status;
 import io.murmur.cluster.message.TransactionMessage.Transfer;
 import io.murmur.cluster.message.VersionMessage;
 import io.murmur.cluster.message.WritesStored;
+import io.murmur.datatypes.page.Fallback;
 import io.murmur.datatypes.page.OwnerRecord;
 import io.murmur.datatypes.page.PageKeys;
 import io.murmur.datatypes.page.PageSettings;
 import io.murmur.datatypes.page.RootSteps;
+import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.engine.CleanupSteps;
 import io.murmur.engine.Engine;
 import io.murmur.membership.IdentityVerifier;
@@ -64,6 +66,7 @@ import io.murmur.model.ring.ClusterId;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingPlanner;
 import io.murmur.model.ring.Transition;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.AtomicOperation.AcquireLease;
@@ -96,6 +99,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -1627,8 +1631,74 @@ enum Mutant {
         }
 
         @Override
-        Consistency mutatePageStepLevel(Consistency level) {
+        Consistency mutatePageStepLevel(UpdateFunction<?> step, Consistency level) {
             return Consistency.LOCAL_SERIAL;
+        }
+    },
+
+    /** A rename moves a collection's pages to the new key, although another region may keep the old key. */
+    RENAME_MOVES_PAGES_IN_REGIONS("RegionalPagesTest#renameLeavesThePagesToAnotherRegionsChange") {
+        @Override
+        Ring mutatePageRing(Ring ring) {
+            return RingPlanner.first(1, 1, ring.members().subList(0, 1));
+        }
+    },
+
+    /** A root carries no fallback while it needs pages that only one region has. */
+    SKIP_FALLBACK("RegionalPagesTest#collectionReturnsToItsLastCompleteState") {
+        @Override
+        Ring mutatePageRing(Ring ring) {
+            return ring.withVersion(ClusterVersion.V4);
+        }
+    },
+
+    /** A region changes a root whose pages it cannot reach. */
+    CHANGE_ROOT_WITHOUT_PAGES("RegionalPagesTest#regionContinuesWithoutPagesThatHaveNotArrived") {
+        @Override
+        UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
+            return step instanceof Fallback.Restore restore ? new Fallback.Confirm(restore.expected(), "") : step;
+        }
+    },
+
+    /** The sweeper deletes the pages that only a root's fallback needs. */
+    SWEEP_PAGES_OF_FALLBACK("RegionalPagesTest#keepsThePagesOfAFallback") {
+        @Override
+        UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
+            UpdateFunction<Optional<Cell.Live>> withoutFallback =
+                    (current, now) -> new UpdateFunction.Update.Keep<>(Optional.ofNullable(current)
+                            .map(live -> Fallback.of(live) == null
+                                    ? live
+                                    : live.withValue(StoredRoot.of(live.value()).withFallback(null))));
+            return step instanceof RootSteps.Read ? withoutFallback : step;
+        }
+    },
+
+    /** A fallback is removed although the root has gained pages in one region since its pages were checked. */
+    CONFIRM_CHANGED_ROOT("RegionalPagesTest#fallbackStaysIfTheRootChangesDuringTheCheck") {
+        @Override
+        UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
+            return step instanceof Fallback.Confirm confirm
+                    ? (UpdateFunction<Boolean>) (current, now) -> new Fallback.Confirm(
+                                    Objects.requireNonNullElse(Fallback.of(current), confirm.expected()),
+                                    confirm.quorumId())
+                            .apply(current, now)
+                    : step;
+        }
+    },
+
+    /** Pages count as stored in every region although their owner record is in only one. */
+    OWNER_IN_ONE_REGION("RegionalPagesTest#pagesWithoutTheirOwnerRecordDoNotCount") {
+        @Override
+        Consistency mutatePageStepLevel(UpdateFunction<?> step, Consistency level) {
+            return step instanceof OwnerRecord.Exists ? Consistency.LOCAL_SERIAL : level;
+        }
+    },
+
+    /** A region assumes that it still has its pages after a recovery. */
+    TRUST_PAGES_AFTER_RECOVERY("RegionalPagesTest#changeAfterARecoveryIsNotUndone") {
+        @Override
+        Ring mutatePageRing(Ring ring) {
+            return ring.withFenced(List.of());
         }
     },
 
@@ -2534,8 +2604,13 @@ enum Mutant {
     }
 
     /** Returns the level at which the page store runs an atomic operation. */
-    Consistency mutatePageStepLevel(Consistency level) {
+    Consistency mutatePageStepLevel(UpdateFunction<?> step, Consistency level) {
         return level;
+    }
+
+    /** Returns the ring that the page store sees. */
+    Ring mutatePageRing(Ring ring) {
+        return ring;
     }
 
     /** Returns the request with which the page store reads or writes pages. */

@@ -32,10 +32,8 @@ import io.murmur.simulation.Violation;
 import io.murmur.simulation.register.RegisterAction;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -441,15 +439,11 @@ class PageRulesTest {
         start(given, 2, ClusterScenario.CACHE);
         cluster.append(writer, A, 60);
         cluster.run(10);
-        Set<NodeId> near = new LinkedHashSet<>(cluster.replicasOf(A).subList(0, 3));
-        Set<NodeId> far = new LinkedHashSet<>(cluster.replicasOf(A).subList(3, 6));
-        List<Runnable> heal =
-                List.of(cluster.world().cut(near, far), cluster.world().cut(far, near));
-        resultOf(cluster.edit(
-                writer, A, list -> list.insert(0, list.remove(0, 60).subList(30, 60))));
+        Runnable heal = cluster.cutRegions();
+        resultOf(cluster.edit(writer, A, list -> list.remove(0, 60)));
         cluster.run(15);
         cluster.append(reader, A, 100);
-        heal.forEach(Runnable::run);
+        heal.run();
         cluster.run(20);
         assertOnlyMutantViolates(MISSING);
     }

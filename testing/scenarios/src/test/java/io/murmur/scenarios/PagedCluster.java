@@ -16,11 +16,15 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
+import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingPlanner;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Message;
 import io.murmur.scenarios.CheckedLists.Editor;
+import io.murmur.simulation.ChangeScenario;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.Transcript;
 import io.murmur.simulation.Violation;
@@ -31,11 +35,15 @@ import io.murmur.simulation.register.RegisterOperation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -56,26 +64,36 @@ final class PagedCluster {
     private final List<Runnable> held = new ArrayList<>();
     private Predicate<Object> isHeld = request -> false;
     private BiPredicate<NodeId, Message> isDropped = (to, message) -> false;
+    private Predicate<Message> isDroppedBetweenRegions = message -> false;
 
     PagedCluster(Mutant mutant, int regions, CacheSettings cache) {
+        this(1, mutant, regions, cache, false);
+    }
+
+    /** Starts a cluster whose nodes decide their own rings if {@code isRecoverable}, so that it can lose a region. */
+    PagedCluster(long seed, Mutant mutant, int regions, CacheSettings cache, boolean isRecoverable) {
         List<Member> members = IntStream.range(0, 3 * regions)
                 .mapToObj(n ->
                         new Member(new NodeId(1, n + 1), "node" + n, "host" + n, 7000, "region" + n / 3, "zone", 1))
                 .toList();
         nodes = members.stream().map(Member::id).toList();
         level = regions == 1 ? Consistency.SERIAL : Consistency.LOCAL_SERIAL;
-        ring = RingPlanner.first(4, 3, members);
         world = new World(
-                1,
+                seed,
                 WorldSettings.DEFAULT,
                 environment -> {
                     NodeEnvironment lossy = environment.withNetwork((to, message) -> {
-                        if (!isDropped.test(to, message)) {
+                        boolean isRemote = regionOf(to) != regionOf(environment.id());
+                        if (!isDropped.test(to, message) && !(isRemote && isDroppedBetweenRegions.test(message))) {
                             environment.network().send(to, message);
                         }
                     });
+                    Member self = members.get(nodes.indexOf(environment.id()));
+                    ChangeScenario.Plan plan = isRecoverable
+                            ? new ChangeScenario.Plan(self, nodes.subList(0, 1), nodes.size(), 4, 3, null)
+                            : null;
                     MurmurProcess process = new MurmurProcess(
-                            lossy, mutant, SimulationProfile.PAGED_WITHOUT_REPAIR, null, Map.of(cache.name(), cache));
+                            lossy, mutant, SimulationProfile.PAGED_WITHOUT_REPAIR, plan, Map.of(cache.name(), cache));
                     process.setPageGate((request, send) -> {
                         if (isHeld.test(request)) {
                             held.add(() -> environment.shard().execute(send));
@@ -88,9 +106,53 @@ final class PagedCluster {
                 Transcript.NONE);
         lists = new CheckedLists(world);
         members.forEach(member -> world.addNode(member.id(), member.name()));
-        world.publish(ring);
+        if (!isRecoverable) {
+            world.publish(RingPlanner.first(4, 3, members));
+        }
         world.startAll();
+        if (isRecoverable) {
+            awaitMembers(nodes);
+        }
+        ring = Objects.requireNonNull(world.newestRing());
         run(3);
+    }
+
+    private static long regionOf(NodeId node) {
+        return (node.low() - 1) / 3;
+    }
+
+    private void awaitMembers(List<NodeId> members) {
+        BooleanSupplier isAdopted = () -> members.stream()
+                .map(world::ringOf)
+                .allMatch(it ->
+                        it != null && it.transition() == null && it.members().size() == members.size());
+        assertThat(world.runUntil(isAdopted, Duration.ofMinutes(2))).isTrue();
+    }
+
+    /** Cuts two regions apart, and returns the action that ends the cut. */
+    Runnable cutRegions() {
+        Set<NodeId> first = new LinkedHashSet<>(nodes.subList(0, 3));
+        Set<NodeId> second = new LinkedHashSet<>(nodes.subList(3, 6));
+        List<Runnable> undoActions = List.of(world.cut(first, second), world.cut(second, first));
+        return () -> undoActions.forEach(Runnable::run);
+    }
+
+    void dropBetweenRegions(Predicate<Message> filter) {
+        isDroppedBetweenRegions = filter;
+    }
+
+    /** Destroys some nodes, and recovers the others as {@code murmur recover} does. */
+    void recoverWithout(List<NodeId> lost) {
+        lost.forEach(world::lose);
+        List<NodeId> survivors =
+                nodes.stream().filter(node -> !lost.contains(node)).toList();
+        run(30);
+        String error = this.<@Nullable String>inProcess(
+                survivors.getFirst(),
+                (process, callback) ->
+                        process.engine().recover(new TreeSet<>(lost), true, (next, failure) -> callback.accept(failure)));
+        assertThat(error).isNull();
+        awaitMembers(survivors);
     }
 
     World world() {
@@ -222,6 +284,18 @@ final class PagedCluster {
                         operation.transact(keys, level, deadline - TIMEOUT.toNanos(), deadline, task, callback));
     }
 
+    CasOutcome<Boolean> rename(NodeId node, Key source, Key target) {
+        TransactionRun.Task<Boolean> task = run -> {
+            run.put(target, run.get(source));
+            run.put(source, new Cell.Tombstone(Version.ZERO));
+            return true;
+        };
+        return await(
+                node,
+                (operation, deadline, callback) -> operation.transact(
+                        List.of(source, target), level, deadline - TIMEOUT.toNanos(), deadline, task, callback));
+    }
+
     void swap(NodeId node, Key one, Key other) {
         resultOf(transact(node, one, other, List::reversed));
     }
@@ -247,6 +321,18 @@ final class PagedCluster {
 
     CasOutcome<Integer> read(NodeId node, Key key) {
         return read(node, key, root(node, key));
+    }
+
+    /** Reads a list as a client does at LOCAL_QUORUM, without an atomic operation, and returns its size. */
+    CasOutcome<Integer> readPlainly(NodeId node, Key key) {
+        ClientReply reply = inProcess(node, (process, callback) -> {
+            long deadline = process.monotonicNanos() + TIMEOUT.toNanos();
+            ClientRequest get = new ClientRequest.Get(0, 0, deadline, key, Consistency.LOCAL_QUORUM);
+            EngineShard shard = process.engine().shardOf(key);
+            shard.loop().execute(() -> shard.quorum().coordinate(get, callback));
+        });
+        Cell.Live root = ((ClientReply.Value) ((ClientReply.One) reply).result()).cell();
+        return root == null ? new CasOutcome.Done<>(0, null, 0) : read(node, key, root);
     }
 
     /** Starts the pause of a backup on the shard of a key. */

@@ -10,7 +10,10 @@ public final class ClusterVersion {
     /** The version of 0.2.0-rc.1. Versions 1 to 3 were never published, and only their backups can be read. */
     public static final int V4 = 4;
 
-    /** The version of release 0.2.0. It adds the cluster-mode Redis ports to gossip, and the listing of scripts. */
+    /**
+     * The version of release 0.2.0. It adds the cluster-mode Redis ports to gossip, the listing of scripts, and the
+     * fallbacks of large collections.
+     */
     public static final int V5 = 5;
 
     /** The versions of the clusters in which this release can run. */

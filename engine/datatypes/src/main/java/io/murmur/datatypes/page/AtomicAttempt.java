@@ -239,6 +239,9 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>> {
             startRun(function instanceof OneKeyTask ? AtomicExecutor.MAX_ELEMENTS_ON_LOOP : MAX_ELEMENTS_ON_LOOP);
             RunResult result;
             try {
+                if (!function.isDeletion()) {
+                    operation.store().fallbacks().requireResolved(key, current, level);
+                }
                 Update<Object> step = function.applyToCell(current, wallMillis);
                 if (!(step instanceof Update.Put<Object> put) || !put.value().isPaged()) {
                     return step;
@@ -389,7 +392,9 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>> {
                     && !operation.workers().awaitLock(() -> view.lock(key))) {
                 throw new RunResult.NeedKey(key).toException();
             }
-            return view.get(key);
+            Cell cell = view.get(key);
+            operation.store().fallbacks().requireResolved(key, cell, level);
+            return cell;
         }
 
         /** Passes the writes to the view, once the pages that must precede them are durable. */

@@ -6,6 +6,7 @@ import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import java.util.concurrent.Executor;
@@ -13,6 +14,9 @@ import java.util.function.Consumer;
 
 /** The cluster operations that a {@link PageStore} uses. Thread-safe. Times are on the monotonic clock. */
 public interface AtomicBackend {
+    /** Returns this node's current ring. */
+    Ring ring();
+
     /** Returns the event loop of a key's shard. */
     Loop loopOf(Key key);
 

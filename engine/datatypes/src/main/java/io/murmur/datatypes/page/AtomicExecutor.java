@@ -1,5 +1,7 @@
 package io.murmur.datatypes.page;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.UpdateFunction;
@@ -9,11 +11,12 @@ import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.PageName;
+import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.Limits;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
 import java.time.Duration;
@@ -57,6 +60,7 @@ public final class AtomicExecutor implements PageSource {
     private @Nullable Caller caller;
     private @Nullable PinnedPages pinned;
     private @Nullable FreshIds ids;
+    private @Nullable CollectionCopies copies;
     private int maxElements = UNLIMITED;
     private int lookups;
 
@@ -185,9 +189,9 @@ public final class AtomicExecutor implements PageSource {
         } catch (MissingPages missing) {
             PageRequests requests = requests(deadlineNanos);
             requests.whenDone(
-                    pinned().fetch(missing, requests)
+                    fetchForRead(missing, requests)
                             .thenCompose(areFound -> areFound
-                                    ? CompletableFuture.completedFuture(Optional.ofNullable(cell))
+                                    ? completedFuture(Optional.ofNullable(cell))
                                     : requests.step(key, Consistency.EACH_QUORUM, new RootSteps.Read(false))),
                     current -> read(key, current.orElse(null), deadlineNanos, reader, callback),
                     failure -> {
@@ -210,7 +214,33 @@ public final class AtomicExecutor implements PageSource {
      */
     public void fetch(MissingPages missing, long deadlineNanos, Consumer<@Nullable Failure> callback) {
         PageRequests requests = requests(deadlineNanos);
-        report(requests, pinned().fetch(missing, requests), callback);
+        report(requests, fetchForRead(missing, requests), callback);
+    }
+
+    /** Returns whether all pages were found. A key that lacks one returns to its fallback, if it has one. */
+    private CompletableFuture<Boolean> fetchForRead(MissingPages missing, PageRequests requests) {
+        PinnedPages pages = pinned();
+        // The plain read comes first, because the caller may be a transaction that has locked the key.
+        Function<Key, CompletableFuture<Void>> resolve = key -> requests.get(key)
+                .thenCompose(cell -> Fallback.of(cell.orElse(null)) == null
+                        ? completedFuture(null)
+                        : store.fallbacks().resolve(key, Consistency.EACH_QUORUM));
+        return pages.fetch(missing, requests)
+                .thenCompose(areFound -> areFound
+                        ? completedFuture(true)
+                        : PageRequests.inSequence(pages.incompleteKeys(), resolve)
+                                .thenApply(done -> false));
+    }
+
+    /**
+     * Returns the root of a copy of a collection, for a function of {@link #transact} to store at {@code target}. May
+     * end the run, and repeat it after the pages have been copied.
+     */
+    public TypedValue copy(StoredRoot root, Key source, Key target, Consistency serial) {
+        if (copies == null) {
+            copies = new CollectionCopies(this);
+        }
+        return copies.copy(root, source, target, serial);
     }
 
     /** Releases the pages used so far, which then no longer count towards {@link #MAX_BYTES} or the node's budget. */
@@ -228,9 +258,7 @@ public final class AtomicExecutor implements PageSource {
     public void beginUpload(
             Key key, Consistency serial, long deadlineNanos, Consumer<CasOutcome<CollectionId>> callback) {
         PageRequests requests = requests(deadlineNanos);
-        CollectionId id = store.newId(key);
-        OwnerRecord.Create create = new OwnerRecord.Create(key, store.settings().uploadLease());
-        reportResult(requests, requests.updateOwner(key, id, serial, create).thenApply(done -> id), callback);
+        reportResult(requests, requests.beginUpload(key, serial), callback);
     }
 
     /**
@@ -241,30 +269,12 @@ public final class AtomicExecutor implements PageSource {
     public void writePages(
             Key key, Consistency serial, List<Page> pages, long deadlineNanos, Consumer<@Nullable Failure> callback) {
         PageRequests requests = requests(deadlineNanos);
-        if (store.cluster().isFull(key)) {
-            callback.accept(new Failure.CacheFull(key.cache()));
-            return;
-        }
-        CollectionId id = pages.getFirst().name().collection();
-        report(
-                requests,
-                requests.renewUpload(key, id, serial, store.settings().uploadLease())
-                        .thenCompose(done -> requests.write(key.cache(), serial, pages)),
-                callback);
+        report(requests, requests.upload(key, serial, pages), callback);
     }
 
     /**
-     * Reads pages of one collection in the given order, without caching them, and fails if one is missing. Returns only
-     * the first pages if they exceed about 8 MiB.
-     */
-    public void readPages(
-            Key key, List<PageName> names, long deadlineNanos, Consumer<CasOutcome<List<Page>>> callback) {
-        PageRequests requests = requests(deadlineNanos);
-        reportResult(requests, requests.readFirst(key, names, Limits.VALUE_CEILING_BYTES), callback);
-    }
-
-    /**
-     * Like {@link #readPages}, but omits missing pages, keeps no order, and never exceeds {@code maxBytes}.
+     * Reads pages of one collection without caching them. Omits missing pages, keeps no order, and never exceeds
+     * {@code maxBytes}.
      */
     public void readSomePages(
             Key key,
@@ -349,6 +359,11 @@ public final class AtomicExecutor implements PageSource {
         long now = nowNanos();
         boolean isExtended = mayOutliveDeadline() && deadlineNanos - now < MIN_PAGE_TIMEOUT_NANOS;
         return requests(isExtended ? now + MIN_PAGE_TIMEOUT_NANOS : deadlineNanos);
+    }
+
+    /** Returns the requests for one step of a task that may outlive the deadline. */
+    PageRequests newRequests() {
+        return requests(nowNanos() + MIN_PAGE_TIMEOUT_NANOS);
     }
 
     PageRequests requests(long deadlineNanos) {

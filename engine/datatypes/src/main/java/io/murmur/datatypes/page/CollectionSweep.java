@@ -130,6 +130,11 @@ final class CollectionSweep {
         Key key = new Key(cache, owner.key());
         boolean wasAbsent = retirement != null && retirement.matches(ownerCell);
         return read(key, wasAbsent).thenCompose(cell -> {
+            if (Fallback.of(cell.orElse(null)) != null) {
+                // The fallback may need pages that the root does not, even those of another collection.
+                retirement = null;
+                return store.fallbacks().resolve(key, LEVEL);
+            }
             StoredRoot root = RootSteps.rootOf(cell.orElse(null));
             if (root != null && root.id().equals(id)) {
                 retirement = null;
@@ -157,7 +162,7 @@ final class CollectionSweep {
     }
 
     private CompletableFuture<Void> sweepLive(Key key, Cell.Live cell, StoredRoot root) {
-        store.flusher().start(key, Consistency.SERIAL, root.inlinePages());
+        store.flusher().start(key, LEVEL, root.inlinePages());
         Reachability.Reader reader = names -> requests().readFirst(key, names, Long.MAX_VALUE);
         Reachability before = previous;
         CompletableFuture<Reachability> marking =

@@ -58,6 +58,14 @@ public record OwnerRecord(byte[] key, long leaseEndMillis) {
         }
     }
 
+    /** Tests whether the record exists. Like any atomic operation, it leaves the record on its level's quorum. */
+    public record Exists() implements UpdateFunction<Boolean> {
+        @Override
+        public Update<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
+            return new Update.Keep<>(current != null);
+        }
+    }
+
     /** Replaces the lease of an upload. Fails if the sweeper has given the upload up, or it is for another key. */
     public record Renew(Key key, Duration lease) implements UpdateFunction<Boolean> {
         @Override

@@ -21,7 +21,7 @@ final class PageCache implements CellObserver {
     private static final int MAX_COLLECTIONS_IN_USE = 1_024;
 
     private final Cache<PageName, byte[]> contents;
-    private final Cache<PageName, Boolean> durable =
+    private final Cache<PageName, PageQuorum> durable =
             CacheBuilder.newBuilder().maximumSize(MAX_DURABLE_NAMES).build();
     private final Cache<CollectionId, Boolean> inUse =
             CacheBuilder.newBuilder().maximumSize(MAX_COLLECTIONS_IN_USE).build();
@@ -42,17 +42,17 @@ final class PageCache implements CellObserver {
         inUse.put(name.collection(), true);
     }
 
-    /** Adds a page that a majority of its replicas has acknowledged. */
-    void putDurable(Page page) {
+    /** Adds a page that a quorum has acknowledged. */
+    void putDurable(Page page, PageQuorum holders) {
         put(page.name(), page.content());
-        durable.put(page.name(), true);
+        durable.put(page.name(), holders);
     }
 
     /**
-     * Returns whether this node has recently written the page to a majority, so that its inline copy can be dropped.
+     * Returns whether this node has recently written the page to a quorum, so that its inline copy can be dropped.
      */
-    boolean isDurable(PageName name) {
-        return durable.getIfPresent(name) != null;
+    boolean isDurable(PageName name, PageQuorum quorum) {
+        return quorum.isCoveredBy(durable.getIfPresent(name));
     }
 
     @Override

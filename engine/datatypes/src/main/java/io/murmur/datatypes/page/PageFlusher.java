@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,9 +71,10 @@ final class PageFlusher {
         CompletableFuture<Void> add(List<Page> pages) {
             lastUseNanos = store.clock().monotonicNanos();
             inFlight.values().removeIf(CompletableFuture::isDone);
+            PageQuorum quorum = store.quorum(target.serial);
             List<Page> unwritten = pages.stream()
                     .filter(page ->
-                            !inFlight.containsKey(page.name()) && !store.cache().isDurable(page.name()))
+                            !inFlight.containsKey(page.name()) && !store.cache().isDurable(page.name(), quorum))
                     .toList();
             if (!unwritten.isEmpty()) {
                 CompletableFuture<Void> written = write(unwritten);
@@ -102,10 +104,10 @@ final class PageFlusher {
             }
             flushes.remove(target);
             PageRequests requests = PageRequests.inBackground(store, loop);
+            Predicate<PageName> isInAllRegions = name -> store.cache().isDurable(name, PageQuorum.ALL_REGIONS);
             // A rewrite within one region could undo another region's change.
             requests.whenDone(
-                    requests.step(
-                            target.key, Consistency.EACH_QUORUM, new RootSteps.DropInline(store.cache()::isDurable)),
+                    requests.step(target.key, Consistency.EACH_QUORUM, new RootSteps.DropInline(isInAllRegions)),
                     isRewritten -> {},
                     failure -> LOG.debug("cannot drop the inline pages of {}: {}", target.key, failure.message()));
         }

@@ -25,7 +25,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -80,15 +79,20 @@ record PageRequests(PageStore store, Executor loop, long deadlineNanos) {
 
     /** Passes each intact page to {@code onPage} until there are enough, and omits missing and damaged ones. */
     CompletableFuture<Void> read(String cache, List<PageName> names, Consumer<Page> onPage, BooleanSupplier isEnough) {
-        return inSequence(Lists.partition(names, MAX_BATCH), batch -> read(cache, batch, 0, onPage, isEnough));
+        return inSequence(Lists.partition(names, MAX_BATCH), batch -> read(cache, batch, READ_LEVELS, onPage, isEnough));
+    }
+
+    /** Like {@link #read} for one batch, but at one level, to which read repair copies the pages that it finds. */
+    CompletableFuture<Void> readAt(Consistency level, String cache, List<PageName> names, Consumer<Page> onPage) {
+        return read(cache, names, List.of(level), onPage, () -> false);
     }
 
     private CompletableFuture<Void> read(
-            String cache, List<PageName> names, int attempt, Consumer<Page> onPage, BooleanSupplier isEnough) {
-        if (names.isEmpty() || attempt == READ_LEVELS.size() || isEnough.getAsBoolean()) {
+            String cache, List<PageName> names, List<Consistency> levels, Consumer<Page> onPage, BooleanSupplier isEnough) {
+        if (names.isEmpty() || levels.isEmpty() || isEnough.getAsBoolean()) {
             return completedFuture(null);
         }
-        return get(keys(cache, names), READ_LEVELS.get(attempt)).thenCompose(results -> {
+        return get(keys(cache, names), levels.getFirst()).thenCompose(results -> {
             List<PageName> omitted = new ArrayList<>();
             List<PageName> notFound = new ArrayList<>();
             for (int index = 0; index < names.size(); index++) {
@@ -101,7 +105,7 @@ record PageRequests(PageStore store, Executor loop, long deadlineNanos) {
                     onPage.accept(new Page(name, value.cell().bytes()));
                 } else if (result.equals(ClientReply.Failed.REPLY_FULL)) {
                     omitted.add(name);
-                } else if (attempt < READ_LEVELS.size() - 1) {
+                } else if (levels.size() > 1) {
                     notFound.add(name);
                 } else {
                     requireSuccess(result);
@@ -109,14 +113,27 @@ record PageRequests(PageStore store, Executor loop, long deadlineNanos) {
             }
             // Replicas read even the values that do not fit, so request only as many as did.
             int fitted = Math.max(1, names.size() - omitted.size());
-            return inSequence(Lists.partition(omitted, fitted), batch -> read(cache, batch, attempt, onPage, isEnough))
-                    .thenCompose(done -> read(cache, notFound, attempt + 1, onPage, isEnough));
+            return inSequence(Lists.partition(omitted, fitted), batch -> read(cache, batch, levels, onPage, isEnough))
+                    .thenCompose(done -> read(cache, notFound, levels.subList(1, levels.size()), onPage, isEnough));
         });
     }
 
     /** Reads a key at LOCAL_QUORUM, which does not count as a use for eviction. */
     CompletableFuture<Optional<Cell.Live>> get(Key key) {
-        return get(List.of(key), Consistency.LOCAL_QUORUM).thenApply(results -> {
+        return get(key, Consistency.LOCAL_QUORUM);
+    }
+
+    /** Returns whether a collection has an owner record, and makes sure that a quorum holds it. */
+    CompletableFuture<Boolean> hasOwner(String cache, CollectionId id, PageQuorum quorum) {
+        Key owner = PageKeys.owner(cache, id);
+        // A Paxos round that omits a region could store the absence of a record that only that region has.
+        return quorum.isInAllRegions()
+                ? step(owner, Consistency.EACH_QUORUM, new OwnerRecord.Exists())
+                : get(owner, quorum.level()).thenApply(Optional::isPresent);
+    }
+
+    private CompletableFuture<Optional<Cell.Live>> get(Key key, Consistency level) {
+        return get(List.of(key), level).thenApply(results -> {
             requireSuccess(results.getFirst());
             return Optional.ofNullable(((ClientReply.Value) results.getFirst()).cell());
         });
@@ -138,10 +155,12 @@ record PageRequests(PageStore store, Executor loop, long deadlineNanos) {
 
     /** Writes pages to at least the majority of a serial level. Their owner record must exist. */
     CompletableFuture<Void> write(String cache, Consistency serial, List<Page> pages) {
-        Consistency majority = serial.equals(Consistency.LOCAL_SERIAL) ? Consistency.LOCAL_QUORUM : Consistency.QUORUM;
+        PageQuorum own = store.quorum(serial);
         return inSequence(
                 batches(pages),
-                batch -> inAllRegionsOr(majority, (requests, level) -> requests.put(cache, level, batch)));
+                batch -> inAllRegionsOr(
+                        requests -> requests.put(cache, PageQuorum.ALL_REGIONS, batch),
+                        requests -> requests.put(cache, own, batch)));
     }
 
     /** Divides pages into the batches that {@link #write} sends. */
@@ -159,17 +178,22 @@ record PageRequests(PageStore store, Executor loop, long deadlineNanos) {
         return batches;
     }
 
-    private CompletableFuture<Void> put(String cache, Consistency level, List<Page> pages) {
+    private CompletableFuture<Void> put(String cache, PageQuorum quorum, List<Page> pages) {
         List<ClientRequest.PutEntry> entries = pages.stream()
                 .map(page ->
                         new ClientRequest.PutEntry(PageKeys.of(cache, page.name()), TypedValue.string(page.content())))
                 .toList();
+        // A region that has pages without their owner record deletes them once the other regions are lost.
+        CompletableFuture<Boolean> owner =
+                quorum.isInAllRegions() && !store.cluster().ring().hasOneRegion()
+                        ? hasOwner(cache, pages.getFirst().name().collection(), quorum)
+                        : completedFuture(true);
         return call(
                         entries.getFirst().key(),
-                        new ClientRequest.PutAll(0, 0, deadlineNanos, entries, ClientRequest.TTL_NONE, level))
-                .thenAccept(results -> {
+                        new ClientRequest.PutAll(0, 0, deadlineNanos, entries, ClientRequest.TTL_NONE, quorum.level()))
+                .thenAcceptBoth(owner, (results, exists) -> {
                     results.forEach(PageRequests::requireSuccess);
-                    pages.forEach(store.cache()::putDurable);
+                    pages.forEach(page -> store.cache().putDurable(page, quorum));
                     store.add(PageCounter.WRITTEN, pages.size());
                 });
     }
@@ -192,8 +216,27 @@ record PageRequests(PageStore store, Executor loop, long deadlineNanos) {
     /** Applies an idempotent operation to the owner record of the collection at {@code key}. */
     CompletableFuture<Boolean> updateOwner(
             Key key, CollectionId id, Consistency serial, UpdateFunction<Boolean> change) {
+        Key owner = PageKeys.owner(key.cache(), id);
         return inAllRegionsOr(
-                serial, (requests, level) -> requests.step(PageKeys.owner(key.cache(), id), level, change));
+                requests -> requests.step(owner, Consistency.EACH_QUORUM, change),
+                requests -> requests.step(owner, serial, change));
+    }
+
+    /** Creates the owner record of an upload, and returns the id of its collection. */
+    CompletableFuture<CollectionId> beginUpload(Key key, Consistency serial) {
+        CollectionId id = store.newId(key);
+        OwnerRecord.Create create = new OwnerRecord.Create(key, store.settings().uploadLease());
+        return updateOwner(key, id, serial, create).thenApply(done -> id);
+    }
+
+    /** Renews the lease of an upload, and writes one or more of its pages. */
+    CompletableFuture<Void> upload(Key key, Consistency serial, List<Page> pages) {
+        if (store.cluster().isFull(key)) {
+            return CompletableFuture.failedFuture(new PageException(new Failure.CacheFull(key.cache())));
+        }
+        CollectionId id = pages.getFirst().name().collection();
+        return renewUpload(key, id, serial, store.settings().uploadLease())
+                .thenCompose(done -> write(key.cache(), serial, pages));
     }
 
     /** Replaces the lease of an upload, or fails if its pages may have been deleted. */
@@ -217,10 +260,11 @@ record PageRequests(PageStore store, Executor loop, long deadlineNanos) {
 
     /** Tries a write in every region first, so that a region that receives a root already has its pages. */
     private <T> CompletableFuture<T> inAllRegionsOr(
-            Consistency fallback, BiFunction<PageRequests, Consistency, CompletableFuture<T>> write) {
+            Function<PageRequests, CompletableFuture<T>> inAllRegions,
+            Function<PageRequests, CompletableFuture<T>> otherwise) {
         PageRequests first =
                 new PageRequests(store, loop, deadlineNanos - remainingTime().toNanos() / 2);
-        return write.apply(first, Consistency.EACH_QUORUM).exceptionallyCompose(failure -> write.apply(this, fallback));
+        return inAllRegions.apply(first).exceptionallyCompose(failure -> otherwise.apply(this));
     }
 
     private CompletableFuture<List<ClientReply.Result>> call(Key key, ClientRequest request) {

@@ -40,6 +40,11 @@ public record PageSettings(TreeShape shape, long cacheBytes, int maxInlineBytes,
         return 7 * maxInlineBytes;
     }
 
+    /** Returns the size of the stored pages up to which the copy of a collection carries them inline. */
+    int maxInlineCopyBytes() {
+        return 2 * maxInlineBytes;
+    }
+
     /** Returns the size of a root's inline pages above which changes that add pages wait for a flush. */
     int maxBacklogBytes() {
         return maxInlineBytes / 4;

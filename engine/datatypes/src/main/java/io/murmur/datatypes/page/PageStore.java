@@ -6,6 +6,7 @@ import io.murmur.cluster.CellObserver;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.model.Clock;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import java.util.List;
@@ -23,6 +24,8 @@ public final class PageStore {
     private final PageBudget budget;
     private final FetchQueue largeFetches;
     private final PageFlusher flusher = new PageFlusher(this);
+    private final FallbackResolver fallbacks = new FallbackResolver(this);
+    private final NodeId self;
     private final long processId;
     private final AtomicLong lastId = new AtomicLong();
     private final AtomicLongMap<PageCounter> counters = AtomicLongMap.create();
@@ -33,6 +36,7 @@ public final class PageStore {
         this.settings = settings;
         this.cluster = cluster;
         this.clock = clock;
+        this.self = self;
         this.cache = new PageCache(settings.cacheBytes());
         this.budget = new PageBudget(settings.budgetBytes());
         this.largeFetches = new FetchQueue(settings.maxLargeFetches());
@@ -81,6 +85,15 @@ public final class PageStore {
 
     CollectionId newId(Key key) {
         return new CollectionId(key.slot(), processId, lastId.incrementAndGet());
+    }
+
+    /** Returns the replicas that must hold the pages of this node's changes at a level. */
+    PageQuorum quorum(Consistency level) {
+        return PageQuorum.of(cluster.ring(), self, level);
+    }
+
+    FallbackResolver fallbacks() {
+        return fallbacks;
     }
 
     PageSettings settings() {

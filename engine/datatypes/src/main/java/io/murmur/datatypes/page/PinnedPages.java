@@ -112,6 +112,11 @@ final class PinnedPages {
         store.cache().put(page.name(), page.content());
     }
 
+    /** Returns the keys of the collections that lack a page on all replicas. */
+    List<Key> incompleteKeys() {
+        return notFound.stream().map(this::keyOf).distinct().sorted().toList();
+    }
+
     private Key keyOf(PageName name) {
         return Objects.requireNonNull(keys.get(name.collection()), "the page was requested through another operation");
     }

@@ -12,6 +12,8 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
 import io.murmur.model.TypedValue;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.model.ring.Ring;
 import io.murmur.protocol.Failure;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -119,7 +121,14 @@ final class RootAdmission {
                     throw new PageException(new Failure.BadRequest("the collection '" + key
                             + "' cannot share its pages with another key or cache; copy its elements instead"));
                 }
-                if (previous != null && !previous.key.equals(key)) {
+                boolean isMoved = previous != null && !previous.key.equals(key);
+                if (previous != null && isMoved && !store.cluster().ring().hasOneRegion()) {
+                    // Another region may keep the root at its old key, so the pages must stay with that key.
+                    live = live.withValue(operation.copy(root, previous.key, key, level));
+                    run.put(key, live);
+                    root = StoredRoot.of(live.value());
+                    previous = null;
+                } else if (isMoved) {
                     Key owner = PageKeys.owner(key.cache(), root.id());
                     cells.put(owner, OwnerRecord.moved(run.get(owner), key));
                 }
@@ -139,7 +148,8 @@ final class RootAdmission {
         }
 
         /**
-         * Returns the value to commit for a root, which omits the inline pages that are durable.
+         * Returns the value to commit for a root, which omits the inline pages that are durable. If some region may
+         * lack them, the root carries a {@link Fallback}.
          *
          * @param previous the root with the same id before the change, or null if there was none
          */
@@ -155,12 +165,37 @@ final class RootAdmission {
                         .thenRun(() -> leased.put(id, next.key)));
                 return next.root.value();
             }
+            PageQuorum quorum = store.quorum(level);
             List<Page> inline = next.root.inlinePages();
-            if (inline.isEmpty()) {
-                return next.root.value();
+            List<PageName> regional = new ArrayList<>();
+            List<Page> pending = new ArrayList<>();
+            Set<PageName> durable = new HashSet<>();
+            for (Page page : inline) {
+                if (!written.contains(page.name()) && !store.cache().isDurable(page.name(), quorum)) {
+                    pending.add(page);
+                    continue;
+                }
+                durable.add(page.name());
+                if (!store.cache().isDurable(page.name(), PageQuorum.ALL_REGIONS)) {
+                    regional.add(page.name());
+                }
             }
-            List<Page> pending =
-                    inline.stream().filter(page -> !isDurable(page.name())).toList();
+            if (!inline.isEmpty()) {
+                admitPending(next, previous, pending);
+            }
+            StoredRoot root = durable.isEmpty() ? next.root : StoredRoot.of(next.root.without(durable::contains));
+            // Other nodes may have written the pages of an upload, to any quorum.
+            boolean mayLackPages = !regional.isEmpty() || (previous == null && !operation.hasCreated(id));
+            Fallback fallback = previous == null ? null : Fallback.of(replaced);
+            if (mayLackPages && keepsFallbacks()) {
+                fallback = Fallback.replacing(replaced, quorum).restamped(root, regional);
+            }
+            return fallback == null ? root.withFallback(null) : fallback.attachTo(root);
+        }
+
+        /** Schedules the writes that must precede a root's commit, given its inline pages that are not durable. */
+        private void admitPending(Placed next, @Nullable Placed previous, List<Page> pending) {
+            CollectionId id = next.root.id();
             long firstNew = previous == null ? 0 : previous.root.nextPageNumber();
             List<Page> backlog = pending.stream()
                     .filter(page -> page.name().number() < firstNew)
@@ -182,10 +217,12 @@ final class RootAdmission {
                                 : () -> writeAhead(previous == null ? next : previous, pending));
             }
             unflushed.put(next.key, pending);
-            return pending.size() == inline.size()
-                    ? next.root.value()
-                    : next.root.without(RootAdmission.this::isDurable);
         }
+    }
+
+    private boolean keepsFallbacks() {
+        Ring ring = store.cluster().ring();
+        return !ring.hasOneRegion() && ring.version() >= ClusterVersion.V5;
     }
 
     private static void requireWithinLimits(Key key, List<Page> pages, long addedBytes) {
@@ -265,9 +302,5 @@ final class RootAdmission {
 
     private void markWritten(List<Page> pages) {
         pages.forEach(page -> written.add(page.name()));
-    }
-
-    private boolean isDurable(PageName name) {
-        return written.contains(name) || store.cache().isDurable(name);
     }
 }

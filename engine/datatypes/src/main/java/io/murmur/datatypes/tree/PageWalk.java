@@ -29,9 +29,17 @@ public final class PageWalk {
 
     /** Returns up to {@code max} further pages; none if the walk is done or is waiting for {@link #visit}. */
     public List<PageName> next(int max) {
+        return next(max, 0);
+    }
+
+    /** Like {@link #next(int)}, but omits the pages below {@code firstNumber}, whose children are below it too. */
+    public List<PageName> next(int max, long firstNumber) {
         List<PageName> batch = new ArrayList<>();
         while (batch.size() < max && !pending.isEmpty()) {
             PageName name = pending.removeLast();
+            if (name.number() < firstNumber) {
+                continue;
+            }
             batch.add(name);
             if (name.hasReferences()) {
                 awaitingVisit.add(name);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An encoded root of any type, for code that stores, copies or deletes pages. It is parsed lazily, so any method may
@@ -23,6 +24,7 @@ import java.util.function.Predicate;
  *
  * <p>The format is: the total size (8 bytes), the collection id, the next page number
  * (varint), the type's header and the top levels of the trees (each with its length), and the list of inline pages.
+ * Since cluster version 5, a {@linkplain #fallback fallback} may follow, with its length.
  */
 public final class StoredRoot {
 
@@ -37,6 +39,7 @@ public final class StoredRoot {
     private final int headerOffset;
     private final int treesOffset;
     private final int inlineOffset;
+    private final int fallbackOffset;
 
     private StoredRoot(byte[] value, Kind kind) {
         this.value = value;
@@ -52,6 +55,17 @@ public final class StoredRoot {
         }
         treesOffset = in.position();
         inlineOffset = treesOffset + treesLength;
+        in.skip(treesLength);
+        for (int pages = in.readCount(in.remaining()); pages > 0; pages--) {
+            in.readVarint();
+            in.readInt();
+            in.skip(in.readCount(in.remaining()));
+        }
+        fallbackOffset = in.position();
+        if (in.remaining() > 0) {
+            in.skip(in.readCount(in.remaining()));
+            in.expectEnd();
+        }
     }
 
     /** Wraps a value for which {@link TypedValue#isPaged} is true. The array is not copied. */
@@ -127,13 +141,30 @@ public final class StoredRoot {
 
     /** Returns the pages that are stored in the root itself, children before their parents. */
     public List<Page> inlinePages() {
-        return new PageReader(id, value, inlineOffset, value.length)
+        return new PageReader(id, value, inlineOffset, fallbackOffset)
                 .readAll(list -> list.readList(in -> new Page(in.readReference(), in.readBytes())));
     }
 
     /** Returns the number of bytes that the inline pages add to the root; 0 if there are none. */
     public long inlineBytes() {
-        return value.length - inlineOffset - 1L;
+        return fallbackOffset - inlineOffset - 1L;
+    }
+
+    /** Returns the encoded value to which the key returns if pages of this root are lost, or null if there is none. */
+    public byte @Nullable [] fallback() {
+        return fallbackOffset == value.length
+                ? null
+                : new WireReader(value, fallbackOffset, value.length).readBytes(value.length);
+    }
+
+    /** Returns the root with another {@link #fallback}, or without one. */
+    public TypedValue withFallback(byte @Nullable [] fallback) {
+        if (fallback == null) {
+            return fallbackOffset == value.length ? value() : new TypedValue(kind, Arrays.copyOf(value, fallbackOffset));
+        }
+        PageWriter out = new PageWriter();
+        out.writeBytes(fallback);
+        return new TypedValue(kind, Bytes.concat(Arrays.copyOf(value, fallbackOffset), out.toByteArray()));
     }
 
     /**
@@ -155,9 +186,10 @@ public final class StoredRoot {
         PageWriter out = new PageWriter();
         writeInline(out, pages);
         byte[] inline = out.toByteArray();
-        ByteBuffer root = ByteBuffer.allocate(inlineOffset + inline.length)
+        ByteBuffer root = ByteBuffer.allocate(inlineOffset + inline.length + value.length - fallbackOffset)
                 .put(value, 0, inlineOffset)
-                .put(inline);
+                .put(inline)
+                .put(value, fallbackOffset, value.length - fallbackOffset);
         return new TypedValue(kind, root.array());
     }
 

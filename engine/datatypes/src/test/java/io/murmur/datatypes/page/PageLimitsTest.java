@@ -23,6 +23,9 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingPlanner;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -192,6 +195,11 @@ class PageLimitsTest {
         @Override
         public long wallMillis() {
             return 0;
+        }
+
+        @Override
+        public Ring ring() {
+            return RingPlanner.first(1, 1, List.of(new Member(new NodeId(1, 1), "a", "a", 7000, "region", "zone", 1)));
         }
 
         @Override

@@ -84,6 +84,20 @@ class StoredRootTest {
     }
 
     @Test
+    void fallbackIsIndependentOfTheInlinePages() {
+        fixture.change(tree -> tree.put(TreeFixture.key(0), new byte[50]));
+        StoredRoot plain = StoredRoot.of(fixture.root());
+        byte[] fallback = {1, 2, 3};
+        StoredRoot root = StoredRoot.of(plain.withFallback(fallback));
+
+        assertThat(plain.fallback()).isNull();
+        assertThat(root.inlineBytes()).isPositive().isEqualTo(plain.inlineBytes());
+        assertThat(root.inlinePages()).hasSameSizeAs(plain.inlinePages());
+        assertThat(StoredRoot.of(root.without(name -> true)).fallback()).isEqualTo(fallback);
+        assertThat(root.withFallback(null)).isEqualTo(fixture.root());
+    }
+
+    @Test
     void pageNameSurvivesEncoding() {
         PageName name = new PageName(TreeFixture.ID, 1L << 40, -5);
 

@@ -46,7 +46,6 @@ final class StagedCall<R>
     private final ClusterKeyspace keyspace;
     private final CommandCall call;
     private final AtomicExecutor operation;
-    private final CollectionCopies copies;
     private final List<Key> declaredKeys;
     private final Keyspace.TransactionBody<R> work;
     private final ScriptPlacement scripts = new ScriptPlacement();
@@ -64,7 +63,6 @@ final class StagedCall<R>
         this.call = call;
         this.startMillis = keyspace.wallMillis();
         this.operation = keyspace.newOperation(call);
-        this.copies = new CollectionCopies(keyspace);
         this.declaredKeys = declaredKeys;
         this.work = work;
         operation.runFor(this);
@@ -142,7 +140,7 @@ final class StagedCall<R>
 
     @Override
     public TypedValue copy(StoredRoot root, Key source, Key target) {
-        return copies.copy(root, source, target, operation::pages, step -> prepare(call, step));
+        return operation.copy(root, source, target, call.levels().atomic());
     }
 
     @Override

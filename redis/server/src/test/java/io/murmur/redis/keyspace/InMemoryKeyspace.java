@@ -322,7 +322,7 @@ public final class InMemoryKeyspace implements Keyspace {
 
         @Override
         public TypedValue copy(StoredRoot root, Key source, Key target) {
-            return CollectionCopies.inline(root, source, target, this::pages);
+            return root.copy(pages(target).newId(), pages(source), name -> false);
         }
 
         @Override
