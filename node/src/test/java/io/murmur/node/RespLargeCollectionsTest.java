@@ -1,6 +1,7 @@
 package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
@@ -20,21 +21,27 @@ import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests commands on paged collections through a node that did not write them, and so must fetch their pages. */
 @Timeout(120)
@@ -180,6 +187,44 @@ class RespLargeCollectionsTest {
         }
         assertThat(run("LLEN list")).isEqualTo("100");
         assertThat(run("DEL list other")).isEqualTo("1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void streamsLargeRepliesInBothProtocols(int protocol) throws Exception {
+        List<String> members =
+                IntStream.range(0, 3000).mapToObj(index -> element(index, 4)).toList();
+        writer.run("ZADD zset 1 " + String.join(" 1 ", members));
+        writer.run("HSET hash " + String.join(" v ", members) + " v");
+        fill("SADD", "set", 3000, 4);
+        run("HELLO " + protocol);
+        boolean isResp3 = protocol == 3;
+
+        assertThat(run("MULTI; ZRANGE zset 0 -1 WITHSCORES; DEL zset; EXEC"))
+                .isEqualTo(members.stream()
+                        .map(member -> (isResp3 ? "[\"%s\", 1]" : "\"%s\", \"1\"").formatted(member))
+                        .collect(Collectors.joining(", ", "[[", "], 1]")));
+        String hash = run("HGETALL hash");
+        assertThat(hash).startsWith(isResp3 ? "{" : "[");
+        assertThat(hash.replaceAll("[^v]", "")).hasSize(3000);
+        String set = run("SMEMBERS set");
+        assertThat(set).startsWith(isResp3 ? "~[" : "[");
+        assertThat(set.split("\\D+")).containsAll(members);
+        assertThat(run("PING")).isEqualTo("PONG");
+    }
+
+    @Test
+    void missingPageAfterTheStartOfAReplyClosesTheConnection() throws Exception {
+        ElementList list = ElementList.empty(
+                new MemoryPages(TreeShape.DEFAULT, () -> new CollectionId(LIST.slot(), 0, IDS.incrementAndGet())));
+        list.insertAll(0, Collections.nCopies(3000, new BinaryString(new byte[1])));
+        long lastPage = StoredRoot.of(list.encode()).nextPageNumber();
+        list.push(new BinaryString(new byte[2000]), false);
+        TypedValue damaged = StoredRoot.of(list.encode()).without(name -> name.number() == lastPage);
+        changeList((current, now) -> new Update.Put<>(damaged, Cell.NEVER, true));
+
+        assertThatThrownBy(() -> run("LRANGE list 0 -1")).isInstanceOf(EOFException.class);
+        assertThat(writer.run("LRANGE list -1 -1")).contains("IOERR");
     }
 
     @Test

@@ -115,10 +115,14 @@ public final class ClientBuffers {
         }
         List<Account> evicted = new ArrayList<>();
         while (usedBytes() > maxBytes) {
-            Account slowest = Collections.max(
-                            backlogs.entrySet(),
-                            Comparator.comparingDouble(entry -> entry.getValue().slowness(now)))
-                    .getKey();
+            // Disconnecting others would not help a connection that exceeds the limit alone.
+            Account slowest = bytes > maxBytes && !account.isRemoved
+                    ? account
+                    : Collections.max(
+                                    backlogs.entrySet(),
+                                    Comparator.comparingDouble(
+                                            entry -> entry.getValue().slowness(now)))
+                            .getKey();
             remove(slowest);
             evicted.add(slowest);
             evictions++;
@@ -155,7 +159,7 @@ public final class ClientBuffers {
         private final Channel channel;
         private final LongSupplier otherBytes;
 
-        /** The arrays of pending large writes. Guarded by the enclosing instance. */
+        /** The shared arrays and those of pending large writes. Guarded by the enclosing instance. */
         private final Queue<byte[]> arrays = new ArrayDeque<>(0);
 
         private long pendingBytes;
@@ -220,6 +224,11 @@ public final class ClientBuffers {
             report(false);
         }
 
+        /** Like {@link #update}, but also reports a small change. */
+        public void updateNow() {
+            report(false);
+        }
+
         /** Applies the limit after the connection's buffers have changed. May close this or other connections. */
         public void update() {
             if (Math.abs(pendingBytes + otherBytes.getAsLong() - reportedBytes) >= REPORT_STEP_BYTES) {
@@ -227,9 +236,22 @@ public final class ClientBuffers {
             }
         }
 
+        /**
+         * Declares that the connection's other bytes include an array that other connections may hold too, so that it
+         * counts only once. Call it before the bytes are reported.
+         */
+        public void share(byte[] array) {
+            retain(this, array);
+        }
+
+        /** Reverses {@link #share}. Call it after the bytes of the array are no longer reported. */
+        public void unshare(byte[] array) {
+            release(this, array);
+        }
+
         private void report(boolean hasProgressed) {
             long bytes = pendingBytes + otherBytes.getAsLong();
-            if (bytes != reportedBytes) {
+            if (bytes != reportedBytes || hasProgressed) {
                 reportedBytes = bytes;
                 resize(this, bytes, hasProgressed).forEach(Account::evict);
             }

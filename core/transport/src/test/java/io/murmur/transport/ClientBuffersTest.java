@@ -51,6 +51,16 @@ class ClientBuffersTest {
     }
 
     @Test
+    void evictsOnlyTheClientThatExceedsTheLimitAlone() {
+        EmbeddedChannel small = stalledWith(1_000);
+        nowNanos += 1_000_000;
+
+        EmbeddedChannel huge = stalledWith(2_000_000);
+
+        assertThat(List.of(small, huge)).filteredOn(EmbeddedChannel::isOpen).containsExactly(small);
+    }
+
+    @Test
     void releasesMemoryWhenTheClientReadsOrDisconnects() {
         EmbeddedChannel reading = stalledWith(300_000);
         stalledWith(300_000).close();

@@ -9,6 +9,7 @@ import io.murmur.model.TypedValue.Kind;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +63,22 @@ public abstract class ElementCollection implements StoredCollection {
     @Override
     public final boolean isChanged() {
         return isChanged;
+    }
+
+    /** Returns the time that decides which elements have expired. */
+    long nowMillis() {
+        return 0;
+    }
+
+    @Override
+    public final @Nullable Snapshot snapshot() {
+        TypedValue source = root == null || changeCount > 0 ? null : root.source();
+        return source == null ? null : new Snapshot(source, nowMillis());
+    }
+
+    @Override
+    public final <T> @Nullable T tryRead(long maxBytes, Supplier<T> reader) {
+        return root == null ? reader.get() : root.tryRead(maxBytes, reader);
     }
 
     @Override

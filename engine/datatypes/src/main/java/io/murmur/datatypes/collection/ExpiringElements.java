@@ -48,9 +48,28 @@ public abstract class ExpiringElements<P> extends NamedElements {
         return super.isReusable() && !layout.hasExpiringElements();
     }
 
-    /** Reads all elements, in the order of {@link #names()}. */
+    @Override
+    final long nowMillis() {
+        return layout instanceof PagedTable<P> table ? table.nowMillis() : 0;
+    }
+
+    /** Reads all elements. */
     public final void forEach(BiConsumer<BinaryString, P> action) {
         layout.forEach(action);
+    }
+
+    /** Returns the number of positions, which includes some expired elements that are cheaper to skip than to avoid. */
+    public final int positions() {
+        return layout.positions();
+    }
+
+    /**
+     * Reads the elements in a range of {@link #positions}.
+     *
+     * @param withValues false if the action ignores the values, which may then be empty
+     */
+    public final void forEach(int from, int to, boolean withValues, BiConsumer<BinaryString, P> action) {
+        layout.forEach(from, to, withValues, action);
     }
 
     /** Returns an element's data, or null if the element does not exist. */

@@ -80,8 +80,14 @@ final class FlatTable<P> implements TableLayout<P> {
     }
 
     @Override
-    public void forEach(BiConsumer<BinaryString, P> action) {
-        elements.forEach(action);
+    public void forEach(int from, int to, boolean withValues, BiConsumer<BinaryString, P> action) {
+        int position = 0;
+        for (Map.Entry<BinaryString, P> element : elements.entrySet()) {
+            if (position >= from && position < to) {
+                action.accept(element.getKey(), element.getValue());
+            }
+            position++;
+        }
     }
 
     @Override

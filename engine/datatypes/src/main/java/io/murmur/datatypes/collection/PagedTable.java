@@ -2,6 +2,7 @@ package io.murmur.datatypes.collection;
 
 import io.murmur.datatypes.tree.PagedTree;
 import io.murmur.datatypes.tree.Root;
+import io.murmur.datatypes.tree.TreeEntry;
 import io.murmur.model.Cell;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -100,6 +101,10 @@ final class PagedTable<P> implements TableLayout<P> {
         return stored != null && nowMillis < expiry(stored) ? stored : null;
     }
 
+    long nowMillis() {
+        return nowMillis;
+    }
+
     private long expiredCount() {
         return byExpiry.lowerBound(NumberKey.first(nowMillis + 1));
     }
@@ -170,14 +175,46 @@ final class PagedTable<P> implements TableLayout<P> {
     }
 
     @Override
-    public void forEach(BiConsumer<BinaryString, P> action) {
-        List<byte[]> keys = NameKey.ofAll(Trees.keys(byExpiry, expiredCount(), byExpiry.size(), NumberKey::name));
+    public int positions() {
+        return isMostlyExpired() ? size() : Math.toIntExact(persistent.size() + expiring.size());
+    }
+
+    /** Returns whether it is cheaper to look up each live element of {@link #expiring} than to read all in order. */
+    private boolean isMostlyExpired() {
+        return 2 * expiredCount() > byExpiry.size();
+    }
+
+    @Override
+    public void forEach(int from, int to, boolean withValues, BiConsumer<BinaryString, P> action) {
+        long split = persistent.size();
+        List<TreeEntry> later = to > split ? expiringAt(Math.max(0, from - split), to - split) : List.of();
+        if (!withValues) {
+            Trees.keys(persistent, from, Math.min(to, split), NameKey::name)
+                    .forEach(name -> action.accept(name, codec.element(Trees.NO_VALUE, Cell.NEVER)));
+        } else if (from < split) {
+            persistent
+                    .range(from, Math.min(to, split))
+                    .forEach(entry ->
+                            action.accept(NameKey.name(entry.key()), codec.element(entry.value(), Cell.NEVER)));
+        }
+        for (TreeEntry entry : later) {
+            if (nowMillis < expiry(entry.value())) {
+                action.accept(NameKey.name(entry.key()), decodeExpiring(entry.value()));
+            }
+        }
+    }
+
+    /** Returns the entries of {@link #expiring} at a range of positions, counted from the last persistent element. */
+    private List<TreeEntry> expiringAt(long from, long to) {
+        if (!isMostlyExpired()) {
+            return expiring.range(from, to);
+        }
+        long first = expiredCount();
+        List<byte[]> keys = NameKey.ofAll(Trees.keys(byExpiry, first + from, first + to, NumberKey::name));
         expiring.prefetch(keys, true);
-        persistent
-                .range(0, persistent.size())
-                .forEach(entry -> action.accept(NameKey.name(entry.key()), codec.element(entry.value(), Cell.NEVER)));
-        keys.forEach(
-                key -> action.accept(NameKey.name(key), decodeExpiring(Objects.requireNonNull(expiring.get(key)))));
+        return keys.stream()
+                .map(key -> new TreeEntry(key, Objects.requireNonNull(expiring.get(key))))
+                .toList();
     }
 
     @Override

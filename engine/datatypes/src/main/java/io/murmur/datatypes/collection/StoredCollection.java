@@ -5,6 +5,7 @@ import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,13 @@ public interface StoredCollection {
         C of(Cell.@Nullable Live cell, long nowMillis, PageContext pages);
     }
 
+    /**
+     * One version of a paged collection, which can be decoded again for as long as its pages exist.
+     *
+     * @param nowMillis the time to pass to the {@link Decoder}
+     */
+    record Snapshot(TypedValue root, long nowMillis) {}
+
     /** Returns the number of elements, excluding expired ones. */
     int size();
 
@@ -46,6 +54,13 @@ public interface StoredCollection {
 
     /** Returns a number that grows with each change. */
     long changeCount();
+
+    /** Returns the version that was decoded, or null if the collection is flat, new or has been changed. */
+    @Nullable
+    Snapshot snapshot();
+
+    /** Runs a function that only reads this collection, or returns null if it needs over {@code maxBytes} of pages. */
+    <T> @Nullable T tryRead(long maxBytes, Supplier<T> reader);
 
     /** Encodes the collection and clears the changed flag. Use {@link ExpiringValue#of} to add the key's expiry. */
     TypedValue encode();

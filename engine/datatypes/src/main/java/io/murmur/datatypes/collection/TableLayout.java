@@ -25,7 +25,17 @@ interface TableLayout<P> extends NameLayout {
     /** Removes an element, and returns whether it existed. */
     boolean remove(BinaryString name);
 
-    void forEach(BiConsumer<BinaryString, P> action);
+    default void forEach(BiConsumer<BinaryString, P> action) {
+        forEach(0, positions(), true, action);
+    }
+
+    /** Implements {@link ExpiringElements#positions}. */
+    default int positions() {
+        return size();
+    }
+
+    /** Implements {@link ExpiringElements#forEach(int, int, boolean, BiConsumer)}. */
+    void forEach(int from, int to, boolean withValues, BiConsumer<BinaryString, P> action);
 
     /** Requests the pages for indexing names under a new expiry time. */
     default void prefetchForExpiry(Collection<BinaryString> names, long expiresAtMillis) {}

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -97,8 +98,8 @@ final class QueueOperations {
             if (due.hasNext()) {
                 redeliver(workers, due.next()).ifPresent(messages::add);
             } else if (workers.hasUndelivered()) {
-                messages.add(
-                        message(workers.deliver(RECEIVED, 1, true, nowMillis).getFirst(), 1));
+                StreamId id = workers.deliver(RECEIVED, 1, true, nowMillis).getFirst();
+                messages.add(message(Objects.requireNonNull(stream.get(id)), 1));
             } else {
                 break;
             }

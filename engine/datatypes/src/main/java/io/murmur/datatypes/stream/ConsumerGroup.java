@@ -2,7 +2,6 @@ package io.murmur.datatypes.stream;
 
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
@@ -111,17 +110,17 @@ public final class ConsumerGroup {
 
     /** Returns the exact number of entries after {@link #lastDelivered}. */
     public long undeliveredCount() {
-        return stream.lastId().isAfter(lastDelivered) ? stream.length() - stream.countBefore(lastDelivered.next()) : 0;
+        return stream.length() - stream.countUpTo(lastDelivered);
     }
 
     /**
-     * Delivers the next entries to a consumer, which is created if necessary.
+     * Delivers the next entries to a consumer, which is created if necessary, and returns their IDs.
      *
      * @param needsAck whether the entries become pending
      */
-    public List<StreamEntry> deliver(byte[] consumer, long limit, boolean needsAck, long nowMillis) {
-        List<StreamEntry> entries = stream.after(lastDelivered, limit);
-        List<StreamId> ids = entries.stream().map(StreamEntry::id).toList();
+    public List<StreamId> deliver(byte[] consumer, long limit, boolean needsAck, long nowMillis) {
+        long first = stream.countUpTo(lastDelivered);
+        List<StreamId> ids = stream.ids(first, first + Math.min(limit, stream.length() - first));
         if (!ids.isEmpty()) {
             advanceOver(ids);
         }
@@ -132,7 +131,7 @@ public final class ConsumerGroup {
         } else {
             markSeen(consumer, nowMillis);
         }
-        return entries;
+        return ids;
     }
 
     private void advanceOver(List<StreamId> ids) {
@@ -146,21 +145,17 @@ public final class ConsumerGroup {
         storePosition();
     }
 
-    /** Delivers a consumer's pending entries after an ID again. A deleted entry is returned without fields. */
-    public List<StreamEntry> redeliver(byte[] consumer, StreamId after, long limit, long nowMillis) {
-        List<PendingEntry> owned =
-                after.equals(StreamId.MAX) ? List.of() : pending(after.next(), StreamId.MAX, limit, consumer);
-        stream.prefetch(owned.stream().map(PendingEntry::id).toList(), true);
-        List<StreamEntry> entries = new ArrayList<>();
-        for (PendingEntry previous : owned) {
-            StreamEntry entry = stream.get(previous.id());
-            if (entry != null) {
-                assign(new PendingEntry(previous.id(), consumer, nowMillis, previous.deliveryCount() + 1));
+    /** Records that some of a consumer's pending entries are delivered again. Deleted entries do not count. */
+    public void redeliver(byte[] consumer, List<StreamId> ids, long nowMillis) {
+        pending.prefetch(ids, true);
+        stream.prefetch(ids, false);
+        for (StreamId id : ids) {
+            if (stream.contains(id)) {
+                long deliveries = Objects.requireNonNull(pending(id)).deliveryCount();
+                assign(new PendingEntry(id, consumer, nowMillis, deliveries + 1));
             }
-            entries.add(entry == null ? new StreamEntry(previous.id(), List.of()) : entry);
         }
         markSeen(consumer, nowMillis);
-        return entries;
     }
 
     // ---- pending entries
@@ -187,6 +182,16 @@ public final class ConsumerGroup {
 
     public long pendingCount(byte[] consumer) {
         return pendingByConsumer.part(consumer).size();
+    }
+
+    /** Returns the number of a consumer's pending entries with smaller or equal IDs. */
+    public long pendingCountUpTo(byte[] consumer, StreamId id) {
+        return pendingByConsumer.part(consumer).countUpTo(id);
+    }
+
+    /** Returns a consumer's pending IDs from index {@code from}, inclusive, to {@code to}, exclusive. */
+    public List<StreamId> pendingIds(byte[] consumer, long from, long to) {
+        return pendingByConsumer.part(consumer).ids(from, to);
     }
 
     /** Returns the pending ID at an index, which must be less than {@link #pendingCount()}. */

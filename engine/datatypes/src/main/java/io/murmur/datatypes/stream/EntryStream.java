@@ -9,6 +9,7 @@ import io.murmur.model.TypedValue;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,6 +102,17 @@ public final class EntryStream implements StoredCollection {
         return root.encode();
     }
 
+    @Override
+    public @Nullable Snapshot snapshot() {
+        TypedValue source = changeCount > 0 ? null : root.source();
+        return source == null ? null : new Snapshot(source, 0);
+    }
+
+    @Override
+    public <T> @Nullable T tryRead(long maxBytes, Supplier<T> reader) {
+        return root.tryRead(maxBytes, reader);
+    }
+
     /** Returns the kinds of change since the stream was decoded. */
     public List<StreamEvent> events() {
         return List.copyOf(events);
@@ -176,21 +188,24 @@ public final class EntryStream implements StoredCollection {
         return entries.countBefore(id);
     }
 
-    /** Returns the oldest {@code limit} entries between two IDs, both inclusive. */
-    public List<StreamEntry> range(StreamId first, StreamId last, long limit) {
-        return entries.range(first, last, limit, StreamEntry::decode);
+    /** Returns the number of entries with smaller or equal IDs. Reads no page for the last ID or a greater one. */
+    public long countUpTo(StreamId id) {
+        return lastId().isAfter(id) ? entries.countUpTo(id) : length();
     }
 
-    /** Returns the newest {@code limit} entries between two IDs, both inclusive, starting with the newest. */
-    public List<StreamEntry> reverseRange(StreamId first, StreamId last, long limit) {
-        long to = entries.countUpTo(last);
-        return entries.range(Math.max(countBefore(first), to - limit), to, limit, StreamEntry::decode)
-                .reversed();
+    /** Returns the entries from index {@code from}, inclusive, to {@code to}, exclusive. The oldest has index 0. */
+    public List<StreamEntry> range(long from, long to) {
+        return entries.range(from, to, Long.MAX_VALUE, StreamEntry::decode);
+    }
+
+    /** Returns the IDs of a {@link #range}, without reading large entries. */
+    public List<StreamId> ids(long from, long to) {
+        return entries.ids(from, to);
     }
 
     /** Returns the oldest {@code limit} entries with greater IDs. */
     public List<StreamEntry> after(StreamId id, long limit) {
-        return lastId().isAfter(id) ? range(id.next(), StreamId.MAX, limit) : List.of();
+        return entries.range(countUpTo(id), length(), limit, StreamEntry::decode);
     }
 
     /** Deletes an entry, and returns whether it existed. It remains pending in groups that have not acknowledged it. */

@@ -1,8 +1,10 @@
 package io.murmur.datatypes.stream;
 
+import io.murmur.datatypes.tree.Cursor;
 import io.murmur.datatypes.tree.PagedTree;
 import io.murmur.protocol.wire.WireWriter;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -80,6 +82,20 @@ final class Section {
     /** Returns at most {@code limit} elements between two IDs, both inclusive. */
     <T> List<T> range(StreamId first, StreamId last, long limit, BiFunction<byte[], byte[], T> decoder) {
         return range(countBefore(first), countUpTo(last), limit, decoder);
+    }
+
+    /** Returns the IDs from index {@code from}, inclusive, to {@code to}, exclusive, without reading large values. */
+    List<StreamId> ids(long from, long to) {
+        List<StreamId> ids = new ArrayList<>();
+        if (from < to) {
+            long first = start() + from;
+            tree.prefetchRange(first, first + to - from, false);
+            Cursor cursor = tree.ascending(first);
+            while (ids.size() < to - from && cursor.next()) {
+                ids.add(StreamId.of(shortKey(cursor.key())));
+            }
+        }
+        return ids;
     }
 
     <T> List<T> all(BiFunction<byte[], byte[], T> decoder) {

@@ -77,8 +77,11 @@ final class Element implements Patch.Piece {
 
     /** Adds the value's page to {@code missing} unless it is in memory. */
     void probeValue(PageTable pages, Set<PageName> missing) {
-        if (page != null && !pages.isInMemory(page)) {
-            missing.add(page);
+        if (page != null) {
+            pages.count(page, valueLength);
+            if (!pages.isInMemory(page)) {
+                missing.add(page);
+            }
         }
     }
 

@@ -5,6 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the pages of one open {@link Root}, and names its new pages. */
 final class PageTable {
@@ -16,6 +18,7 @@ final class PageTable {
     private final Map<PageName, Page> inline = new LinkedHashMap<>();
 
     private long nextNumber;
+    private @Nullable ReadLimit limit;
 
     PageTable(CollectionId collection, PageContext context, long nextNumber, List<Page> inlinePages) {
         this.collection = collection;
@@ -47,6 +50,25 @@ final class PageTable {
             throw new MissingPages(List.of(name));
         }
         return new Page(name, content);
+    }
+
+    /** Implements {@link Root#tryRead}. */
+    <T> @Nullable T tryRead(long maxBytes, Supplier<T> reader) {
+        limit = new ReadLimit(maxBytes);
+        try {
+            return reader.get();
+        } catch (ReadLimit.Exceeded e) {
+            return null;
+        } finally {
+            limit = null;
+        }
+    }
+
+    /** Counts a page that is about to be used against the limit of {@link #tryRead}, before it is requested. */
+    void count(PageName name, long bytes) {
+        if (limit != null) {
+            limit.count(name, bytes);
+        }
     }
 
     boolean isInMemory(PageName name) {

@@ -4,6 +4,8 @@ import io.murmur.model.TypedValue;
 import io.murmur.model.TypedValue.Kind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An open paged collection: a header that its type defines, and a fixed number of trees. The same operations on the
@@ -15,6 +17,7 @@ public final class Root {
     private final PageTable pages;
     private final List<PagedTree> trees = new ArrayList<>();
     private byte[] header;
+    private @Nullable TypedValue source;
 
     private Root(Kind kind, byte[] header, PageTable pages) {
         this.kind = kind;
@@ -41,6 +44,7 @@ public final class Root {
         PageTable pages = new PageTable(stored.id(), context, stored.nextPageNumber(), stored.inlinePages());
         Root root = new Root(stored.kind(), stored.header(), pages);
         stored.topLevels().forEach(root::addTree);
+        root.source = value;
         return root;
     }
 
@@ -67,6 +71,19 @@ public final class Root {
 
     public PagedTree tree(int index) {
         return trees.get(index);
+    }
+
+    /** Returns the value that this root was decoded from, or null if it was created. */
+    public @Nullable TypedValue source() {
+        return source;
+    }
+
+    /**
+     * Runs a function that only reads this collection. Returns null instead of its result if the leaves and large
+     * values of its ranges and prefetches exceed {@code maxBytes}, in which case they are not fetched.
+     */
+    public <T> @Nullable T tryRead(long maxBytes, Supplier<T> reader) {
+        return pages.tryRead(maxBytes, reader);
     }
 
     /**

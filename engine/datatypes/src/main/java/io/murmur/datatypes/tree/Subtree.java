@@ -139,6 +139,7 @@ final class Subtree {
 
     /** Implements {@link PagedTree#rank}. Adding a key needs only its rank, so a leaf is not decoded for that. */
     long rank(byte[] key, PageTable pages) {
+        countLeaf(pages);
         if (node != null || height > 0 || scans == MAX_SCANS) {
             return open(pages).rank(key, pages);
         }
@@ -150,12 +151,21 @@ final class Subtree {
 
     /** Opens the subtree, or else adds its page to {@code missing} and returns false. */
     boolean tryOpen(PageTable pages, Set<PageName> missing) {
+        countLeaf(pages);
         try {
             open(pages);
             return true;
         } catch (MissingPages e) {
             missing.addAll(e.names());
             return false;
+        }
+    }
+
+    /** Counts a stored leaf against the read limit. Only a leaf with one element can exceed the page size. */
+    private void countLeaf(PageTable pages) {
+        if (height == 0 && stored != null) {
+            long maxBytes = stored.patch().storedCount() > 1 ? pages.shape().pageBytes() : Long.MAX_VALUE;
+            pages.count(stored.page(), Math.min(stored.totalBytes(), maxBytes));
         }
     }
 

@@ -106,10 +106,11 @@ class EntryStreamTest {
             StreamId first = id(random.nextInt(step));
             StreamId last = id(first.millis() + random.nextInt(20));
             List<StreamId> expected = List.copyOf(model.subSet(first, true, last, true));
-            assertThat(checkedIds(run(stream -> stream.range(first, last, 5))))
-                    .isEqualTo(expected.stream().limit(5).toList());
-            assertThat(checkedIds(run(stream -> stream.reverseRange(first, last, 5))))
-                    .isEqualTo(expected.reversed().stream().limit(5).toList());
+            long from = run(stream -> stream.countBefore(first));
+            long to = run(stream -> stream.countUpTo(last));
+            assertThat(checkedIds(run(stream -> stream.range(from, to)))).isEqualTo(expected);
+            List<StreamId> ids = run(stream -> stream.ids(from, to));
+            assertThat(ids).isEqualTo(expected);
             assertThat(run(EntryStream::length)).isEqualTo(model.size());
         }
     }
@@ -149,8 +150,7 @@ class EntryStreamTest {
         StreamId id = id(1 + random.nextInt(150));
         int choice = random.nextInt(100);
         if (choice < 40) {
-            checkedIds(inGroup(name, group -> group.deliver(consumer, 3, true, 0)))
-                    .forEach(each -> owners.put(each, owner));
+            inGroup(name, group -> group.deliver(consumer, 3, true, 0)).forEach(each -> owners.put(each, owner));
         } else if (choice < 70) {
             boolean wasPending = inGroup(name, group -> group.acknowledge(id));
             assertThat(wasPending).isEqualTo(owners.remove(id) != null);

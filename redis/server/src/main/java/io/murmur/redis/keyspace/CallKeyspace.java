@@ -1,6 +1,7 @@
 package io.murmur.redis.keyspace;
 
 import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
@@ -10,6 +11,7 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Routes each command to the staged keyspace of its transaction or script, or otherwise to the cluster. */
@@ -64,6 +66,16 @@ public final class CallKeyspace implements Keyspace {
     public <R> void readAll(
             CommandCall call, List<byte[]> keys, Function<List<Cell.@Nullable Live>, R> reader, Consumer<R> callback) {
         run(call, keyspace -> keyspace.readAll(call, keys, reader, callback));
+    }
+
+    @Override
+    public <R> void readPages(CommandCall call, Supplier<R> reader, Consumer<R> callback) {
+        keyspaceFor(call).readPages(call, reader, callback);
+    }
+
+    @Override
+    public void retain(CommandCall call, byte[] key, CollectionId id) {
+        keyspaceFor(call).retain(call, key, id);
     }
 
     @Override

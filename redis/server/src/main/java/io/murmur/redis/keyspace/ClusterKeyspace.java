@@ -3,6 +3,7 @@ package io.murmur.redis.keyspace;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.datatypes.page.AtomicExecutor;
+import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
@@ -28,6 +29,7 @@ import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.CommandWorkerPool;
 import io.murmur.redis.session.Levels;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -44,6 +46,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +58,9 @@ public final class ClusterKeyspace implements Keyspace {
      * concurrently.
      */
     private static final long MIN_BULK_TIMEOUT_NANOS = 5_000_000_000L;
+
+    /** How long one request keeps the pages of a collection that is being read. */
+    private static final Duration RETENTION = Duration.ofMinutes(1);
 
     private final DataBackend data;
     private final Clock clock;
@@ -231,6 +237,18 @@ public final class ClusterKeyspace implements Keyspace {
         new PagedRead<List<Cell.@Nullable Live>, R>(
                         this, call, (part, onRead) -> getAll(part, keys, onRead), reader, callback)
                 .start();
+    }
+
+    @Override
+    public <R> void readPages(CommandCall call, Supplier<R> reader, Consumer<R> callback) {
+        new PagedRead<Supplier<R>, R>(this, call, (part, onRead) -> onRead.accept(reader), Supplier::get, callback)
+                .start();
+    }
+
+    @Override
+    public void retain(CommandCall call, byte[] key, CollectionId id) {
+        newOperation(call)
+                .retain(key(call, key), call.levels().atomic(), id, RETENTION, fetchDeadline(), failure -> {});
     }
 
     @Override

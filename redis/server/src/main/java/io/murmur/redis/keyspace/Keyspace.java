@@ -1,6 +1,7 @@
 package io.murmur.redis.keyspace;
 
 import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.StoredRoot;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,9 +53,18 @@ public interface Keyspace {
             CommandCall call, List<byte[]> keys, Function<List<Cell.@Nullable Live>, R> reader, Consumer<R> callback);
 
     /**
+     * Runs a pure function that uses the {@link #pages} of a root that was read earlier, on any thread. The pages
+     * remain readable for half a minute after the key has changed, or longer if they are {@linkplain #retain retained}.
+     */
+    <R> void readPages(CommandCall call, Supplier<R> reader, Consumer<R> callback);
+
+    /** Starts keeping all pages of a collection for another minute, even if its key is deleted. Ignores failures. */
+    void retain(CommandCall call, byte[] key, CollectionId id);
+
+    /**
      * Returns the pages of the collection at a key. Call it only within a function passed to {@link #read},
-     * {@link #readAll}, {@link #update} or {@link #transact}. If the function throws {@link MissingPages}, nothing is
-     * changed, and it runs again when the pages are in memory.
+     * {@link #readAll}, {@link #readPages}, {@link #update} or {@link #transact}. If the function throws
+     * {@link MissingPages}, nothing is changed, and it runs again when the pages are in memory.
      */
     PageContext pages(CommandCall call, byte[] key);
 

@@ -4,6 +4,7 @@ import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.datatypes.page.PageSource;
 import io.murmur.datatypes.page.RunResult;
 import io.murmur.datatypes.page.TransactionRun;
+import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.StoredRoot;
@@ -201,6 +202,11 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
         return Placeholders.toTombstone(Cell.valueOrTombstone(cell(key), wallMillis));
     }
 
+    /** Returns a root of this run in a form that can be read without the run. */
+    TypedValue selfContained(TypedValue root, Key key) {
+        return detached.isEmpty() ? root : detached.attach(StoredRoot.of(root), key);
+    }
+
     /** Returns the root of an independent copy of a paged collection. Call it within the target's change function. */
     public TypedValue copyOf(StoredRoot staged, Key source, Key target) {
         return environment.copy(StoredRoot.of(detached.attach(staged, source)), source, target);
@@ -335,6 +341,16 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     public <R> void readAll(
             CommandCall call, List<byte[]> keys, Function<List<Cell.@Nullable Live>, R> reader, Consumer<R> callback) {
         getAll(call, keys, (List<Cell.@Nullable Live> cells) -> callback.accept(withPages(() -> reader.apply(cells))));
+    }
+
+    @Override
+    public <R> void readPages(CommandCall call, Supplier<R> reader, Consumer<R> callback) {
+        callback.accept(withPages(reader));
+    }
+
+    @Override
+    public void retain(CommandCall call, byte[] key, CollectionId id) {
+        afterCommit(() -> environment.cluster().retain(call, key, id));
     }
 
     @Override

@@ -7,6 +7,7 @@
  *       {@link io.murmur.redis.keyspace.StagedCall} passes it to the engine, which commits it.
  *   <li>{@link io.murmur.redis.keyspace.CallKeyspace} picks one of the two for each call.
  *   <li>{@link io.murmur.redis.keyspace.BlockingCall} repeats a blocking command when one of its keys changes.
+ *   <li>{@link io.murmur.redis.keyspace.CollectionParts} reads a large reply from a collection while it is sent.
  * </ul>
  */
 @NullMarked

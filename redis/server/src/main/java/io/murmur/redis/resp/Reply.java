@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -101,6 +102,30 @@ public sealed interface Reply {
 
     /** Several consecutive replies to one command, as for {@code SUBSCRIBE}. */
     record Series(List<? extends Reply> replies) implements Reply {}
+
+    /**
+     * An aggregate that is too large to build in memory, and is read in parts while it is sent.
+     *
+     * @param size the total number of items, pairs or rows in all parts
+     */
+    record Streamed(long size, Parts parts) implements Reply {}
+
+    /**
+     * The parts of a {@link Streamed} reply. They all have the same type: {@link Array}, {@link Distinct},
+     * {@link Pairs}, or {@link Rows} with two columns. Confined to the connection's event loop.
+     */
+    interface Parts {
+        boolean hasNext();
+
+        /** Passes the next part, or else a {@link Failed}, to the callback. The first part is available at once. */
+        void next(Consumer<Reply> callback);
+
+        /** Keeps the remaining parts readable for about a minute. Call it within seconds, and then regularly. */
+        void retain();
+
+        /** Estimates the heap size in bytes, without the parts that {@link #next} has passed on. */
+        long heapBytes();
+    }
 
     /** Completes a command without sending anything to the client. */
     record NoReply() implements Reply {}

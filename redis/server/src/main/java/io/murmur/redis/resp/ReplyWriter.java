@@ -4,8 +4,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -60,17 +62,16 @@ public final class ReplyWriter {
         return bytes + (out == null ? 0 : out.readableBytes());
     }
 
-    /** Passes the current buffer to the sink. Returns false if there was none. */
-    public boolean flush() {
+    /** Passes the current buffer, if any, to the sink. */
+    public void flush() {
         ByteBuf full = out;
         if (full == null) {
-            return false;
+            return;
         }
         out = null;
         bytes += full.readableBytes();
         bufferBytes = Math.clamp(2L * full.readableBytes(), MIN_BUFFER_BYTES, MAX_BUFFER_BYTES);
         sink.accept(full);
-        return true;
     }
 
     /** Releases the current buffer without passing it to the sink. */
@@ -109,6 +110,8 @@ public final class ReplyWriter {
         return overhead
                 + switch (reply) {
                     case Reply.Bulk bulk -> bulk.bytes().length;
+                    case Reply.Simple simple -> simple.text().length();
+                    case Reply.Int ignored -> 0;
                     case Reply.Array items -> bytesOf(items.items(), overhead);
                     case Reply.Distinct items -> bytesOf(items.items(), overhead);
                     case Reply.Push push -> bytesOf(push.items(), overhead);
@@ -125,12 +128,13 @@ public final class ReplyWriter {
                         rows.rows().stream()
                                 .mapToLong(row -> bytesOf(row, overhead))
                                 .sum();
-                    case Reply.Simple simple -> simple.text().length();
+                    // A streamed reply always counts as large, because it needs a buffer for its parts.
+                    case Reply.Streamed streamed ->
+                        Math.max(RequestDecoder.LARGE_VALUE_BYTES, streamed.parts().heapBytes());
                     case Reply.Failed failed -> failed.text().length();
                     case Reply.Verbatim text -> text.text().length();
                     case Reply.Decimal number -> number.text().length();
                     case Reply.BigNumber number -> number.text().length();
-                    case Reply.Int ignored -> 0;
                     case Reply.Nil ignored -> 0;
                     case Reply.NilArray ignored -> 0;
                     case Reply.Real ignored -> 0;
@@ -147,7 +151,7 @@ public final class ReplyWriter {
         return bytes;
     }
 
-    /** Encodes a reply in RESP version {@code protocol}, which is 2 or 3. */
+    /** Encodes a reply without {@link Reply.Streamed} parts in RESP version {@code protocol}, which is 2 or 3. */
     public void write(Reply reply, int protocol) {
         boolean isResp3 = protocol >= 3;
         switch (reply) {
@@ -159,26 +163,14 @@ public final class ReplyWriter {
             case Reply.Nil ignored -> out().writeBytes(isResp3 ? NIL : NIL_STRING);
             case Reply.NilArray ignored -> out().writeBytes(isResp3 ? NIL : NIL_ARRAY);
             case Reply.NoReply ignored -> {}
-            case Reply.Array items -> items('*', items.items(), protocol);
-            case Reply.Distinct items -> items(isResp3 ? '~' : '*', items.items(), protocol);
-            case Reply.Push push -> items(isResp3 ? '>' : '*', push.items(), protocol);
-            case Reply.Series series -> series.replies().forEach(each -> write(each, protocol));
-            case Reply.Pairs pairs -> {
-                int size = pairs.pairs().size();
-                header(isResp3 ? '%' : '*', isResp3 ? size : 2L * size);
-                for (Map.Entry<? extends Reply, ? extends Reply> pair : pairs.pairs()) {
-                    write(pair.getKey(), protocol);
-                    write(pair.getValue(), protocol);
-                }
-            }
-            case Reply.NestedPairs nested -> write(isResp3 ? nested.map() : nested.asArray(), protocol);
-            case Reply.Rows rows
-            when isResp3 -> {
-                header('*', rows.rows().size());
-                rows.rows().forEach(row -> items('*', row, protocol));
-            }
-            case Reply.Rows rows ->
-                items('*', rows.rows().stream().flatMap(List::stream).toList(), protocol);
+            case Reply.Array items -> aggregate(items, protocol);
+            case Reply.Distinct items -> aggregate(items, protocol);
+            case Reply.Push push -> aggregate(push, protocol);
+            case Reply.Series series -> aggregate(series, protocol);
+            case Reply.Pairs pairs -> aggregate(pairs, protocol);
+            case Reply.NestedPairs nested -> aggregate(nested, protocol);
+            case Reply.Rows rows -> aggregate(rows, protocol);
+            case Reply.Streamed ignored -> throw new IllegalArgumentException("a streamed reply is written in parts");
             case Reply.Real real when isResp3 -> line(',', Reply.Real.text(real.value()));
             case Reply.Real real -> string('$', ascii(Reply.Real.text(real.value())));
             case Reply.Decimal number when isResp3 -> line(',', number.text());
@@ -193,10 +185,64 @@ public final class ReplyWriter {
         }
     }
 
-    private void items(char typeByte, List<? extends Reply> items, int protocol) {
-        header(typeByte, items.size());
-        for (Reply item : items) {
-            write(item, protocol);
+    private void aggregate(Reply reply, int protocol) {
+        List<? extends Reply> elements = Objects.requireNonNull(elementsOf(reply, protocol));
+        writeHeader(reply, elements.size(), protocol);
+        for (Reply element : elements) {
+            write(element, protocol);
+        }
+    }
+
+    /** Returns the replies that follow the header of an aggregate, or null for any other reply or a streamed one. */
+    public static @Nullable List<? extends Reply> elementsOf(Reply reply, int protocol) {
+        boolean isResp3 = protocol >= 3;
+        return switch (reply) {
+            case Reply.Array items -> items.items();
+            case Reply.Distinct items -> items.items();
+            case Reply.Push push -> push.items();
+            case Reply.Series series -> series.replies();
+            case Reply.Pairs pairs -> {
+                List<Reply> elements = new ArrayList<>(2 * pairs.pairs().size());
+                for (Map.Entry<? extends Reply, ? extends Reply> pair : pairs.pairs()) {
+                    elements.add(pair.getKey());
+                    elements.add(pair.getValue());
+                }
+                yield elements;
+            }
+            case Reply.NestedPairs nested -> elementsOf(isResp3 ? nested.map() : nested.asArray(), protocol);
+            case Reply.Rows rows when isResp3 -> rows.rows().stream().map(Reply.Array::new).toList();
+            case Reply.Rows rows -> rows.rows().stream().flatMap(List::stream).toList();
+            default -> null;
+        };
+    }
+
+    /** Encodes the header of an aggregate that has this many {@linkplain #elementsOf elements}. */
+    public void writeHeader(Reply aggregate, long elements, int protocol) {
+        boolean isResp3 = protocol >= 3;
+        switch (aggregate) {
+            case Reply.Distinct ignored when isResp3 -> header('~', elements);
+            case Reply.Push ignored when isResp3 -> header('>', elements);
+            case Reply.Pairs ignored when isResp3 -> header('%', elements / 2);
+            case Reply.NestedPairs ignored when isResp3 -> header('%', elements / 2);
+            case Reply.Series ignored -> {}
+            default -> header('*', elements);
+        }
+    }
+
+    /** Encodes the header of a streamed reply, whose type is that of its first part. */
+    public void writeHeader(Reply.Streamed streamed, Reply firstPart, int protocol) {
+        boolean isFlattened = firstPart instanceof Reply.Pairs || (firstPart instanceof Reply.Rows && protocol < 3);
+        writeHeader(firstPart, isFlattened ? 2 * streamed.size() : streamed.size(), protocol);
+    }
+
+    /** Encodes a bulk string from offset {@code from} to {@code to}. The slices must be written in order. */
+    public void writeSlice(byte[] text, int from, int to) {
+        if (from == 0) {
+            header('$', text.length);
+        }
+        out().writeBytes(text, from, to - from);
+        if (to == text.length) {
+            out().writeShort(CRLF);
         }
     }
 

@@ -20,5 +20,9 @@ public final class SessionErrors {
     /** The reply to a blocked command that another client aborted with {@code CLIENT UNBLOCK}. */
     public static final String UNBLOCKED = "UNBLOCKED client unblocked via CLIENT UNBLOCK";
 
+    /** The error for a large reply that does not fit into the node's memory for unread replies. */
+    public static final String REPLY_BUDGET_EXCEEDED =
+            "TRYAGAIN overloaded: too many large replies are waiting to be read; the command had no effect";
+
     private SessionErrors() {}
 }

@@ -45,6 +45,7 @@ final class LuaReplies {
             case Reply.Nil ignored -> pushNull(lua, isResp3);
             case Reply.NilArray ignored -> pushNull(lua, isResp3);
             case Reply.NoReply ignored -> pushNull(lua, isResp3);
+            case Reply.Streamed ignored -> throw new IllegalStateException("a script has received a streamed reply");
             case Reply.Array items -> pushItems(lua, items.items(), protocol);
             case Reply.Series series -> pushItems(lua, series.replies(), protocol);
             case Reply.Push push -> pushItems(lua, push.items(), protocol);

@@ -172,9 +172,7 @@ final class CommandPipeline {
             heldBytes -= first.heldBytes();
             Reply reply = first.deliver();
             if (reply != null) {
-                long before = replies.bytes();
-                replies.write(reply, session.protocol());
-                long size = replies.bytes() - before;
+                long size = replies.write(reply, session.protocol());
                 replySizeEstimate = (int)
                         Math.min(Integer.MAX_VALUE, Math.max(size, replySizeEstimate - (replySizeEstimate >>> 3)));
             }

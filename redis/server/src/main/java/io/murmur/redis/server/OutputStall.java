@@ -3,6 +3,7 @@ package io.murmur.redis.server;
 import io.netty.channel.Channel;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Measures how long a client has left its output buffer full. Confined to the connection's event loop. */
@@ -12,6 +13,7 @@ final class OutputStall {
     private static final int TIMEOUT_MILLIS = 5_000;
 
     private final Channel channel;
+    private final BooleanSupplier isFull;
     private final Runnable onChange;
     private @Nullable Future<?> timer;
 
@@ -24,20 +26,22 @@ final class OutputStall {
     /**
      * Creates a stall detector for a client's channel.
      *
+     * @param isFull returns whether the output waits for the client to read
      * @param onChange called when {@link #isStalled} or {@link #isTimedOut} becomes true
      */
-    OutputStall(Channel channel, Runnable onChange) {
+    OutputStall(Channel channel, BooleanSupplier isFull, Runnable onChange) {
         this.channel = channel;
+        this.isFull = isFull;
         this.onChange = onChange;
     }
 
-    /** Starts the measurement again. Call it when the channel's writability changes and when it closes. */
+    /** Starts the measurement again. Call it when the output fills or empties, and when the channel closes. */
     void reset() {
         stalledMillis = 0;
         if (timer != null) {
             timer.cancel(false);
         }
-        timer = channel.isActive() && !channel.isWritable()
+        timer = channel.isActive() && isFull.getAsBoolean()
                 ? channel.eventLoop()
                         .scheduleWithFixedDelay(this::check, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS)
                 : null;

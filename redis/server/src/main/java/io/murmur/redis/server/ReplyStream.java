@@ -1,9 +1,11 @@
 package io.murmur.redis.server;
 
+import io.murmur.redis.resp.ClusterErrors;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.ReplyWriter;
 import io.murmur.redis.resp.RequestDecoder;
 import io.murmur.transport.Addresses;
+import io.murmur.transport.ClientBuffers;
 import io.murmur.transport.LargeArrayWrite;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -12,12 +14,22 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.ssl.SslHandler;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes replies to a client, coalescing those of one event-loop iteration into a single flush. Confined to the
  * connection's event loop.
+ *
+ * <p>A small reply is encoded at once. A large one is queued, and encoded only as fast as the socket accepts it. Later
+ * replies and push messages wait behind it. Queued replies count towards the {@link ReplyBudget}. Push messages, and
+ * the replies to writes that arrive when that budget is exhausted, count towards {@link ClientBuffers}.
  */
 final class ReplyStream {
 
@@ -27,22 +39,71 @@ final class ReplyStream {
     /** Push messages are flushed at this size, so that a burst is not held in memory once for each subscriber. */
     private static final int PUSH_FLUSH_BYTES = 8 << 10;
 
+    /** Encoding pauses after this many bytes, until the socket has accepted them. */
+    private static final int WINDOW_BYTES = 32 << 10;
+
+    /** Encoding lets the event loop serve other clients after this many bytes. */
+    private static final int YIELD_BYTES = 256 << 10;
+
+    /** The interval at which a queue that has not emptied is checked, and the pages of its replies are retained. */
+    private static final int CHECK_SECONDS = 5;
+
     /** How long an unread reply may cause the large replies of other clients to be rejected. */
     private static final int MAX_BLOCKING_SECONDS = 10;
 
+    /** How long a streamed reply may make no progress. It keeps the obsolete pages of its collection on disk. */
+    private static final int MAX_STALLED_SECONDS = 300;
+
+    /** The pause before another attempt to read a part of a streamed reply. */
+    private static final int RETRY_MILLIS = 50;
+
+    /** Receives the events that determine whether the connection can start commands. */
+    interface Listener {
+        /** Called when {@link #isOutputFull} may have changed. */
+        void onOutputChanged();
+
+        /** Called when the queue has emptied after a pause. */
+        void onQueueEmpty();
+    }
+
     private final RespServer server;
     private final Channel channel;
+    private final Listener listener;
     private final ReplyWriter writer;
+    private final ClientBuffers.Account buffers;
+    private final ReplyBudget.Share budget;
+    private final Deque<QueuedReply> queue = new ArrayDeque<>(0);
+    private @Nullable ChannelFuture lastWrite;
+    private @Nullable Future<?> checks;
+    private boolean hasUnflushedWrites;
     private boolean isFlushScheduled;
-    private boolean isPushing;
+    private boolean isWaitingForSocket;
+    private boolean isClosing;
     private boolean isClosed;
     private volatile boolean isDrained;
     private long bytesCounted;
 
-    ReplyStream(RespServer server, Channel channel) {
+    /** The value of {@link #bytes} when the socket was last known to have accepted everything. */
+    private long bytesAccepted;
+
+    /** The total {@link QueuedReply#bufferedBytes} of the queue. */
+    private long bufferedBytes;
+
+    /** When encoding last started or resumed, on the clock of the event loop. */
+    private long progressNanos;
+
+    /**
+     * Creates the output of a connection.
+     *
+     * @param inputBytes returns the bytes of requests that the connection buffers because its client does not read
+     */
+    ReplyStream(RespServer server, Channel channel, LongSupplier inputBytes, Listener listener) {
         this.server = server;
         this.channel = channel;
+        this.listener = listener;
         this.writer = new ReplyWriter(channel.alloc(), this::writeToChannel);
+        this.buffers = server.buffers().register(channel, () -> inputBytes.getAsLong() + bufferedBytes);
+        this.budget = server.replyBudget().new Share();
     }
 
     /** Returns the total number of reply bytes written. */
@@ -50,27 +111,224 @@ final class ReplyStream {
         return writer.bytes();
     }
 
-    void write(Reply reply, int protocol) {
-        writer.write(reply, protocol);
+    /** Returns the size of the output that the socket has not accepted yet. */
+    long unsentBytes() {
+        return pendingWriteBytes()
+                + queue.stream().mapToLong(QueuedReply::heapBytes).sum();
+    }
+
+    private long pendingWriteBytes() {
+        ChannelOutboundBuffer waiting = channel.unsafe().outboundBuffer();
+        return waiting == null ? 0 : waiting.totalPendingWriteBytes();
+    }
+
+    ClientBuffers.Account buffers() {
+        return buffers;
+    }
+
+    ReplyBudget.Share budget() {
+        return budget;
+    }
+
+    /** Returns whether another reply would be encoded without waiting. */
+    boolean hasCapacity() {
+        return queue.isEmpty() && channel.isWritable();
+    }
+
+    /** Returns whether the output waits for the client to read. */
+    boolean isOutputFull() {
+        return isWaitingForSocket || !channel.isWritable();
+    }
+
+    /** Sends a reply, and returns its approximate size in bytes. */
+    long write(Reply reply, int protocol) {
+        long heapBytes = ReplyWriter.bytesOf(reply);
+        if (queue.isEmpty() && heapBytes <= RequestDecoder.LARGE_VALUE_BYTES) {
+            long before = writer.bytes();
+            writer.write(reply, protocol);
+            return writer.bytes() - before;
+        }
+        QueuedReply queued =
+                QueuedReply.ofReply(reply, protocol, heapBytes, !server.replyBudget().hasCapacity());
+        budget.add(heapBytes);
+        enqueue(queued);
+        return heapBytes;
     }
 
     /** Sends a push message, or disconnects the client if its output buffer exceeds the limit. */
     void push(Reply message, int protocol) {
-        ChannelOutboundBuffer waiting = channel.unsafe().outboundBuffer();
-        if (waiting != null && waiting.totalPendingWriteBytes() > MAX_UNREAD_BYTES) {
+        if (pendingWriteBytes() + bufferedBytes > MAX_UNREAD_BYTES) {
             server.logProblem("disconnecting a slow subscriber with more than " + MAX_UNREAD_BYTES + " unread bytes");
             channel.close();
             return;
         }
-        isPushing = true;
-        write(message, protocol);
+        long heapBytes = ReplyWriter.bytesOf(message);
+        if (!queue.isEmpty() || heapBytes > RequestDecoder.LARGE_VALUE_BYTES) {
+            enqueue(QueuedReply.ofPush(message, protocol, heapBytes));
+            return;
+        }
+        writer.write(message, protocol);
         if (writer.bytes() - bytesCounted >= PUSH_FLUSH_BYTES) {
             flush();
         } else {
             scheduleFlush();
         }
-        isPushing = false;
     }
+
+    // ---- large replies
+
+    private void enqueue(QueuedReply reply) {
+        if (isClosed) {
+            return;
+        }
+        queue.add(reply);
+        if (reply.bufferedBytes() > 0) {
+            reply.largeStrings().forEach(buffers::share);
+            bufferedBytes += reply.bufferedBytes();
+            buffers.updateNow();
+        }
+        if (queue.size() == 1 && !encodeQueue() && !isClosed) {
+            progressNanos = channel.eventLoop().ticker().nanoTime();
+            checks = channel.eventLoop()
+                    .scheduleWithFixedDelay(this::check, CHECK_SECONDS, CHECK_SECONDS, TimeUnit.SECONDS);
+        }
+    }
+
+    /** Encodes the queued replies. Returns true if none is left, or else arranges a call of {@link #resume}. */
+    private boolean encodeQueue() {
+        // The TLS handler encrypts a whole string at once, which would copy it for each client.
+        boolean shouldSlice = channel.pipeline().get(SslHandler.class) != null;
+        long yieldAtBytes = writer.bytes() + YIELD_BYTES;
+        while (!queue.isEmpty()) {
+            QueuedReply first = queue.element();
+            if (writer.bytes() - bytesAccepted >= WINDOW_BYTES) {
+                if (!flushWindow()) {
+                    return false;
+                }
+            } else if (first.isEncoded()) {
+                dequeue();
+            } else if (writer.bytes() >= yieldAtBytes) {
+                resumeLater();
+                return false;
+            } else {
+                long before = first.budgetBytes();
+                Reply.Parts parts = first.step(writer, shouldSlice);
+                if (first.budgetBytes() != before) {
+                    budget.add(first.budgetBytes() - before);
+                }
+                if (parts != null) {
+                    flush();
+                    readPart(first, parts);
+                    return false;
+                }
+            }
+        }
+        flush();
+        return true;
+    }
+
+    /** Flushes the output. Returns true if the socket has accepted it, or else resumes when it has. */
+    private boolean flushWindow() {
+        flush();
+        bytesAccepted = writer.bytes();
+        ChannelFuture write = Objects.requireNonNull(lastWrite);
+        if (write.isSuccess()) {
+            return true;
+        }
+        isWaitingForSocket = true;
+        listener.onOutputChanged();
+        write.addListener(done -> {
+            if (done.isSuccess()) {
+                isWaitingForSocket = false;
+                listener.onOutputChanged();
+                resumeLater();
+            }
+        });
+        return false;
+    }
+
+    private void dequeue() {
+        QueuedReply sent = queue.remove();
+        budget.add(-sent.budgetBytes());
+        if (sent.bufferedBytes() > 0) {
+            bufferedBytes -= sent.bufferedBytes();
+            buffers.updateNow();
+            sent.largeStrings().forEach(buffers::unshare);
+        }
+    }
+
+    /** Reads the next part of a streamed reply, and then resumes. A reply that has begun cannot become an error. */
+    private void readPart(QueuedReply reply, Reply.Parts parts) {
+        if (isClosed) {
+            return;
+        }
+        parts.next(part -> {
+            budget.releaseReservation();
+            if (ClusterErrors.isTransientWithoutEffect(part)) {
+                channel.eventLoop().schedule(() -> readPart(reply, parts), RETRY_MILLIS, TimeUnit.MILLISECONDS);
+            } else if (part instanceof Reply.Failed failed) {
+                disconnect("the rest of its reply cannot be read: " + failed.text());
+            } else if (!isClosed) {
+                long before = reply.budgetBytes();
+                reply.addPart(part, writer);
+                budget.add(reply.budgetBytes() - before);
+                resumeLater();
+            }
+        });
+    }
+
+    /** Unlike {@code execute}, a scheduled task lets the event loop poll its sockets first. */
+    private void resumeLater() {
+        channel.eventLoop().schedule(this::resume, 0, TimeUnit.NANOSECONDS);
+    }
+
+    private void resume() {
+        progressNanos = channel.eventLoop().ticker().nanoTime();
+        if (!isClosed && encodeQueue()) {
+            stopChecks();
+            if (isClosing) {
+                close();
+            }
+            listener.onQueueEmpty();
+        }
+    }
+
+    private void check() {
+        long stalledSeconds =
+                TimeUnit.NANOSECONDS.toSeconds(channel.eventLoop().ticker().nanoTime() - progressNanos);
+        List<Reply.Parts> streamed = queue.stream()
+                .flatMap(reply -> reply.unfinishedParts().stream())
+                .toList();
+        if (isWaitingForSocket
+                && stalledSeconds >= MAX_BLOCKING_SECONDS
+                && queue.stream().anyMatch(reply -> reply.budgetBytes() > 0)
+                && !server.replyBudget().hasCapacity()) {
+            disconnect("it has not read a large reply for " + MAX_BLOCKING_SECONDS
+                    + " s and other clients need the memory");
+        } else if (stalledSeconds >= MAX_STALLED_SECONDS && !streamed.isEmpty()) {
+            disconnect("its reply from a large collection has made no progress for " + MAX_STALLED_SECONDS + " s");
+        } else {
+            streamed.forEach(Reply.Parts::retain);
+        }
+    }
+
+    private void stopChecks() {
+        if (checks != null) {
+            checks.cancel(false);
+            checks = null;
+        }
+    }
+
+    private void disconnect(String reason) {
+        if (!isClosed) {
+            server.logProblem(Addresses.host(channel) + ": disconnected, because " + reason);
+            flush();
+            discard();
+            channel.close();
+        }
+    }
+
+    // ---- flushing and closing
 
     /** Schedules a flush after the tasks that are already queued on the event loop. */
     void scheduleFlush() {
@@ -84,58 +342,48 @@ final class ReplyStream {
     }
 
     void flush() {
-        if (!isClosed && flushWriter()) {
-            channel.flush();
+        if (!isClosed) {
+            flushWriter();
+            if (hasUnflushedWrites) {
+                hasUnflushedWrites = false;
+                channel.flush();
+            }
         }
     }
 
-    private boolean flushWriter() {
-        boolean hasData = writer.flush();
+    private void flushWriter() {
+        writer.flush();
         server.statistics().wrote(writer.bytes() - bytesCounted);
         bytesCounted = writer.bytes();
-        return hasData;
     }
 
-    /** Writes a buffer to the channel. A large reply counts towards the server's limit until the socket accepts it. */
     private void writeToChannel(ByteBuf buffer) {
-        int bytes = buffer.readableBytes();
-        ChannelFuture write = channel.write(LargeArrayWrite.of(channel, buffer));
-        if (bytes > RequestDecoder.LARGE_VALUE_BYTES && !isPushing) {
-            server.unreadReplyBytes().add(bytes);
-            Future<?> check = channel.eventLoop()
-                    .scheduleWithFixedDelay(
-                            this::closeIfBlockingOthers, MAX_BLOCKING_SECONDS, MAX_BLOCKING_SECONDS, TimeUnit.SECONDS);
-            write.addListener(future -> {
-                check.cancel(false);
-                server.unreadReplyBytes().add(-bytes);
-            });
-        }
-    }
-
-    private void closeIfBlockingOthers() {
-        if (!server.acceptsLargeReplies()) {
-            server.logProblem(Addresses.host(channel) + ": disconnected, because it has not read a large reply for "
-                    + MAX_BLOCKING_SECONDS + " s and other clients need the memory");
-            channel.close();
-        }
+        hasUnflushedWrites = true;
+        lastWrite = channel.write(LargeArrayWrite.of(channel, buffer));
     }
 
     /** Discards unsent replies after the client has disconnected. */
     void discard() {
         isClosed = true;
         writer.discard();
+        queue.clear();
+        budget.close();
+        stopChecks();
     }
 
     /** Flushes the pending replies and then closes the connection gracefully. */
     void close() {
-        flushWriter();
-        isClosed = true;
+        isClosing = true;
         // Input is discarded from now on. A client may not start to read until it has sent everything.
         // Resuming after the end of input would make Netty's epoll transport close the channel before the flush.
         if (!(channel instanceof DuplexChannel duplex && duplex.isInputShutdown())) {
             channel.config().setAutoRead(true);
         }
-        channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(written -> shutdownOutput());
+        if (queue.isEmpty()) {
+            flushWriter();
+            isClosed = true;
+            channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(written -> shutdownOutput());
+        }
     }
 
     /**

@@ -61,7 +61,6 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     private final RequestStream requests;
     private final Redirects.ClientRouting routing;
     private final ReplyStream replies;
-    private final ClientBuffers.Account buffers;
     private final OutputStall stall;
     private final Channel channel;
     private final boolean isClusterMode;
@@ -123,6 +122,18 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         }
     }
 
+    private final class ReplyListener implements ReplyStream.Listener {
+        @Override
+        public void onOutputChanged() {
+            stall.reset();
+        }
+
+        @Override
+        public void onQueueEmpty() {
+            resume();
+        }
+    }
+
     RespConnection(RespServer server, long id, Channel channel, boolean isClusterMode, LongSupplier nanoTime) {
         this.server = server;
         this.channel = channel;
@@ -134,14 +145,13 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         this.requests = new RequestStream(
                 server.boundsOf(session), server.requestBytes(), channel.eventLoop(), new RequestListener());
         this.routing = server.redirects().new ClientRouting(isExternal(), isClusterMode);
-        this.pipeline = new CommandPipeline(server.maxUnreadReplyBytes());
+        this.pipeline = new CommandPipeline(server.replyBudget().maxBytes());
         this.auth = new ConnectionAuth(server, session, channel);
         this.resolver = new CommandResolver(server, session, routing);
         this.batcher = new CommandBatcher(server.host(), session, pipeline, nanoTime);
         this.commandTimer = new CommandTimer(server.statistics(), session);
-        this.replies = new ReplyStream(server, channel);
-        this.buffers = server.buffers().register(channel, requests::backlogBytes);
-        this.stall = new OutputStall(channel, this::resume);
+        this.replies = new ReplyStream(server, channel, requests::backlogBytes, new ReplyListener());
+        this.stall = new OutputStall(channel, replies::isOutputFull, this::resume);
         session.setRecorderFactory(server.statistics()::newRecorder);
         session.setTrackedCaches(server.tracking()::tracks);
     }
@@ -343,7 +353,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
             rejectPipeline();
         }
         requests.release(isClosing);
-        buffers.update();
+        replies.buffers().update();
         if (isDraining && waiting == null && pipeline.isEmpty() && hasCapacity()) {
             // Any remaining input is an incomplete request.
             isClosing = true;
@@ -391,7 +401,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     private boolean hasCapacity() {
-        return pipeline.hasCapacity() && !isPaused && channel.isWritable();
+        return pipeline.hasCapacity() && !isPaused && replies.hasCapacity();
     }
 
     /**
@@ -467,6 +477,9 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     private void complete(PendingCommand command, Reply result) {
+        if (command.isExclusive()) {
+            replies.budget().releaseReservation();
+        }
         Reply reply = resolver.finalReply(command, result);
         command.complete(reply);
         pipeline.onCompleted(command);
@@ -492,6 +505,11 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         if (!isClosed && channel.isActive()) {
             replies.push(message, session.protocol());
         }
+    }
+
+    @Override
+    public boolean tryReserveReply(long bytes) {
+        return replies.budget().tryReserve(bytes);
     }
 
     @Override
@@ -579,16 +597,13 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     @Override
     public ClientInfo info() {
         long now = System.nanoTime();
-        long outputBufferBytes = channel.unsafe().outboundBuffer() == null
-                ? 0
-                : channel.unsafe().outboundBuffer().totalPendingWriteBytes();
         return ClientInfo.of(
                 session,
                 TimeUnit.NANOSECONDS.toSeconds(now - openedNanos),
                 TimeUnit.NANOSECONDS.toSeconds(now - commandTimer.lastNanos()),
                 requests.unreadBytes(),
                 pipeline.inFlightBytes(),
-                outputBufferBytes,
+                replies.unsentBytes(),
                 new ClientInfo.Traffic(requests.bytes(), replies.bytes(), pipeline.commands()),
                 lastCommand);
     }

@@ -14,6 +14,7 @@ import io.murmur.redis.pubsub.KeyTracking;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.ReplyWriter;
 import io.murmur.redis.resp.RequestDecoder;
+import io.murmur.redis.resp.SessionErrors;
 import io.murmur.redis.session.ClientInfo;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Levels;
@@ -44,7 +45,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -92,9 +92,6 @@ public final class RespServer implements Clients {
      * memory anyway.
      */
     private static final int REPLY_BUDGET_FACTOR = 2;
-
-    private static final Reply REPLY_BUDGET_EXCEEDED = Reply.error(
-            "TRYAGAIN overloaded: too many large replies are waiting to be read; the command had no effect");
 
     /** The commands queued by {@code MULTI} are limited to this multiple of the request budget. */
     private static final int TRANSACTION_BUDGET_FACTOR = 2;
@@ -163,7 +160,7 @@ public final class RespServer implements Clients {
     private final ProcessPauseDetector pauseDetector;
     private final Redirects redirects = new Redirects();
     private final KeyTracking tracking;
-    private final LongAdder unreadReplyBytes = new LongAdder();
+    private final ReplyBudget replyBudget;
     private final RejectionLog problemLog = new RejectionLog(LOG, System::nanoTime);
     private final Map<Long, RespConnection> connections = new ConcurrentHashMap<>();
     private final AtomicInteger count = new AtomicInteger();
@@ -197,6 +194,7 @@ public final class RespServer implements Clients {
         this.maxConnections = maxConnections;
         this.requestBytes = requestBytes;
         this.buffers = buffers;
+        this.replyBudget = new ReplyBudget(REPLY_BUDGET_FACTOR * requestBytes.maxBytes());
         this.transactionBudget = new QueuedTransaction.QueueBudget(TRANSACTION_BUDGET_FACTOR * requestBytes.maxBytes());
         this.pauseDetector = pauseDetector;
         this.tracking = new KeyTracking(host.tracker(), this, host::cacheOf);
@@ -295,9 +293,8 @@ public final class RespServer implements Clients {
         return security;
     }
 
-    /** Returns the total size of the large replies that clients have not read yet. */
-    LongAdder unreadReplyBytes() {
-        return unreadReplyBytes;
+    ReplyBudget replyBudget() {
+        return replyBudget;
     }
 
     /** Returns the reply to a read, or an error if there is no memory to buffer it. */
@@ -309,20 +306,12 @@ public final class RespServer implements Clients {
         if (bytes <= RequestDecoder.LARGE_VALUE_BYTES) {
             return reply;
         }
-        // Buffers can be twice the size of their content. Exceeding their limit would disconnect other clients too.
+        // A reply that is not streamed stays in memory until the client has read all of it.
         long maxBytes = buffers.maxBytes() / 2;
         if (bytes > maxBytes && ReplyWriter.wireBytesOf(reply) > maxBytes) {
             return Reply.error("ERR the reply exceeds " + maxBytes + " bytes; read less at once, or raise -Xmx");
         }
-        return acceptsLargeReplies() ? reply : REPLY_BUDGET_EXCEEDED;
-    }
-
-    boolean acceptsLargeReplies() {
-        return unreadReplyBytes.sum() <= maxUnreadReplyBytes();
-    }
-
-    long maxUnreadReplyBytes() {
-        return REPLY_BUDGET_FACTOR * requestBytes.maxBytes();
+        return replyBudget.hasCapacity() ? reply : Reply.error(SessionErrors.REPLY_BUDGET_EXCEEDED);
     }
 
     /** Returns the memory budget for commands queued by {@code MULTI}, shared by all connections. */

@@ -64,6 +64,14 @@ public final class ClientSession {
         void push(Reply message);
 
         /**
+         * Reserves memory for the reply that an exclusive command is building, or for the next part of a streamed
+         * reply, until that is complete. Replaces any earlier reservation. Thread-safe.
+         *
+         * @return false if the unread replies of other clients leave no memory
+         */
+        boolean tryReserveReply(long bytes);
+
+        /**
          * Runs a task after the replies to all commands in flight, or after a short delay if a command is blocked. Call
          * it on the event loop.
          */

@@ -43,6 +43,7 @@ public final class CommandCall implements AtomicExecutor.Caller {
     private @Nullable Consumer<Reply> callback;
     private @Nullable PageSource pages;
     private KeyKind keyKind;
+    private boolean isFromScript;
     private boolean hasChanged;
     private boolean isInHandler;
     private long startNanos;
@@ -107,6 +108,11 @@ public final class CommandCall implements AtomicExecutor.Caller {
         return staged != null;
     }
 
+    /** Returns whether a script has issued the command, and therefore needs its whole reply in memory. */
+    public boolean isFromScript() {
+        return isFromScript || (parent != null && parent.isFromScript());
+    }
+
     /** Returns the staging area of the enclosing transaction or script, or null if there is none. */
     public @Nullable StagingArea stagingArea() {
         return staged;
@@ -129,8 +135,14 @@ public final class CommandCall implements AtomicExecutor.Caller {
 
     /** Runs a handler for this command on staged keys, and returns its reply. May be called on any thread. */
     public Reply runStaged(StagingArea area, Command.Handler handler) {
+        return runStaged(area, handler, isFromScript());
+    }
+
+    Reply runStaged(StagingArea area, Command.Handler handler, boolean isForScript) {
         Reply[] holder = {null};
-        handler.run(new CommandCall(request, session, levels, cache, null, area, reply -> holder[0] = reply));
+        CommandCall inner = new CommandCall(request, session, levels, cache, null, area, reply -> holder[0] = reply);
+        inner.isFromScript = isForScript;
+        handler.run(inner);
         area.awaitListings();
         return holder[0] == null
                 ? Reply.error("ERR " + request.name() + " is not allowed in a transaction or a script")
@@ -221,9 +233,14 @@ public final class CommandCall implements AtomicExecutor.Caller {
         return new CommandCall(request, session, levels, cache, isStaged() ? this : null, staged, onReply);
     }
 
+    /** Creates an execution outside any transaction, for work that continues after this command has replied. */
+    public CommandCall afterReply(Consumer<Reply> onReply) {
+        return new CommandCall(request, session, levels, cache, null, null, onReply);
+    }
+
     /** Creates an execution outside any transaction, whose reply, including any error, is discarded. */
     public CommandCall detached() {
-        return new CommandCall(request, session, levels, cache, null, null, ignored -> {});
+        return afterReply(ignored -> {});
     }
 
     /** Records that the command has changed a key. */

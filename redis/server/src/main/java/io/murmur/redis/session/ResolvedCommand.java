@@ -57,7 +57,7 @@ public record ResolvedCommand(
         long startNanos = System.nanoTime();
         Reply reply;
         try {
-            reply = new CommandCall(this, session, ignored -> {}).runStaged(staged, command.handler());
+            reply = new CommandCall(this, session, ignored -> {}).runStaged(staged, command.handler(), isFromScript);
         } catch (CommandException e) {
             reply = e.reply();
         }

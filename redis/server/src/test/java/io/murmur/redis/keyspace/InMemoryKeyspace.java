@@ -3,6 +3,7 @@ package io.murmur.redis.keyspace;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.datatypes.page.RunResult;
 import io.murmur.datatypes.page.TransactionRun;
+import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.StoredRoot;
@@ -175,6 +176,14 @@ public final class InMemoryKeyspace implements Keyspace {
         keys.forEach(key -> found.add(liveCell(key)));
         callback.accept(pageStore.run(() -> reader.apply(found)));
     }
+
+    @Override
+    public <R> void readPages(CommandCall call, Supplier<R> reader, Consumer<R> callback) {
+        callback.accept(pageStore.run(reader));
+    }
+
+    @Override
+    public void retain(CommandCall call, byte[] key, CollectionId id) {}
 
     @Override
     public PageContext pages(CommandCall call, byte[] key) {

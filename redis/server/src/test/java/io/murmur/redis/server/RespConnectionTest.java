@@ -31,12 +31,15 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -44,8 +47,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -633,6 +638,256 @@ class RespConnectionTest {
         send("long a");
         assertThat(replies()).startsWith("$100000|");
         clients.forEach(EmbeddedChannel::close);
+    }
+
+    // ---- large replies
+
+    /** Parts that the test completes explicitly. */
+    private static final class StubParts implements Reply.Parts {
+        private final Queue<Consumer<Reply>> requests = new ArrayDeque<>();
+        private int remaining;
+        private int retained;
+
+        StubParts(int count) {
+            remaining = count;
+        }
+
+        @Override
+        public boolean hasNext() {
+            return remaining > 0;
+        }
+
+        @Override
+        public void next(Consumer<Reply> callback) {
+            requests.add(callback);
+        }
+
+        @Override
+        public void retain() {
+            retained++;
+        }
+
+        @Override
+        public long heapBytes() {
+            return 0;
+        }
+
+        void complete(EmbeddedChannel client, Reply part) {
+            remaining -= part instanceof Reply.Failed ? 0 : 1;
+            requests.remove().accept(part);
+            client.runPendingTasks();
+        }
+    }
+
+    /** Sends a command, and completes it with a reply. */
+    private void answer(EmbeddedChannel client, String command, Reply reply) {
+        write(client, command + "\n");
+        Objects.requireNonNull(started.remove(command)).reply(reply);
+        client.runPendingTasks();
+    }
+
+    /** Answers a read with a streamed array that has one element in each part. */
+    private StubParts stream(EmbeddedChannel client, int size) {
+        StubParts parts = new StubParts(size);
+        answer(client, "get a", new Reply.Streamed(size, parts));
+        return parts;
+    }
+
+    @Test
+    void laterRepliesAndPushMessagesFollowAStreamedReply() {
+        send("get a", "get b");
+        complete("get b");
+        StubParts parts = new StubParts(2);
+        Objects.requireNonNull(started.remove("get a")).reply(Reply.array(new Reply.Streamed(2, parts), Reply.OK));
+        parts.complete(channel, Reply.array(Reply.ZERO));
+        channel.pipeline().get(RespConnection.class).push(Reply.bulk("push"));
+        send("get c");
+        assertThat(started).isEmpty();
+
+        parts.complete(channel, Reply.array(Reply.ONE));
+
+        assertThat(replies()).isEqualTo("*2|*2|:0|:1|+OK|$5|get b|$4|push|");
+        assertThat(started).containsOnlyKeys("get c");
+    }
+
+    @Test
+    void readsTheNextPartOnlyWhenTheClientHasRead() {
+        EmbeddedChannel client = stalledClient();
+        StubParts parts = stream(client, 2);
+        parts.complete(client, Reply.array(new Reply.Bulk(LARGE_VALUE)));
+        advance(client, 5);
+        assertThat(parts.requests).isEmpty();
+        assertThat(parts.retained).isOne();
+
+        assertThat(readAll(client)).startsWith("*2|$100000|");
+        client.runPendingTasks();
+        parts.complete(client, Reply.array(Reply.ONE));
+        advance(client, 5);
+
+        assertThat(repliesOf(client)).isEqualTo(":1|");
+        assertThat(parts.retained).isOne();
+    }
+
+    @Test
+    void retriesAPartThatFailsTemporarily() {
+        channel.freezeTime();
+        StubParts parts = stream(channel, 2);
+        parts.complete(channel, Reply.array(Reply.ZERO));
+        parts.complete(channel, Reply.error("CLUSTERDOWN no replica"));
+        advance(channel, 1);
+        parts.complete(channel, Reply.array(Reply.ONE));
+
+        assertThat(replies()).isEqualTo("*2|:0|:1|");
+    }
+
+    /** Anything else that followed would be taken for the missing elements. */
+    @Test
+    void disconnectsWhenAPartCannotBeRead() {
+        StubParts parts = stream(channel, 2);
+        send("ping");
+        parts.complete(channel, Reply.array(Reply.ZERO));
+        parts.complete(channel, Reply.error("IOERR missing page"));
+
+        assertThat(replies()).isEqualTo("*2|:0|");
+        assertThat(channel.isOpen()).isFalse();
+    }
+
+    @Test
+    void stopsRetainingPagesForAClientThatNeverReads() {
+        EmbeddedChannel client = stalledClient();
+        StubParts parts = stream(client, 2);
+        parts.complete(client, Reply.array(new Reply.Bulk(LARGE_VALUE)));
+        for (int check = 0; check < 70; check++) {
+            advance(client, 5);
+        }
+
+        assertThat(client.isOpen()).isFalse();
+        assertThat(parts.retained).isEqualTo(59);
+    }
+
+    @Test
+    void completesAStreamedReplyBeforeClosing() {
+        channel.freezeTime();
+        StubParts parts = stream(channel, 1);
+        server.drain(Redirects.Targets.NONE);
+        channel.runPendingTasks();
+        advance(channel, 6);
+        assertThat(server.hasPendingReplies()).isTrue();
+
+        parts.complete(channel, Reply.array(Reply.ONE));
+
+        assertThat(replies()).isEqualTo("*1|:1|");
+        assertThat(channel.isOpen()).isFalse();
+    }
+
+    /** Returns a reply that exceeds the limit for the buffers of all clients. */
+    private static Reply hugeReply() {
+        return new Reply.Array(Collections.nCopies(25_000, new Reply.Bulk(SMALL_VALUE)));
+    }
+
+    @Test
+    void hugeReplyToAWriteDisconnectsNobody() {
+        EmbeddedChannel other = stalledClient();
+        write(other, "long a\n");
+        EmbeddedChannel client = stalledClient();
+        answer(client, "set a", hugeReply());
+        assertThat(List.of(client, other)).allMatch(EmbeddedChannel::isOpen);
+        assertThat(channel.pipeline().get(RespConnection.class).tryReserveReply(1))
+                .isFalse();
+
+        long length = readAll(client).length();
+        while (!server.replyBudget().hasCapacity()) {
+            client.runPendingTasks();
+            length += repliesOf(client).length();
+        }
+
+        assertThat(length).isEqualTo("*25000|".length() + 25_000L * "$1000||".length() + 25_000_000);
+        other.close();
+    }
+
+    @Test
+    void unreadRepliesToWritesHaveATotalLimit() {
+        List<EmbeddedChannel> clients = List.of(stalledClient(), stalledClient());
+        clients.forEach(client -> answer(client, "set a", hugeReply()));
+
+        assertThat(clients).filteredOn(EmbeddedChannel::isOpen).containsExactly(clients.getFirst());
+        clients.getFirst().close();
+        assertThat(server.replyBudget().hasCapacity()).isTrue();
+    }
+
+    @Test
+    void reservationEndsWithItsCommand() {
+        send("all");
+        assertThat(channel.pipeline().get(RespConnection.class).tryReserveReply(100 << 20))
+                .isTrue();
+        assertThat(server.replyBudget().hasCapacity()).isFalse();
+
+        complete("all");
+
+        assertThat(server.replyBudget().hasCapacity()).isTrue();
+    }
+
+    @Test
+    void largeMessageIsNotCopiedForEachTlsSubscriber() throws Exception {
+        X509Bundle certificate = new CertificateBuilder()
+                .ecp256()
+                .subject("CN=a")
+                .setIsCertificateAuthority(true)
+                .buildSelfSigned();
+        SslContext serverTls = SslContextBuilder.forServer(certificate.toKeyManagerFactory())
+                .build();
+        SslContext clientTls = SslContextBuilder.forClient()
+                .trustManager(certificate.toTrustManagerFactory())
+                .endpointIdentificationAlgorithm(null)
+                .build();
+        Map<EmbeddedChannel, EmbeddedChannel> subscribers = new LinkedHashMap<>();
+        for (int i = 0; i < 12; i++) {
+            EmbeddedChannel socket = new EmbeddedChannel(serverTls.newHandler(channel.alloc()));
+            socket.pipeline().addLast(server.connection(socket));
+            EmbeddedChannel peer = new EmbeddedChannel(clientTls.newHandler(channel.alloc()));
+            exchange(socket, peer);
+            socket.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
+                @Override
+                public void flush(ChannelHandlerContext context) {}
+            });
+            subscribers.put(socket, peer);
+        }
+        String text = "0123456789".repeat(200_000);
+        Reply message = Reply.bulk(text);
+
+        subscribers
+                .keySet()
+                .forEach(socket -> socket.pipeline().get(RespConnection.class).push(message));
+
+        assertThat(subscribers.keySet()).allMatch(EmbeddedChannel::isOpen);
+        assertThat(buffers.usedBytes()).isBetween(2_000_000L, 3_000_000L);
+        EmbeddedChannel reader = subscribers.keySet().iterator().next();
+        reader.pipeline().removeFirst();
+        reader.flushOutbound();
+        assertThat(exchange(reader, Objects.requireNonNull(subscribers.get(reader))))
+                .isEqualTo("$2000000\r\n" + text + "\r\n");
+        subscribers.keySet().forEach(socket -> socket.pipeline().firstContext().close());
+        assertThat(buffers.usedBytes()).isZero();
+    }
+
+    /** Moves the output of two channels to each other until there is none, and returns what the peer has received. */
+    private static String exchange(EmbeddedChannel socket, EmbeddedChannel peer) {
+        do {
+            while (!peer.outboundMessages().isEmpty()) {
+                socket.writeInbound(peer.<Object>readOutbound());
+            }
+            while (!socket.outboundMessages().isEmpty()) {
+                peer.writeInbound(socket.<Object>readOutbound());
+            }
+            socket.runPendingTasks();
+        } while (!peer.outboundMessages().isEmpty()
+                || !socket.outboundMessages().isEmpty());
+        StringBuilder received = new StringBuilder();
+        for (ByteBuf buffer = peer.readInbound(); buffer != null; buffer = peer.readInbound()) {
+            received.append(buffer.toString(ISO_8859_1));
+            buffer.release();
+        }
+        return received.toString();
     }
 
     @Test

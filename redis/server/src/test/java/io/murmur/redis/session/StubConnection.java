@@ -31,6 +31,11 @@ public class StubConnection implements ClientSession.Connection {
     public void push(Reply message) {}
 
     @Override
+    public boolean tryReserveReply(long bytes) {
+        return true;
+    }
+
+    @Override
     public void afterReplies(Runnable task) {
         task.run();
     }

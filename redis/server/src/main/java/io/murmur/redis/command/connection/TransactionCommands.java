@@ -11,6 +11,7 @@ import io.murmur.redis.keyspace.StagedKeyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.ReplyWriter;
+import io.murmur.redis.resp.SessionErrors;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
@@ -39,6 +40,9 @@ public final class TransactionCommands implements CommandGroup {
 
     /** A transaction is aborted if its replies occupy more memory than this before its last command. */
     private static final long MAX_REPLY_BYTES = 2 * Keyspace.MAX_VALUE_BYTES;
+
+    /** A transaction with larger replies reserves their memory before it commits, while it can still be rejected. */
+    private static final long MAX_UNRESERVED_REPLY_BYTES = 1 << 20;
 
     /** The commands without keys that affect, or are affected by, commands with keys. */
     private static final Pattern BARRIERS = Pattern.compile(
@@ -299,6 +303,9 @@ public final class TransactionCommands implements CommandGroup {
                 }
                 replies.add(command.runOn(staged, session, false));
                 bytes += ReplyWriter.bytesOf(replies.getLast());
+                if (bytes > MAX_UNRESERVED_REPLY_BYTES && !session.connection().tryReserveReply(bytes)) {
+                    throw new CommandException(SessionErrors.REPLY_BUDGET_EXCEEDED);
+                }
             }
             return Optional.of(replies);
         }

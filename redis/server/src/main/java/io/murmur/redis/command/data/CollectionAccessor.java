@@ -8,8 +8,10 @@ import io.murmur.datatypes.collection.StoredCollection;
 import io.murmur.datatypes.collection.WrongTypeException;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
+import io.murmur.redis.keyspace.CollectionParts;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.OpenCollections;
+import io.murmur.redis.keyspace.Selection;
 import io.murmur.redis.keyspace.StagedKeyspace;
 import io.murmur.redis.pubsub.ReplyWithFieldChanges;
 import io.murmur.redis.resp.CommandException;
@@ -64,6 +66,17 @@ public final class CollectionAccessor<C extends StoredCollection> implements Ope
                     return reply;
                 },
                 call::reply);
+    }
+
+    /** Reads the collection at the command's first key, and replies with the selected elements, however many. */
+    public void select(CommandCall call, Function<C, Selection<C>> selector) {
+        byte[] key = call.request().argument(1);
+        read(call, key, collection -> reply(call, key, collection, selector.apply(collection)));
+    }
+
+    /** Returns the reply for a selection. Call it within a function, before that changes the collection. */
+    public Reply reply(CommandCall call, byte[] key, C collection, Selection<C> selection) {
+        return CollectionParts.reply(keyspace, call, key, decoder, collection, selection);
     }
 
     /** Reads several collections independently, and replies with the function's result. */

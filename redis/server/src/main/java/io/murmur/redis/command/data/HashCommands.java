@@ -11,6 +11,7 @@ import io.murmur.datatypes.collection.HashFields.Field;
 import io.murmur.model.Cell;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.keyspace.Selection;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
@@ -18,7 +19,6 @@ import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.KeyPositions;
-import java.util.AbstractMap.SimpleImmutableEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -70,19 +70,19 @@ public final class HashCommands implements CommandGroup {
                         2,
                         "2.0.0",
                         "Returns all fields and their values.",
-                        call -> hashes.read(call, HashCommands::all)),
+                        call -> selectAll(call, HashCommands::pairs)),
                 reading(
                         "hkeys",
                         2,
                         "2.0.0",
                         "Returns the names of all fields.",
-                        call -> hashes.read(call, hash -> Reply.arrayOf(hash.names(), ListCommands::bulk))),
+                        call -> selectAll(call, HashCommands::names)),
                 reading(
                         "hvals",
                         2,
                         "2.0.0",
                         "Returns the values of all fields.",
-                        call -> hashes.read(call, HashCommands::allValues)),
+                        call -> selectAll(call, HashCommands::values)),
                 reading(
                                 "hlen",
                                 2,
@@ -222,15 +222,25 @@ public final class HashCommands implements CommandGroup {
         });
     }
 
-    private static Reply all(HashFields hash) {
+    private void selectAll(CommandCall call, Selection.Reader<HashFields> reader) {
+        hashes.select(call, hash -> new Selection<>(hash.size(), hash.positions(), reader));
+    }
+
+    private static Reply pairs(HashFields hash, int from, int to) {
         List<Map.Entry<Reply, Reply>> pairs = new ArrayList<>();
-        hash.forEach((name, field) -> pairs.add(new SimpleImmutableEntry<>(bulk(name), new Reply.Bulk(field.value()))));
+        hash.forEach(from, to, true, (name, field) -> pairs.add(Map.entry(bulk(name), new Reply.Bulk(field.value()))));
         return new Reply.Pairs(pairs);
     }
 
-    private static Reply allValues(HashFields hash) {
+    private static Reply names(HashFields hash, int from, int to) {
+        List<Reply> names = new ArrayList<>();
+        hash.forEach(from, to, false, (name, field) -> names.add(bulk(name)));
+        return new Reply.Array(names);
+    }
+
+    private static Reply values(HashFields hash, int from, int to) {
         List<Reply> values = new ArrayList<>();
-        hash.forEach((name, field) -> values.add(new Reply.Bulk(field.value())));
+        hash.forEach(from, to, true, (name, field) -> values.add(new Reply.Bulk(field.value())));
         return new Reply.Array(values);
     }
 

@@ -10,6 +10,7 @@ import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.ElementList;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.keyspace.Selection;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
@@ -137,9 +138,10 @@ public final class ListCommands implements CommandGroup {
     private void range(CommandCall call) {
         long first = call.request().integer(2);
         long last = call.request().integer(3);
-        lists.read(call, list -> {
+        lists.select(call, list -> {
             RankRange range = RankRange.between(first, last, list.size());
-            return arrayReply(list.range(range.from(), range.to()));
+            return new Selection<>(
+                    range.length(), (copy, from, to) -> arrayReply(copy.range(range.from() + from, range.from() + to)));
         });
     }
 

@@ -10,6 +10,7 @@ import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.MemberSet;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.keyspace.Selection;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
@@ -55,7 +56,7 @@ public final class SetCommands implements CommandGroup {
                         2,
                         "1.0.0",
                         "Returns all members.",
-                        call -> sets.read(call, set -> distinct(set.names()))),
+                        this::members),
                 reading(
                                 "scard",
                                 2,
@@ -120,6 +121,10 @@ public final class SetCommands implements CommandGroup {
     private static Reply distinct(Collection<BinaryString> members) {
         return new Reply.Distinct(
                 members.stream().map(member -> new Reply.Bulk(member.bytes())).toList());
+    }
+
+    private void members(CommandCall call) {
+        sets.select(call, set -> new Selection<>(set.size(), (copy, from, to) -> distinct(copy.names(from, to))));
     }
 
     private static Reply membership(MemberSet set, BinaryString member) {

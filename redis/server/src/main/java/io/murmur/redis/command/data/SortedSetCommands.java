@@ -13,6 +13,7 @@ import io.murmur.datatypes.collection.ScoredMembers.Scored;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.data.SortedSetRange.By;
 import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.keyspace.Selection;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
@@ -227,7 +228,12 @@ public final class SortedSetCommands implements CommandGroup {
     }
 
     private void range(CommandCall call, SortedSetRange range) {
-        sets.read(call, set -> membersReply(range.of(set), range.withScores()));
+        sets.select(call, set -> {
+            RankRange ranks = range.ranksIn(set);
+            return new Selection<>(
+                    ranks.length(),
+                    (copy, from, to) -> membersReply(range.part(copy, ranks, from, to), range.withScores()));
+        });
     }
 
     private void rank(CommandCall call, boolean isReversed) {

@@ -105,13 +105,24 @@ final class SortedSetRange {
 
     /** Returns the members within this range, in the requested order. */
     List<Scored> of(ScoredMembers set) {
+        RankRange ranks = ranksIn(set);
+        return part(set, ranks, 0, ranks.length());
+    }
+
+    /** Returns the ascending ranks of the members within this range. */
+    RankRange ranksIn(ScoredMembers set) {
         int size = set.size();
         RankRange requested = range == null
                 ? RankRange.between(first, last, size)
                 : mirrorIfReversed(range.ranksIn(set), size).limit(offset, count);
-        RankRange ranks = mirrorIfReversed(requested, size);
-        List<Scored> members = set.range(ranks.from(), ranks.to());
-        return isReversed ? members.reversed() : members;
+        return mirrorIfReversed(requested, size);
+    }
+
+    /** Returns a part of the members at {@code ranks}, with positions that count in the requested order. */
+    List<Scored> part(ScoredMembers set, RankRange ranks, int from, int to) {
+        return isReversed
+                ? set.range(ranks.to() - to, ranks.to() - from).reversed()
+                : set.range(ranks.from() + from, ranks.from() + to);
     }
 
     private RankRange mirrorIfReversed(RankRange ranks, int size) {

@@ -99,8 +99,14 @@ final class EntryCommands {
             if (limit == 0 && stream.exists()) {
                 return Reply.NIL_ARRAY;
             }
-            return StreamReplies.entries(
-                    isReverse ? stream.reverseRange(first, last, limit) : stream.range(first, last, limit));
+            long from = stream.countBefore(first);
+            long to = stream.countUpTo(last);
+            long count = Math.clamp(to - from, 0, limit);
+            return streams.reply(
+                    call,
+                    request.argument(1),
+                    stream,
+                    isReverse ? StreamReplies.descending(to, count) : StreamReplies.ascending(from, count));
         });
     }
 

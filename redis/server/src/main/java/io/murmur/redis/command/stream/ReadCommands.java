@@ -3,21 +3,31 @@ package io.murmur.redis.command.stream;
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.stream.ConsumerGroup;
 import io.murmur.datatypes.stream.EntryStream;
+import io.murmur.datatypes.stream.StreamEntry;
 import io.murmur.datatypes.stream.StreamId;
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.Cell;
 import io.murmur.redis.keyspace.BlockingCall;
 import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.keyspace.Selection;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.CommandCall;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Implements XREAD and XREADGROUP, which read several streams and can block. */
 final class ReadCommands {
+
+    /** Limits one delivery from a stream, which is a single atomic change that adds a pending entry for each ID. */
+    private static final long MAX_DELIVERED_ENTRIES = 100_000;
+
+    /** Limits the pages from which one delivery reads the IDs. They do not contain the fields of large entries. */
+    private static final long MAX_DELIVERY_BYTES = 16 << 20;
 
     private final Keyspace keyspace;
     private final StreamAccessor streams;
@@ -75,9 +85,9 @@ final class ReadCommands {
                 if (!isBlocked()) {
                     positions[index] = resolve(arguments.position(index), stream);
                 }
-                results.add(
-                        arguments.key(index),
-                        ReadResults.entriesOrNil(stream.after(positions[index], arguments.limit())));
+                long first = stream.countUpTo(positions[index]);
+                long count = Math.min(arguments.limit(), stream.length() - first);
+                results.add(arguments.key(index), newEntries(attempt, arguments.key(index), stream, first, count));
             }
             return results.reply();
         }
@@ -90,6 +100,26 @@ final class ReadCommands {
                 default -> StreamArguments.id(position);
             };
         }
+    }
+
+    /** Returns the reply for {@code count} entries from an index, or {@link Reply#NIL} if there are none. */
+    private Reply newEntries(CommandCall call, byte[] key, EntryStream stream, long first, long count) {
+        return count == 0 ? Reply.NIL : streams.reply(call, key, stream, StreamReplies.ascending(first, count));
+    }
+
+    /**
+     * Returns how many of {@code count} entries one XREADGROUP delivers.
+     *
+     * @param readIds reads the pages that the delivery of a number of entries needs
+     */
+    private static long deliverable(EntryStream stream, long count, LongFunction<List<StreamId>> readIds) {
+        for (long entries = Math.min(count, MAX_DELIVERED_ENTRIES); entries > 1; entries /= 2) {
+            long candidate = entries;
+            if (stream.tryRead(MAX_DELIVERY_BYTES, () -> readIds.apply(candidate)) != null) {
+                return entries;
+            }
+        }
+        return Math.min(count, 1);
     }
 
     /** Returns whether an XREADGROUP asks for pending entries, in which case it never blocks. */
@@ -159,7 +189,9 @@ final class ReadCommands {
                     .forEach(index -> streams.update(
                             attempt,
                             arguments.firstKeyIndex() + index,
-                            stream -> deliver(stream, index, now),
+                            stream -> isForNewEntries(index)
+                                    ? deliverNew(attempt, stream, index, now)
+                                    : redeliver(attempt, stream, index, now),
                             entries -> {
                                 results.add(arguments.key(index), entries);
                                 if (index == arguments.streamCount() - 1) {
@@ -168,13 +200,43 @@ final class ReadCommands {
                             }));
         }
 
-        private Reply deliver(EntryStream stream, int index, long now) {
+        private Reply deliverNew(CommandCall attempt, EntryStream stream, int index, long now) {
             ConsumerGroup group = group(stream, index);
-            if (isForNewEntries(index)) {
-                return ReadResults.entriesOrNil(group.deliver(consumer, arguments.limit(), arguments.needsAck(), now));
-            }
-            StreamId after = StreamArguments.id(arguments.position(index));
-            return StreamReplies.entries(group.redeliver(consumer, after, arguments.limit(), now));
+            long first = stream.countUpTo(group.lastDelivered());
+            long count = deliverable(
+                    stream,
+                    Math.min(arguments.limit(), stream.length() - first),
+                    entries -> stream.ids(first, first + entries));
+            Reply reply = newEntries(attempt, arguments.key(index), stream, first, count);
+            group.deliver(consumer, count, arguments.needsAck(), now);
+            return reply;
+        }
+
+        private Reply redeliver(CommandCall attempt, EntryStream stream, int index, long now) {
+            ConsumerGroup group = group(stream, index);
+            long first = group.pendingCountUpTo(consumer, StreamArguments.id(arguments.position(index)));
+            long count =
+                    deliverable(stream, Math.min(arguments.limit(), group.pendingCount(consumer) - first), entries -> {
+                        List<StreamId> ids = group.pendingIds(consumer, first, first + entries);
+                        stream.prefetch(ids, false);
+                        return ids;
+                    });
+            Selection<EntryStream> pending = new Selection<>(
+                    Math.toIntExact(count),
+                    (copy, from, to) ->
+                            pendingEntries(copy, group(copy, index).pendingIds(consumer, first + from, first + to)));
+            Reply reply = streams.reply(attempt, arguments.key(index), stream, pending);
+            group.redeliver(consumer, group.pendingIds(consumer, first, first + count), now);
+            return reply;
+        }
+
+        /** Formats pending entries. A deleted one has no fields. */
+        private static Reply pendingEntries(EntryStream stream, List<StreamId> ids) {
+            stream.prefetch(ids, true);
+            return Reply.arrayOf(
+                    ids,
+                    id -> StreamReplies.entry(
+                            Objects.requireNonNullElseGet(stream.get(id), () -> new StreamEntry(id, List.of()))));
         }
 
         private boolean isForNewEntries(int index) {

@@ -1,6 +1,5 @@
 package io.murmur.redis.command.stream;
 
-import io.murmur.datatypes.stream.StreamEntry;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.Reply;
@@ -25,11 +24,6 @@ final class ReadResults {
                 "ERR the requested entries exceed " + Keyspace.MAX_VALUE_BYTES + " bytes in total; use a lower COUNT");
         bytes += ReplyWriter.bytesOf(entries);
         streams.add(Map.entry(new Reply.Bulk(key), entries));
-    }
-
-    /** Formats new entries, or returns {@link Reply#NIL} if there are none. */
-    static Reply entriesOrNil(List<StreamEntry> entries) {
-        return entries.isEmpty() ? Reply.NIL : StreamReplies.entries(entries);
     }
 
     /** Returns the reply, or {@link Reply#NIL} if no stream was added. */

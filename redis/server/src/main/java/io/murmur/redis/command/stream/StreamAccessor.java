@@ -5,6 +5,7 @@ import io.murmur.datatypes.stream.EntryStream;
 import io.murmur.model.Cell;
 import io.murmur.redis.command.data.CollectionAccessor;
 import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.keyspace.Selection;
 import io.murmur.redis.pubsub.ReplyWithStreamEvents;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
@@ -43,6 +44,11 @@ final class StreamAccessor {
     /** Reads the stream whose key is at an index of the request, and replies with the function's result. */
     void read(CommandCall call, int keyIndex, Function<EntryStream, Reply> toReply) {
         streams.read(call, call.request().argument(keyIndex), toReply);
+    }
+
+    /** Returns the reply for some entries of a stream. Call it within a function, before that changes the stream. */
+    Reply reply(CommandCall call, byte[] key, EntryStream stream, Selection<EntryStream> entries) {
+        return streams.reply(call, key, stream, entries);
     }
 
     /** Atomically updates the stream whose key is at an index of the request, and replies with the function's result. */

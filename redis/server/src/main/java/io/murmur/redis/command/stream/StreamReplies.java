@@ -1,7 +1,9 @@
 package io.murmur.redis.command.stream;
 
+import io.murmur.datatypes.stream.EntryStream;
 import io.murmur.datatypes.stream.StreamEntry;
 import io.murmur.datatypes.stream.StreamId;
+import io.murmur.redis.keyspace.Selection;
 import io.murmur.redis.resp.Reply;
 import java.util.List;
 
@@ -19,6 +21,19 @@ final class StreamReplies {
         return Reply.array(
                 id(entry.id()),
                 entry.fields().isEmpty() ? Reply.NIL_ARRAY : Reply.arrayOf(entry.fields(), Reply.Bulk::new));
+    }
+
+    /** Selects {@code count} entries, starting at an index. */
+    static Selection<EntryStream> ascending(long first, long count) {
+        return new Selection<>(
+                Math.toIntExact(count), (stream, from, to) -> entries(stream.range(first + from, first + to)));
+    }
+
+    /** Selects the {@code count} entries before an index, starting with the newest. */
+    static Selection<EntryStream> descending(long end, long count) {
+        return new Selection<>(
+                Math.toIntExact(count),
+                (stream, from, to) -> entries(stream.range(end - to, end - from).reversed()));
     }
 
     static Reply entries(List<StreamEntry> entries) {

@@ -1,6 +1,7 @@
 package io.murmur.redis.command.data;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableListMultimap;
 import io.murmur.datatypes.waiting.KeyWaiters;
@@ -18,6 +19,7 @@ import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
+import io.murmur.redis.resp.ReplyWriter;
 import io.murmur.redis.script.ScriptCommands;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
@@ -31,10 +33,12 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +51,9 @@ public final class CommandLine {
     public final InMemoryKeyspace keyspace;
     public final KeyWaiters waiters = new KeyWaiters(watched -> {});
     public BooleanSupplier hasGivenUp = () -> false;
+
+    /** Decides whether the node has memory for a reply of a size. */
+    public LongPredicate hasReplyMemory = bytes -> true;
     private final Commands commands;
     private final ClientSession session;
 
@@ -83,6 +90,11 @@ public final class CommandLine {
             @Override
             public boolean isAbandoned(long nowNanos) {
                 return hasGivenUp.getAsBoolean();
+            }
+
+            @Override
+            public boolean tryReserveReply(long bytes) {
+                return hasReplyMemory.test(bytes);
             }
 
             @Override
@@ -165,6 +177,7 @@ public final class CommandLine {
             case Reply.Failed failed -> "(error) " + failed.text();
             case Reply.Int number -> Long.toString(number.value());
             case Reply.Bulk bulk -> quoted(bulk.bytes());
+            case Reply.Streamed streamed -> text(streamed);
             case Reply.NoReply ignored -> "";
             case Reply.Nil ignored -> "nil";
             case Reply.NilArray ignored -> "nil";
@@ -189,6 +202,21 @@ public final class CommandLine {
             case Reply.Bool truth -> truth.value() ? "1" : "0";
             case Reply.Verbatim verbatim -> quoted(verbatim.text().getBytes(ISO_8859_1));
         };
+    }
+
+    /** Reads all parts, and checks that they have the announced size. */
+    private static String text(Reply.Streamed streamed) {
+        List<Reply> parts = new ArrayList<>();
+        while (streamed.parts().hasNext()) {
+            streamed.parts().next(parts::add);
+            assertThat(parts.getLast()).isNotInstanceOf(Reply.Failed.class);
+        }
+        List<? extends Reply> items = parts.stream()
+                .flatMap(part -> Objects.requireNonNull(ReplyWriter.elementsOf(part, 2)).stream())
+                .toList();
+        boolean isFlattened = parts.getFirst() instanceof Reply.Pairs || parts.getFirst() instanceof Reply.Rows;
+        assertThat(items.size()).isEqualTo(streamed.size() * (isFlattened ? 2 : 1));
+        return list(items);
     }
 
     static String list(List<? extends Reply> items) {
