@@ -183,9 +183,9 @@ class LargeRepliesTest {
     @Test
     void manyClientsReadLargeElements() throws Exception {
         String padding = "x".repeat(4 << 20);
-        push(connect(), "long", 3, 1, index -> index + padding);
+        push(connect(), "long", 2, 1, index -> index + padding);
 
-        readConcurrently(24, "long", 3, index -> index + padding);
+        readConcurrently(24, "long", 2, index -> index + padding);
     }
 
     @Test

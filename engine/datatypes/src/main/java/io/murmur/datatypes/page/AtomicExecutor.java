@@ -44,6 +44,9 @@ public final class AtomicExecutor implements PageSource {
     /** Maximum size of the pages that one command reads. */
     public static final int MAX_BYTES = 64 << 20;
 
+    /** The failure of a command whose pages do not fit into the node's budget. It has no effect. */
+    public static final Failure BUDGET_EXHAUSTED = PageBudget.EXHAUSTED;
+
     /** Maximum number of elements that one command of a transaction, or one read, decodes on an event loop. */
     static final int MAX_ELEMENTS_ON_LOOP = 10_000;
 

@@ -8,6 +8,7 @@ import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.MemoryWait;
 import io.murmur.redis.session.ResolvedCommand;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -133,8 +134,18 @@ final class CommandBatch {
         unbatched = Math.max(0, unbatched - 1);
         Member first = members.getFirst();
         first.pending().setStartNanos(nowNanos);
-        CommandCall call = first.call().child(reply -> complete(List.of(reply)));
-        call.runStep(() -> first.command().command().handler().run(call));
+        runAlone(first);
+    }
+
+    private void runAlone(Member member) {
+        CommandCall call = member.call().child(reply -> {
+            if (MemoryWait.shouldRetry(session, reply, member.pending().startNanos())) {
+                MemoryWait.schedule(session, () -> runAlone(member), () -> complete(List.of(reply)));
+            } else {
+                complete(List.of(reply));
+            }
+        });
+        call.runStep(() -> member.command().command().handler().run(call));
     }
 
     /** Sends the replies of the first commands, and continues with the others. */

@@ -144,6 +144,14 @@ final class PendingCommand implements Consumer<Reply> {
         return isBatched || isWrite();
     }
 
+    /**
+     * Returns whether the command can run again after it has failed without effect. In a batch, later commands have run
+     * by then, and {@code EXEC} has consumed its queue, so these two repeat their own steps.
+     */
+    boolean isRepeatable() {
+        return resolved != null && !isBatched && !resolved.command().name().equals("exec");
+    }
+
     boolean isExclusive() {
         return resolved != null && resolved.isExclusive();
     }

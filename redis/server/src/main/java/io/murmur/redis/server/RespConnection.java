@@ -9,6 +9,7 @@ import io.murmur.redis.resp.RequestStream;
 import io.murmur.redis.session.ClientInfo;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.MemoryWait;
 import io.murmur.redis.session.ResolvedCommand;
 import io.murmur.security.TlsDetector;
 import io.murmur.security.User;
@@ -27,6 +28,7 @@ import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -452,12 +454,16 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
             batcher.add(next, pending);
         } else {
             pipeline.onStarted(pending);
-            CommandCall call = new CommandCall(next, session, pending);
-            call.beforeHandler(nowNanos);
-            call.runStep(() -> session.transaction().run(next, call, server.transactionBudget()));
-            call.afterHandler();
+            runHandler(next, pending, nowNanos);
         }
         pending.handlerReturned();
+    }
+
+    private void runHandler(ResolvedCommand command, PendingCommand pending, long nowNanos) {
+        CommandCall call = new CommandCall(command, session, pending);
+        call.beforeHandler(nowNanos);
+        call.runStep(() -> session.transaction().run(command, call, server.transactionBudget()));
+        call.afterHandler();
     }
 
     // ---- replies
@@ -481,6 +487,10 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
             replies.budget().releaseReservation();
         }
         Reply reply = resolver.finalReply(command, result);
+        if (MemoryWait.shouldRetry(session, reply, command.startNanos()) && command.isRepeatable()) {
+            MemoryWait.schedule(session, () -> retry(command, reply), () -> complete(command, reply));
+            return;
+        }
         command.complete(reply);
         pipeline.onCompleted(command);
         batcher.scheduleStart();
@@ -497,6 +507,15 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
                 processRequests();
             }
             replies.scheduleFlush();
+        }
+    }
+
+    /** Runs a command again that has lacked memory, unless its reply would still be rejected. */
+    private void retry(PendingCommand command, Reply error) {
+        if (server.replyBudget().hasCapacity()) {
+            runHandler(Objects.requireNonNull(command.resolved()), command, System.nanoTime());
+        } else {
+            complete(command, error);
         }
     }
 

@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.ImmutableListMultimap;
+import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.model.Slots;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.Commands;
 import io.murmur.redis.keyspace.InMemoryKeyspace;
 import io.murmur.redis.monitor.Statistics;
+import io.murmur.redis.resp.ClusterErrors;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
@@ -629,14 +631,17 @@ class RespConnectionTest {
         List<EmbeddedChannel> clients =
                 IntStream.range(0, 21).mapToObj(i -> stalledClient()).toList();
         clients.forEach(client -> write(client, "long a\n"));
-        send("long a");
-        assertThat(replies()).startsWith("-TRYAGAIN");
+        channel.freezeTime();
+        send("long a", "ping");
+        advance(channel, 1);
+        assertThat(replies()).isEmpty();
 
         clients.forEach(client -> advance(client, 10));
 
         assertThat(clients).filteredOn(EmbeddedChannel::isOpen).hasSize(20);
-        send("long a");
-        assertThat(replies()).startsWith("$100000|");
+        advance(channel, 1);
+        channel.runPendingTasks();
+        assertThat(replies()).startsWith("$100000|").endsWith("|+PONG|");
         clients.forEach(EmbeddedChannel::close);
     }
 
@@ -813,6 +818,25 @@ class RespConnectionTest {
         assertThat(clients).filteredOn(EmbeddedChannel::isOpen).containsExactly(clients.getFirst());
         clients.getFirst().close();
         assertThat(server.replyBudget().hasCapacity()).isTrue();
+    }
+
+    @Test
+    void repeatsACommandThatLacksMemoryWhileItsClientIsConnected() {
+        Reply error = ClusterErrors.reply(AtomicExecutor.BUDGET_EXHAUSTED, false);
+        channel.freezeTime();
+        answer(channel, "set a", error);
+        send("get a");
+        advance(channel, 1);
+        assertThat(started).containsOnlyKeys("set a");
+        assertThat(replies()).isEmpty();
+
+        Objects.requireNonNull(started.remove("set a")).reply(error);
+        halfClose(channel);
+        advance(channel, 1);
+        channel.runPendingTasks();
+
+        assertThat(started).containsOnlyKeys("get a");
+        assertThat(replies()).startsWith("-TRYAGAIN");
     }
 
     @Test

@@ -18,6 +18,7 @@ import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.KeyPositions;
 import io.murmur.redis.session.Levels;
+import io.murmur.redis.session.MemoryWait;
 import io.murmur.redis.session.QueuedTransaction;
 import io.murmur.redis.session.ResolvedCommand;
 import java.util.ArrayList;
@@ -244,6 +245,10 @@ public final class TransactionCommands implements CommandGroup {
                 });
                 return;
             }
+            runTransaction(part, System.nanoTime());
+        }
+
+        private void runTransaction(Part part, long startNanos) {
             // A command that was queued with MURMUR WITH must not lose its request for SERIAL.
             Levels levels = part.indexes.stream()
                     .map(index -> commands.get(index).levels())
@@ -251,12 +256,13 @@ public final class TransactionCommands implements CommandGroup {
                     .findAny()
                     .orElse(call.levels());
             CommandCall partCall = call.child(part.cache, levels, failed -> {
-                if (next == 1) {
-                    // No other command has run, so EXEC fails as a whole.
-                    call.reply(failed);
+                if (MemoryWait.shouldRetry(call.session(), failed, startNanos)) {
+                    // A connection that holds memory while it waits could block the one that it waits for.
+                    call.session().connection().tryReserveReply(0);
+                    MemoryWait.schedule(
+                            call.session(), () -> runTransaction(part, startNanos), () -> onFailure(part, failed));
                 } else {
-                    part.indexes.forEach(index -> replies[index] = failed);
-                    next();
+                    onFailure(part, failed);
                 }
             });
             partCall.runStep(() -> keyspace.transact(
@@ -270,6 +276,16 @@ public final class TransactionCommands implements CommandGroup {
                         }
                         next();
                     }));
+        }
+
+        private void onFailure(Part part, Reply error) {
+            if (next == 1) {
+                // No other command has run, so EXEC fails as a whole.
+                call.reply(error);
+            } else {
+                part.indexes.forEach(index -> replies[index] = error);
+                next();
+            }
         }
 
         private List<ResolvedCommand> commands(Part part) {

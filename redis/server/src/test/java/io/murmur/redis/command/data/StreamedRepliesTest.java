@@ -7,6 +7,7 @@ import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.ReplyWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
@@ -144,13 +145,14 @@ class StreamedRepliesTest {
     }
 
     @Test
-    void transactionWithoutMemoryForItsRepliesHasNoEffect() {
+    void transactionWaitsForMemoryForItsRepliesAndTakesEffectOnce() {
         send(redis, "SET large " + "x".repeat(600_000));
-        redis.hasReplyMemory = bytes -> false;
-        List.of("MULTI", "SET written 1", "GET large", "GET large").forEach(redis::execute);
+        AtomicInteger attempts = new AtomicInteger();
+        redis.hasReplyMemory = bytes -> bytes == 0 || attempts.incrementAndGet() > 2;
+        List.of("MULTI", "INCR runs", "GET large", "GET large").forEach(redis::execute);
 
-        assertThat(redis.execute("EXEC")).startsWith("(error) TRYAGAIN");
-        assertThat(redis.execute("EXISTS written")).isEqualTo("0");
+        assertThat(redis.block("EXEC").join()).startsWith("[1, \"xxx");
+        assertThat(attempts).hasValue(3);
     }
 
     @Test

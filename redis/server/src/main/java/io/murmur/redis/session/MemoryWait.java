@@ -1,0 +1,50 @@
+package io.murmur.redis.session;
+
+import io.murmur.datatypes.page.AtomicExecutor;
+import io.murmur.redis.resp.ClusterErrors;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.resp.SessionErrors;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Repeats a command that the node had no memory for, so that its client waits instead of receiving an error. The
+ * command holds no pages or locks meanwhile, so waiting cannot cause a deadlock.
+ */
+public final class MemoryWait {
+
+    /** Longer than it takes to disconnect the clients that hold memory without reading. */
+    private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private static final int MIN_PAUSE_MILLIS = 10;
+    private static final int MAX_PAUSE_MILLIS = 200;
+
+    /** The errors of commands that lacked memory and had no effect. */
+    private static final Set<String> ERRORS = Set.of(
+            SessionErrors.REPLY_BUDGET_EXCEEDED,
+            ClusterErrors.reply(AtomicExecutor.BUDGET_EXHAUSTED, false).text());
+
+    private MemoryWait() {}
+
+    /**
+     * Returns whether a command should run again instead of sending this reply.
+     *
+     * @param startNanos when its first attempt started, from {@link System#nanoTime}
+     */
+    public static boolean shouldRetry(ClientSession session, Reply reply, long startNanos) {
+        return reply instanceof Reply.Failed failed
+                && ERRORS.contains(failed.text())
+                && System.nanoTime() - startNanos < MAX_WAIT_NANOS
+                && !session.connection().isInputClosed();
+    }
+
+    /** Runs {@code retry} on the event loop after a random pause, or {@code giveUp} if the client has left by then. */
+    public static void schedule(ClientSession session, Runnable retry, Runnable giveUp) {
+        session.loop()
+                .schedule(
+                        () -> (session.connection().isInputClosed() ? giveUp : retry).run(),
+                        ThreadLocalRandom.current().nextInt(MIN_PAUSE_MILLIS, MAX_PAUSE_MILLIS),
+                        TimeUnit.MILLISECONDS);
+    }
+}
