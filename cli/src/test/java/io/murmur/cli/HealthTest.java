@@ -72,19 +72,20 @@ class HealthTest {
     }
 
     @Test
-    void memberThatDoesNotAnswerIsNotCountedOn(@TempDir Path folder) throws Exception {
+    void memberMustAnswerItsPeersButNeedsNoHttpPort(@TempDir Path folder) throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c")) {
             Node a = cluster.node("a");
             Await.until("c may stop", () -> runStatus(a, "--safe-to-stop c").startsWith("0 "));
-            assertThat(Http.get(a, "/cluster/safe-to-stop?without=b").statusCode())
-                    .isEqualTo(400);
+            Node b = cluster.node("b");
 
             CompletableFuture<Boolean> resumed = new CompletableFuture<>();
-            cluster.node("b").httpWorker().execute(resumed::join);
             try {
-                assertThat(runStatus(a, "--safe-to-stop c"))
-                        .startsWith("4 Not safe to stop c")
-                        .contains("first restore b", "Not counting on b: its HTTP port");
+                b.httpWorker().execute(resumed::join);
+                assertThat(runStatus(a, "--safe-to-stop c")).startsWith("0 Safe to stop c").contains("Not confirmed by b");
+
+                CompletableFuture<Boolean> paused = b.engine().queryCluster(view -> resumed.join());
+                assertThat(Http.get(a, "/health/safe-to-stop").body()).contains("first restore b (b does not answer)");
+                assertThat(paused).isNotDone();
             } finally {
                 resumed.complete(true);
             }
@@ -108,10 +109,12 @@ class HealthTest {
             FullDiskTest.run("fsfreeze", "--freeze", mount);
             try {
                 Await.until("b is not ready", () -> status(b, "ready") == 503);
-                assertThat(runStatus(a, "--safe-to-stop c"))
-                        .startsWith("4 Not safe to stop c")
-                        .contains("Not counting on b: the disk has not completed a write");
+                assertThat(Http.get(b, "/health/ready").body()).contains("the disk has not completed a write");
+                Await.until("a is needed", () -> status(a, "safe-to-stop") == 503);
+                assertThat(runStatus(a, "--safe-to-stop c")).startsWith("4 Not safe to stop c").contains("b is not ready");
                 assertThat(runStatus(a, "--safe-to-stop b")).startsWith("0 Safe to stop b");
+                // The disk may be merely slow, so b still gets requests.
+                assertThat(a.engine().isDown(b.self())).isFalse();
             } finally {
                 FullDiskTest.run("fsfreeze", "--unfreeze", mount);
             }

@@ -53,6 +53,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -164,6 +165,7 @@ public final class Membership {
     private @Nullable EndedRingChange ended;
     private boolean isJoinStarted;
     private boolean wasMember;
+    private boolean hasFault;
     private boolean stopped;
 
     /** Nodes that the failure detector has declared dead. Written on the control loop and read by the shards. */
@@ -362,7 +364,7 @@ public final class Membership {
         ended = justEnded == null ? ended : justEnded;
         previousRing = ring;
         gossiper().ringEpoch(ring.epoch());
-        gossiper().update(attributes -> attributes.withStatus(status(ring)));
+        publishStatus(ring);
         wasMember |= isMember(ring.members(), self);
         ring.fenced().forEach(node -> convicted.add(node.id()));
         listener.adopted(ring);
@@ -391,13 +393,18 @@ public final class Membership {
         return members.stream().anyMatch(member -> member.id().equals(node));
     }
 
+    private void publishStatus(Ring ring) {
+        gossiper().update(now -> now.status() == EndpointStatus.STOPPING ? now : now.withStatus(status(ring)));
+    }
+
     private EndpointStatus status(Ring ring) {
         NodeId self = settings.self().id();
-        Transition transition = ring.transition();
         if (!isMember(ring.members(), self)) {
             return wasMember && ring.member(self) == null ? EndpointStatus.LEFT : EndpointStatus.JOINING;
         }
-        return transition == null || isMember(transition.members(), self) ? EndpointStatus.UP : EndpointStatus.LEAVING;
+        Transition transition = ring.transition();
+        boolean isStaying = transition == null || isMember(transition.members(), self);
+        return isStaying && !hasFault ? EndpointStatus.UP : EndpointStatus.LEAVING;
     }
 
     /**
@@ -580,6 +587,23 @@ public final class Membership {
         if (gossiper != null) {
             BootstrapProgress progress = bootstrap.progress();
             gossiper.load(progress == null ? load : load.withPartitionsCaughtUp(progress.partitionsDone()));
+        }
+    }
+
+    /** Publishes through gossip whether this node has a fault. Other nodes send it requests in either case. */
+    public void setFaulty(boolean isFaulty) {
+        hasFault = isFaulty;
+        if (previousRing != null) {
+            publishStatus(previousRing);
+        }
+    }
+
+    /** Finds the nodes that do not answer now; see {@link Gossiper#findSilent}. */
+    public void findSilent(Collection<NodeId> nodes, Duration timeout, Consumer<Set<NodeId>> callback) {
+        if (gossiper == null) {
+            callback.accept(Set.copyOf(nodes));
+        } else {
+            gossiper.findSilent(nodes, timeout, callback);
         }
     }
 

@@ -18,11 +18,16 @@ import io.murmur.model.NodeId;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,6 +60,11 @@ public final class Gossiper implements Liveness {
 
     /** The live nodes, readable by other threads. */
     private final Set<NodeId> alive = ConcurrentHashMap.newKeySet();
+
+    /** The calls of {@link #findSilent} in progress, by the id of their pings. */
+    private final Map<Long, PendingPings> pendingPings = new HashMap<>();
+
+    private record PendingPings(Set<NodeId> unanswered, Consumer<Set<NodeId>> callback) {}
 
     private final NodeId self;
     private long lastId;
@@ -220,6 +230,29 @@ public final class Gossiper implements Liveness {
         }
     }
 
+    /**
+     * Pings nodes, to find a failure sooner than the failure detector does.
+     *
+     * @param callback receives the nodes that have not answered within the timeout, or none as soon as all have
+     */
+    public void findSilent(Collection<NodeId> nodes, Duration timeout, Consumer<Set<NodeId>> callback) {
+        if (nodes.isEmpty()) {
+            callback.accept(Set.of());
+            return;
+        }
+        long id = nextId();
+        pendingPings.put(id, new PendingPings(new LinkedHashSet<>(nodes), callback));
+        environment.timers().after(timeout, () -> endPings(id));
+        nodes.forEach(node -> send(node, new Ping(id)));
+    }
+
+    private void endPings(long id) {
+        PendingPings pings = pendingPings.remove(id);
+        if (pings != null) {
+            pings.callback().accept(pings.unanswered());
+        }
+    }
+
     // ---- messages
 
     /** Handles a gossip message from another node. */
@@ -274,6 +307,10 @@ public final class Gossiper implements Liveness {
         Endpoint endpoint = table.get(from);
         if (endpoint != null) {
             detector.onReply(endpoint, id);
+        }
+        PendingPings pings = pendingPings.get(id);
+        if (pings != null && pings.unanswered().remove(from) && pings.unanswered().isEmpty()) {
+            notifications.add(() -> endPings(id));
         }
     }
 

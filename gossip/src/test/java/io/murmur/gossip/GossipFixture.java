@@ -22,9 +22,11 @@ import io.murmur.protocol.Message;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Random;
 import java.util.TreeMap;
@@ -73,8 +75,9 @@ final class GossipFixture implements Clock, Timers, Network, GossipListener {
 
     private final Map<NodeId, FakePeer> peers = new TreeMap<>();
     private final Queue<Runnable> inFlight = new ArrayDeque<>();
-    private @Nullable Runnable round;
-    private long roundAtNanos;
+    private final Queue<Scheduled> timers = new PriorityQueue<>(Comparator.comparingLong(Scheduled::atNanos));
+
+    private record Scheduled(long atNanos, Runnable task) {}
     private long nowNanos;
 
     final List<Sent> sent = new ArrayList<>();
@@ -130,9 +133,9 @@ final class GossipFixture implements Clock, Timers, Network, GossipListener {
             peer.heartbeat++;
             sendFrom(peer, new Syn(0, List.of(peer.digest())));
         });
-        while (round != null && roundAtNanos <= until) {
-            nowNanos = Math.max(nowNanos, roundAtNanos);
-            Objects.requireNonNull(round).run();
+        while (!timers.isEmpty() && timers.element().atNanos() <= until) {
+            nowNanos = Math.max(nowNanos, timers.element().atNanos());
+            timers.remove().task().run();
             deliver();
         }
         nowNanos = Math.max(nowNanos, until);
@@ -141,7 +144,7 @@ final class GossipFixture implements Clock, Timers, Network, GossipListener {
     /** Simulates a pause of the local process, and runs the overdue round before delivering messages. */
     void pause(int durationSeconds) {
         nowNanos += durationSeconds * 1_000_000_000L;
-        Objects.requireNonNull(round).run();
+        timers.remove().task().run();
         deliver();
     }
 
@@ -226,9 +229,9 @@ final class GossipFixture implements Clock, Timers, Network, GossipListener {
 
     @Override
     public Timer after(Duration delay, Runnable task) {
-        round = task;
-        roundAtNanos = nowNanos + delay.toNanos();
-        return () -> round = null;
+        Scheduled timer = new Scheduled(nowNanos + delay.toNanos(), task);
+        timers.add(timer);
+        return () -> timers.remove(timer);
     }
 
     // ---- listener

@@ -16,7 +16,9 @@ import io.murmur.cluster.message.GossipMessage.Syn;
 import io.murmur.gossip.GossipFixture.FakePeer;
 import io.murmur.model.NodeId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Tests the messages and listener events of one gossiper. Node 1 is the local node. */
@@ -65,6 +67,23 @@ class GossiperTest {
 
         assertThat(fixture.events).endsWith("learned 2 LEAVING");
         assertThat(fixture.gossiper.isAlive(two.node)).isTrue();
+    }
+
+    @Test
+    void findsSilentNodeBeforeTheFailureDetector() {
+        FakePeer two = fixture.addLivePeer(2);
+        FakePeer three = fixture.addLivePeer(3);
+        List<Set<NodeId>> results = new ArrayList<>();
+
+        fixture.gossiper.findSilent(List.of(two.node, three.node), Duration.ofSeconds(2), results::add);
+        fixture.advanceSeconds(1);
+        assertThat(results).containsExactly(Set.of());
+
+        silence(three);
+        fixture.gossiper.findSilent(List.of(two.node, three.node), Duration.ofSeconds(2), results::add);
+        fixture.advanceSeconds(2);
+        assertThat(results).containsExactly(Set.of(), Set.of(three.node));
+        assertThat(fixture.gossiper.isAlive(three.node)).isTrue();
     }
 
     @Test

@@ -222,8 +222,7 @@ public final class Node implements NodeView, AutoCloseable {
             // Poll whether waiting requests can get memory, because memtable flushes send no notification. The check is
             // cheap while no request is waiting.
             httpLoop().scheduleWithFixedDelay(requestBytes::grantWaiters, 0, MEMORY_POLL_MILLIS, TimeUnit.MILLISECONDS);
-            this.readiness = new Readiness(
-                    configuration, caches, self, engine, control, disk, monitorDisk(), httpWorker, stopping::get);
+            this.readiness = new Readiness(caches, self, engine, control, monitorDisk(), httpWorker, stopping::get);
             this.cacheAdmin = new CacheAdmin(engine, caches, clock, httpLoop());
             HttpToken token = HttpToken.of(configuration);
             this.http = new HttpServer(
@@ -274,7 +273,8 @@ public final class Node implements NodeView, AutoCloseable {
                     http.port(),
                     respPort(),
                     clusterModePorts(),
-                    loadMeter());
+                    loadMeter(),
+                    readiness::hasFault);
         } catch (IOException | RuntimeException | InvariantError e) {
             teardown.run(e);
             throw e;

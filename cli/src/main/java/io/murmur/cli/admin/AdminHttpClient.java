@@ -21,7 +21,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -35,6 +34,9 @@ final class AdminHttpClient {
 
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(2);
+
+    /** Exceeds the time for which a member waits for the answers of its peers. */
+    private static final Duration MEMBER_VIEW_TIMEOUT = Duration.ofSeconds(3);
 
     static final ObjectMapper JSON = new ObjectMapper();
 
@@ -115,14 +117,9 @@ final class AdminHttpClient {
         return get(address, "/cluster/safe-to-stop", REQUEST_TIMEOUT);
     }
 
-    /** Returns which members may be stopped if the nodes with these ids do not count as replicas. */
-    JsonNode safeToStopWithout(Collection<String> ids) throws IOException, InterruptedException {
-        return get(address, "/cluster/safe-to-stop?without=" + String.join(",", ids), REQUEST_TIMEOUT);
-    }
-
     /** Returns which members may be stopped, in the view of another member. */
     JsonNode safeToStop(ClusterStatus.NodeStatus member) throws IOException, InterruptedException {
-        return get(member.http(), "/cluster/safe-to-stop", PROGRESS_TIMEOUT);
+        return get(member.http(), "/cluster/safe-to-stop", MEMBER_VIEW_TIMEOUT);
     }
 
     JsonNode ring() throws IOException, InterruptedException {
@@ -324,7 +321,7 @@ final class AdminHttpClient {
             if (uri.getHost() == null
                     || uri.getPort() <= 0
                     || uri.getPort() > 65_535
-                    || !path.equals(uri.getRawPath() + (uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery()))) {
+                    || !uri.getRawPath().equals(path)) {
                 throw new IOException(error);
             }
             return uri;

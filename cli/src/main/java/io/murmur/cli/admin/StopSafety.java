@@ -3,8 +3,8 @@ package io.murmur.cli.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Determines which members may be stopped. Combines the views of all live members, because only a node itself knows
- * whether it is ready and which replicas it reaches. A member that is not ready or does not answer is not counted on.
+ * which replicas it reaches. No view counts on a member that is not ready or does not answer its peers.
  */
 final class StopSafety {
 
@@ -23,8 +23,8 @@ final class StopSafety {
     /** The first reason against stopping each member, by node id. */
     private final Map<String, String> blockers = new HashMap<>();
 
-    /** Describes each running member that does not count as a replica, by node id. */
-    private final Map<String, String> excluded = new LinkedHashMap<>();
+    /** The names of the live members whose view is missing. */
+    private final List<String> unanswered = new ArrayList<>();
 
     private StopSafety(ClusterStatus status) {
         this.status = status;
@@ -33,55 +33,17 @@ final class StopSafety {
     /** Queries the contacted node, and the other live members in {@code status}. */
     static StopSafety query(AdminHttpClient client, ClusterStatus status) throws IOException, InterruptedException {
         StopSafety safety = new StopSafety(status);
-        JsonNode contactedView = client.safeToStop();
-        safety.add(contactedView);
+        safety.add(client.safeToStop());
         for (ClusterStatus.NodeStatus member : safety.members()) {
-            if (member.name().equals(status.respondingNode())) {
-                safety.excludeIfNotReady(member, contactedView);
-            } else if (member.state().equals("alive")) {
+            if (member.state().equals("alive") && !member.name().equals(status.respondingNode())) {
                 try {
-                    JsonNode view = client.safeToStop(member);
-                    safety.add(view);
-                    safety.excludeIfNotReady(member, view);
+                    safety.add(client.safeToStop(member));
                 } catch (IOException e) {
-                    safety.exclude(member, "its HTTP port " + member.http() + " does not answer");
+                    safety.unanswered.add(member.name());
                 }
-            } else if (member.isGossiping()) {
-                safety.exclude(member, "it is " + member.state());
             }
-        }
-        if (!safety.excluded.isEmpty()) {
-            safety.addViewWithoutExcluded(client);
         }
         return safety;
-    }
-
-    private void addViewWithoutExcluded(AdminHttpClient client) throws IOException, InterruptedException {
-        try {
-            add(client.safeToStopWithout(excluded.keySet()));
-        } catch (AdminHttpClient.Refused e) {
-            if (!e.isPermanent()) {
-                throw e;
-            }
-            // A node of 0.2.0-rc.1 rejects the query. Its plain view holds only for stopping the sole excluded member.
-            String reason = status.respondingNode() + " cannot check this without the members that are not counted on ("
-                    + e.getMessage() + "); specify an upgraded node with --http";
-            for (ClusterStatus.NodeStatus member : members()) {
-                if (excluded.size() > 1 || !excluded.containsKey(member.id())) {
-                    blockers.putIfAbsent(member.id(), reason);
-                }
-            }
-        }
-    }
-
-    private void excludeIfNotReady(ClusterStatus.NodeStatus member, JsonNode view) {
-        if (view.hasNonNull("problem")) {
-            exclude(member, view.path("problem").asText());
-        }
-    }
-
-    private void exclude(ClusterStatus.NodeStatus member, String reason) {
-        excluded.put(member.id(), "Not counting on " + member.name() + ": " + reason);
     }
 
     private List<ClusterStatus.NodeStatus> members() {
@@ -137,11 +99,13 @@ final class StopSafety {
                         reason.isEmpty()
                                 ? "Safe to stop, one at a time: " + names
                                 : "Not safe to stop " + names + ": " + reason));
-        printExcluded(out);
+        printUnanswered(out);
     }
 
-    /** Prints the running members that do not count as replicas, and why. */
-    void printExcluded(PrintWriter out) {
-        excluded.values().forEach(out::println);
+    /** Prints which members could not be queried, if any. */
+    void printUnanswered(PrintWriter out) {
+        if (!unanswered.isEmpty()) {
+            out.println("Not confirmed by " + String.join(", ", unanswered) + " (unreachable HTTP port)");
+        }
     }
 }

@@ -74,6 +74,7 @@ public final class ReplicaStore implements AutoCloseable {
     private final BackgroundJobs jobs = new BackgroundJobs();
     private final CompactionStrategy compactions;
     private final RangeRemover remover;
+    private final DiskSpace space;
     private final SpaceReclaimer reclaimer;
     private volatile GrowthRule growth = (key, stored, written) -> true;
     private final long greatestTimestamp;
@@ -87,7 +88,7 @@ public final class ReplicaStore implements AutoCloseable {
         this.settings = settings;
         this.threads = threads;
         this.idleFlush = new IdleFlush(shards, threads, counters);
-        DiskSpace space = new DiskSpace(disk, settings.freeDiskFloor(), this::reclaimSpace);
+        this.space = new DiskSpace(disk, settings.freeDiskFloor(), this::reclaimSpace);
         Manifest manifest = new Manifest(disk, fatal);
         this.slotMetadata = SlotMetadata.open(disk, fatal, manifest.checkVersion());
         this.tables = SsTableSet.open(disk, manifest, counters, slotMetadata);
@@ -242,6 +243,11 @@ public final class ReplicaStore implements AutoCloseable {
      */
     public void checkDiskSpace() {
         reclaimer.measure();
+    }
+
+    /** Returns an error message if the disk was below the floor when last measured, or else null. Thread-safe. */
+    public @Nullable String diskSpaceProblem() {
+        return space.problem();
     }
 
     /** Returns the highest ballot timestamp promised before the store was opened, or 0 if none. */

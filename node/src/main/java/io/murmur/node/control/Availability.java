@@ -75,6 +75,11 @@ public final class Availability {
         return ring.participants();
     }
 
+    /** Returns the reachable nodes other than the observing one. */
+    Set<NodeId> reachablePeers() {
+        return Sets.difference(reachable, Set.of(self));
+    }
+
     /** Returns the members that cannot be reached. */
     public List<Member> unreachableMembers() {
         return ring.members().stream()

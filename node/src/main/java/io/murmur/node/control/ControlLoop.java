@@ -30,6 +30,7 @@ import io.murmur.transport.Connection;
 import io.murmur.transport.ConnectionSettings;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -41,6 +42,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -125,7 +127,11 @@ public final class ControlLoop implements MembershipListener {
         return ring.members().stream().anyMatch(candidate -> candidate.id().equals(self));
     }
 
-    /** Opens the peer connections and starts gossip. */
+    /**
+     * Opens the peer connections and starts gossip.
+     *
+     * @param hasFault polled each second and published through gossip; must not block
+     */
     public void start(
             ConnectionSettings connectionSettings,
             LongAdder dropped,
@@ -133,7 +139,8 @@ public final class ControlLoop implements MembershipListener {
             int httpPort,
             int respPort,
             @Nullable ClusterModePorts clusterModePorts,
-            LoadMeter meter) {
+            LoadMeter meter,
+            BooleanSupplier hasFault) {
         Ring storedRing = engine.get().ring();
         if (storedRing != null && isMember(storedRing)) {
             member.countDown();
@@ -181,6 +188,7 @@ public final class ControlLoop implements MembershipListener {
             }
             connect();
             publishLoad(meter);
+            loop.scheduleWithFixedDelay(() -> membership().setFaulty(hasFault.getAsBoolean()), 0, 1, TimeUnit.SECONDS);
         });
     }
 
@@ -276,6 +284,13 @@ public final class ControlLoop implements MembershipListener {
     /** Returns the state of the control loop's peer connections. */
     public CompletableFuture<List<ConnectionSnapshot>> links() {
         return CompletableFuture.supplyAsync(() -> links == null ? List.of() : links.snapshot(), loop);
+    }
+
+    /** Pings nodes, and returns those that do not answer within the timeout. */
+    CompletableFuture<Set<NodeId>> findSilent(Collection<NodeId> nodes, Duration timeout) {
+        CompletableFuture<Set<NodeId>> silent = new CompletableFuture<>();
+        run(() -> membership().findSilent(nodes, timeout, silent::complete));
+        return silent;
     }
 
     /** Returns a message that explains why this node is not a ring member yet. */

@@ -1,7 +1,6 @@
 package io.murmur.node.control;
 
 import io.murmur.cluster.ClockStatus;
-import io.murmur.cluster.Disk;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineShard;
@@ -9,17 +8,16 @@ import io.murmur.model.NodeId;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
-import io.murmur.node.config.NodeConfiguration;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Determines whether a node is ready for clients, and if not, why. Failures of other nodes do not affect readiness. Thread-safe. */
@@ -28,40 +26,37 @@ public final class Readiness {
     /** How long after its start a node waits for connections to members that are not known to be down. */
     private static final Duration MAX_CONNECTING_TIME = Duration.ofSeconds(10);
 
-    private final NodeConfiguration configuration;
+    /** How long a member may take to answer before a node is stopped. */
+    private static final Duration PING_TIMEOUT = Duration.ofSeconds(2);
+
     private final Caches caches;
     private final NodeId self;
     private final Engine engine;
     private final ControlLoop control;
-    private final Disk disk;
     private final DiskMonitor diskMonitor;
-    private final Executor diskThread;
+    private final Executor worker;
     private final BooleanSupplier isStopping;
     private volatile boolean hasConnected;
 
     /**
      * Creates the readiness check of a node.
      *
-     * @param diskThread runs the blocking check of free disk space
+     * @param worker evaluates the results of the checks
      */
     public Readiness(
-            NodeConfiguration configuration,
             Caches caches,
             NodeId self,
             Engine engine,
             ControlLoop control,
-            Disk disk,
             DiskMonitor diskMonitor,
-            Executor diskThread,
+            Executor worker,
             BooleanSupplier isStopping) {
-        this.configuration = configuration;
         this.caches = caches;
         this.self = self;
         this.engine = engine;
         this.control = control;
-        this.disk = disk;
         this.diskMonitor = diskMonitor;
-        this.diskThread = diskThread;
+        this.worker = worker;
         this.isStopping = isStopping;
     }
 
@@ -93,6 +88,15 @@ public final class Readiness {
                     ? control.joinStatus()
                     : "joining: catching up with the partitions assigned to this node";
         }
+        return clockOrDataProblem();
+    }
+
+    /** Returns whether this node's disk, clock or data has a problem, so that peers must not count on it. */
+    public boolean hasFault() {
+        return diskMonitor.problem() != null || engine.store().diskSpaceProblem() != null || clockOrDataProblem() != null;
+    }
+
+    private @Nullable String clockOrDataProblem() {
         ClockStatus clock = engine.clockStatus();
         if (clock.isWrong()) {
             return clock.problem();
@@ -111,13 +115,22 @@ public final class Readiness {
         String reason = notReadyReason();
         Ring ring = engine.ring();
         if (ring == null) {
-            return CompletableFuture.supplyAsync(() -> reader.apply(new Health(reason, false, null)), diskThread);
+            return CompletableFuture.supplyAsync(() -> reader.apply(new Health(reason, false, null, Map.of())), worker);
         }
         return EngineShard.queryAll(engine.shards(), shard -> ShardState.of(shard, ring))
                 .thenCombineAsync(
                         engine.queryCluster(view -> view),
                         (shards, view) -> reader.apply(health(reason, ring, shards, view)),
-                        diskThread);
+                        worker);
+    }
+
+    /** Checks like {@link #health}, but also pings the members, and does not count on those that do not answer. */
+    public <T> CompletableFuture<T> healthBeforeStop(Function<Health, T> reader) {
+        return health(Function.identity()).thenCompose(health -> {
+            Availability availability = health.availability();
+            return control.findSilent(availability == null ? List.of() : availability.reachablePeers(), PING_TIMEOUT)
+                    .thenApplyAsync(silent -> reader.apply(health.withSilent(silent)), worker);
+        });
     }
 
     private record ShardState(List<NodeId> reachable, boolean isComparingClock) {
@@ -144,21 +157,11 @@ public final class Readiness {
         if (problem == null) {
             problem = shards.stream().anyMatch(ShardState::isComparingClock)
                     ? "comparing its clock with other nodes"
-                    : checkDiskSpace().orElse(null);
+                    : engine.store().diskSpaceProblem();
         }
-        return new Health(problem, !hasConnected, availability);
-    }
-
-    /** Returns an error message if the disk is full. Performs blocking I/O; never call it on an event loop. */
-    private Optional<String> checkDiskSpace() {
-        try {
-            long floor = (long) (disk.totalBytes() * configuration.freeDiskFloor());
-            return disk.freeBytes() < floor
-                    ? Optional.of("the disk is full: less than " + (floor >> 20)
-                            + " MiB are free (storage.free-disk-floor); free up disk space")
-                    : Optional.empty();
-        } catch (IOException e) {
-            return Optional.of("cannot determine free disk space: " + e.getMessage());
-        }
+        Map<NodeId, String> excluded = availability.reachablePeers().stream()
+                .filter(view::isFaulty)
+                .collect(Collectors.toMap(Function.identity(), node -> "is not ready"));
+        return new Health(problem, !hasConnected, availability, excluded);
     }
 }

@@ -132,9 +132,20 @@ class AvailabilityTest {
 
     @Test
     void nodeThatIsNotReadyDoesNotCountAsReplica() {
-        Health health = new Health("the disk is full", false, view(ring(3, 1), "default"));
+        Health health = new Health("the disk is full", false, view(ring(3, 1), "default"), Map.of());
 
         assertThat(health.stopBlocker(id(1))).contains("first restore n0");
         assertThat(health.stopBlocker(id(0))).isNull();
+    }
+
+    @Test
+    void peersThatAreNotReadyOrSilentDoNotCountAsReplicas() {
+        Health health = new Health(null, false, view(ring(3, 1), "default"), Map.of(id(1), "is not ready"));
+
+        assertThat(health.stopBlocker(id(0))).endsWith("first restore n1 (n1 is not ready)");
+        assertThat(health.stopBlocker(id(1))).isNull();
+        assertThat(health.unavailableReason()).isNull();
+        assertThat(health.withSilent(Set.of(id(2))).unavailableReason())
+                .endsWith("(n1 is not ready, n2 does not answer)");
     }
 }

@@ -6,7 +6,10 @@ public enum EndpointStatus {
     JOINING,
     /** The node serves requests. */
     UP,
-    /** The node is handing over its partitions, and serves requests until it has finished. */
+    /**
+     * The node serves requests, but cannot be counted on: it is handing over its partitions, or has a fault such as a
+     * disk that hangs. The ring shows which is the case.
+     */
     LEAVING,
     /** The node has handed over all partitions and will not rejoin with this identity. */
     LEFT,

@@ -6,6 +6,7 @@ import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.SystemCache;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides what may use the free disk space. The space below the floor ({@code storage.free-disk-floor}) is a reserve
@@ -52,7 +53,7 @@ public final class DiskSpace {
     private final Disk disk;
     private final long floorBytes;
     private final Runnable onReserveInUse;
-    private volatile boolean isReserveInUse;
+    private volatile long measuredBytes;
 
     /**
      * Reads the size of the disk and its free space. Performs blocking I/O.
@@ -64,7 +65,7 @@ public final class DiskSpace {
         this.disk = disk;
         this.floorBytes = (long) (disk.totalBytes() * freeDiskFloor);
         this.onReserveInUse = onReserveInUse;
-        this.isReserveInUse = isInReserve(disk.freeBytes());
+        this.measuredBytes = disk.freeBytes();
     }
 
     private boolean isInReserve(long freeBytes) {
@@ -74,8 +75,8 @@ public final class DiskSpace {
     /** Returns the free space in bytes. Performs blocking I/O. */
     public long measure() throws IOException {
         long free = disk.freeBytes();
-        isReserveInUse = isInReserve(free);
-        if (isReserveInUse) {
+        measuredBytes = free;
+        if (isInReserve(free)) {
             onReserveInUse.run();
         }
         return free;
@@ -83,7 +84,15 @@ public final class DiskSpace {
 
     /** Returns whether the free space was below the floor, but not exhausted, when it was last measured. */
     public boolean isReserveInUse() {
-        return isReserveInUse;
+        return isInReserve(measuredBytes);
+    }
+
+    /** Returns an error message if the free space was below the floor when it was last measured, or else null. */
+    public @Nullable String problem() {
+        return measuredBytes >= floorBytes
+                ? null
+                : "the disk is full: less than " + (floorBytes >> 20)
+                        + " MiB are free (storage.free-disk-floor); free up disk space";
     }
 
     /** Returns the number of bytes that must be free for a kind of write. */

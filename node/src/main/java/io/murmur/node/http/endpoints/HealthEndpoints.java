@@ -3,20 +3,15 @@ package io.murmur.node.http.endpoints;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.node.control.Availability;
 import io.murmur.node.control.Health;
 import io.murmur.node.http.HttpEndpoint;
 import io.murmur.node.http.HttpEndpointGroup;
-import io.murmur.node.http.HttpStatusException;
 import io.murmur.node.http.Response;
 import io.murmur.node.http.Routes;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.util.Arrays;
-import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the health checks for orchestrators, load balancers and scripts. */
@@ -34,39 +29,29 @@ final class HealthEndpoints implements HttpEndpointGroup {
         routes.getPublic("/health/live", (request, responder) -> responder.json(status("live", null)), "verbose");
         routes.getPublic("/health/ready", check("ready", Health::notReadyReason), "verbose");
         routes.getPublic("/health/cluster", check("available", Health::unavailableReason));
-        routes.getPublic("/health/safe-to-stop", check("safe to stop", health -> health.stopBlocker(node.self())));
-        routes.get(
-                "/cluster/safe-to-stop",
-                (request, responder) -> {
-                    Set<NodeId> excluded = nodeIds(request.parameter("without"));
-                    responder.respondAsync(node.readiness().health(health -> stopBlockers(health.without(excluded))));
-                },
-                "without");
+        routes.getPublic(
+                "/health/safe-to-stop", beforeStop(health -> verdict("safe to stop", health.stopBlocker(node.self()))));
+        routes.get("/cluster/safe-to-stop", beforeStop(HealthEndpoints::stopBlockers));
     }
 
-    private static Set<NodeId> nodeIds(@Nullable String list) throws HttpStatusException {
-        try {
-            return list == null
-                    ? Set.of()
-                    : Arrays.stream(list.split(",")).map(NodeId::parse).collect(Collectors.toSet());
-        } catch (IllegalArgumentException e) {
-            throw HttpStatusException.badRequest("'without' must be a comma-separated list of node ids");
-        }
-    }
-
-    /** Creates an endpoint that responds with 200 if {@code problem} returns null, and otherwise with 503. */
     private HttpEndpoint check(String status, Function<Health, @Nullable String> problem) {
-        return (request, responder) -> responder.respondAsync(node.readiness().health(health -> {
-            String reason = problem.apply(health);
-            return reason == null
-                    ? Response.json(status(status, null))
-                    : Response.json(HttpResponseStatus.SERVICE_UNAVAILABLE, status("not " + status, reason));
-        }));
+        return (request, responder) ->
+                responder.respondAsync(node.readiness().health(health -> verdict(status, problem.apply(health))));
+    }
+
+    private HttpEndpoint beforeStop(Function<Health, Response> reader) {
+        return (request, responder) -> responder.respondAsync(node.readiness().healthBeforeStop(reader));
+    }
+
+    /** Returns a response with code 200 if there is no problem, and otherwise with 503. */
+    private Response verdict(String status, @Nullable String problem) {
+        return problem == null
+                ? Response.json(status(status, null))
+                : Response.json(HttpResponseStatus.SERVICE_UNAVAILABLE, status("not " + status, problem));
     }
 
     private static Response stopBlockers(Health health) {
         ObjectNode body = JsonNodeFactory.instance.objectNode();
-        body.put("problem", health.problem());
         ArrayNode nodes = body.putArray("nodes");
         Availability availability = health.availability();
         if (availability != null) {
