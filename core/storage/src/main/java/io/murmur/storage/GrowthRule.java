@@ -11,7 +11,7 @@ public interface GrowthRule {
     /**
      * Returns whether a write adds data. Called on the shards' threads.
      *
-     * @param stored the key's cell, or null if it has none
+     * @param stored the key's cell, or null if it has none or is unknown
      */
     boolean grows(Key key, @Nullable Cell stored, Cell.Live written);
 }

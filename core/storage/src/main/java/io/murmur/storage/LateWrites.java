@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * Runs the late writes of each key one at a time. A write is late if its cell is older than the slot's purge boundary,
  * the time before which tombstones may have been removed. The shard reads the key's stored cell to decide whether to
  * accept a late write, and that read must see the result of the previous late write. Below the free-disk floor,
- * all values take this path, because they too are compared with the stored cell. Confined to the shard's thread.
+ * values that may add data take this path too, to be compared with the stored cell. Confined to the shard's thread.
  */
 final class LateWrites {
 

@@ -60,6 +60,9 @@ final class ShardStore implements Storage {
 
     private static final int MAX_FROZEN_FOR_LARGE_CELLS = 4;
 
+    /** Far below the number of SSTable reads at which all requests are rejected. */
+    private static final int MAX_WAITING_COMPARISONS = 256;
+
     private static final long LATE_RENEWAL_MILLIS = 1_000;
 
     private final int index;
@@ -264,8 +267,9 @@ final class ShardStore implements Storage {
         if (slotMetadata.isDamaged(key.slot())) {
             reject(callback, StorageFault.DAMAGED, slotMetadata.damageMessage(key.slot()));
         } else if (admit(key, cell, callback)) {
-            boolean needsStoredCell =
-                    purgeBoundaries.isOlder(key.slot(), cell) || (space.isReserveInUse() && cell instanceof Cell.Live);
+            boolean mayGrow = mayGrow(key, null, cell);
+            boolean needsStoredCell = purgeBoundaries.isOlder(key.slot(), cell)
+                    || (mayGrow && space.isReserveInUse() && canCompareWithStored(key));
             if (needsStoredCell && !RangeTombstone.isKey(key)) {
                 lateWrites.submit(
                         key,
@@ -273,9 +277,22 @@ final class ShardStore implements Storage {
                                 key,
                                 storedOutcome -> decideLateWrite(ticket, storedOutcome, cell, durability, callback)));
             } else {
-                log.add(key, cell, true, durability, callback);
+                log.add(key, cell, mayGrow, durability, callback);
             }
         }
+    }
+
+    /** Returns false if a write is known to add no data. Does not examine writes above the free-disk floor. */
+    private boolean mayGrow(Key key, @Nullable Cell stored, Cell written) {
+        return !space.isReserveInUse() || (written instanceof Cell.Live live && growth.grows(key, stored, live));
+    }
+
+    /**
+     * Returns whether a write below the free-disk floor may wait for the key's stored cell. Otherwise it is rejected, so
+     * that a flood of writes cannot crowd out removals. A command that shrinks a value has just read it into memory.
+     */
+    private boolean canCompareWithStored(Key key) {
+        return lateWrites.undecided() < MAX_WAITING_COMPARISONS || readFromMemory(key) != null;
     }
 
     /** Applies backpressure: rejects the write and returns false if it cannot be stored now. */
@@ -324,9 +341,7 @@ final class ShardStore implements Storage {
                 long purgeBoundary = purgeBoundaries.of(key.slot());
                 boolean isStored = found.cell() != null && !visibility.isHidden(key, found.cell());
                 if (isStored || !PurgeBoundaries.isOlder(cell, purgeBoundary)) {
-                    boolean mayGrow = !space.isReserveInUse()
-                            || (cell instanceof Cell.Live live
-                                    && growth.grows(key, isStored ? found.cell() : null, live));
+                    boolean mayGrow = mayGrow(key, isStored ? found.cell() : null, cell);
                     log.add(key, cell, mayGrow, durability, merged -> {
                         lateWrites.finish(ticket);
                         callback.accept(merged);

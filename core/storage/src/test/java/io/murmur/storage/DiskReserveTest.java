@@ -6,6 +6,7 @@ import static io.murmur.storage.StorageContract.tombstone;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.Storage.ReadOutcome;
+import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Durability;
 import io.murmur.model.RangeTombstone;
@@ -14,6 +15,7 @@ import io.murmur.storage.runtime.StoreCounter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,6 +44,16 @@ class DiskReserveTest {
         bench.threads.runUntilIdle();
     }
 
+    /** Writes all keys and empties the commit log, so that only a compaction can free space. */
+    private void writeAndFlush() {
+        for (int i = 0; i < KEYS; i++) {
+            bench.write(key(i), live(10, VALUE_BYTES));
+        }
+        bench.disk.fillUpTo(floorBytes - 1);
+        bench.store.checkDiskSpace();
+        idle(20);
+    }
+
     @Test
     void logsOnlyTheRemovalsOfABatch() throws IOException {
         bench.write(key(1), live(10, 20));
@@ -59,6 +71,27 @@ class DiskReserveTest {
     }
 
     @Test
+    void floodOfWritesDoesNotCrowdOutRemovals() {
+        bench.store.setGrowthRule((key, stored, written) -> stored == null || written.weightBytes() >= stored.weightBytes());
+        bench.fill(3, 10);
+        bench.disk.fillUpTo(floorBytes / 2);
+        bench.store.checkDiskSpace();
+
+        List<List<WriteOutcome>> flood = IntStream.range(0, 5_000)
+                .mapToObj(i -> bench.startWrite(key(0), live(100 + i, 101), Durability.FSYNC))
+                .toList();
+        List<WriteOutcome> delete = bench.startWrite(key(1), tombstone(20), Durability.FSYNC);
+        List<WriteOutcome> shrink = bench.startWrite(key(2), live(20, 50), Durability.FSYNC);
+        bench.threads.runUntilIdle();
+
+        assertThat(delete).singleElement().isInstanceOf(WriteOutcome.Stored.class);
+        assertThat(shrink).singleElement().isInstanceOf(WriteOutcome.Stored.class);
+        assertThat(flood)
+                .extracting(outcomes -> ((WriteOutcome.Refused) outcomes.getFirst()).fault())
+                .containsOnly(StorageFault.DISK_FULL);
+    }
+
+    @Test
     void keepsTheEndOfTheReserveForClears() {
         bench.disk.fillUpTo(floorBytes / 8);
 
@@ -70,13 +103,7 @@ class DiskReserveTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void writesResumeAfterRemoval(boolean isCleared) {
-        for (int i = 0; i < KEYS; i++) {
-            bench.write(key(i), live(10, VALUE_BYTES));
-        }
-        // Empty the commit log first, so that only a compaction can free space.
-        bench.disk.fillUpTo(floorBytes - 1);
-        bench.store.checkDiskSpace();
-        idle(20);
+        writeAndFlush();
         bench.disk.fillUpTo(floorBytes - VALUE_BYTES);
         assertThat(bench.write(key(0), live(11, VALUE_BYTES))).isInstanceOf(WriteOutcome.Refused.class);
         idle(20);
@@ -89,6 +116,20 @@ class DiskReserveTest {
         idle(10);
 
         assertThat(bench.write(key(0), live(13, VALUE_BYTES))).isInstanceOf(WriteOutcome.Stored.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void compactionOfGarbageNeedsSpaceAboveTheFloor(boolean hasSpace) {
+        writeAndFlush();
+        bench.disk.fillUpTo(floorBytes + (hasSpace ? 200 : 25) * VALUE_BYTES);
+        for (int i = 0; i < KEYS / 2; i++) {
+            bench.write(key(i), tombstone(12));
+        }
+
+        idle(120);
+
+        assertThat(bench.store.counters().get(StoreCounter.COMPACTIONS)).isEqualTo(hasSpace ? 1 : 0);
     }
 
     @Test

@@ -183,6 +183,7 @@ final class MurmurProcess implements SimulatedProcess {
         this.shards = mutant == Mutant.NONE ? randomShards : 1;
         this.engine = Engine.open(settings(), environment(), new MutantInterception(), new RingListener());
         requireNoDamage(engine.store());
+        this.mutant.onOpen(engine.store());
         boolean isRegional = profile == SimulationProfile.REGIONAL;
         this.calls = new AtomicCalls(
                 engine,

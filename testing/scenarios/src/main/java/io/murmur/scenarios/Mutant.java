@@ -93,6 +93,7 @@ import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.ForwardingDisk;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.SimulatedProcess;
+import io.murmur.storage.ReplicaStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -2283,6 +2284,47 @@ enum Mutant {
         }
     },
 
+    /** Below the free-disk floor, a replica stores values that add data, which use up the reserve. */
+    ACCEPT_GROWTH_BELOW_FLOOR("BelowDiskFloorTest#rejectsLargerValue") {
+        @Override
+        void onOpen(ReplicaStore store) {
+            store.setGrowthRule((key, stored, written) -> false);
+        }
+    },
+
+    /** Below the free-disk floor, a replica stores only tombstones. */
+    REJECT_SHRINKING_BELOW_FLOOR("BelowDiskFloorTest#acceptsSmallerValue") {
+        @Override
+        void onOpen(ReplicaStore store) {
+            store.setGrowthRule((key, stored, written) -> true);
+        }
+    },
+
+    /** A replica treats a disk below the free-disk floor as completely full. */
+    IGNORE_DISK_RESERVE("BelowDiskFloorTest#acceptsDeletion") {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return environment.withDisk(new ForwardingDisk(environment.disk()) {
+                @Override
+                public long freeBytes() throws IOException {
+                    long free = super.freeBytes();
+                    return free < totalBytes() / 20 ? 0 : free;
+                }
+            });
+        }
+    },
+
+    /** A coordinator cannot tell that a full replica has rejected its read repair, and does not use Paxos. */
+    FAIL_READ_IF_REPAIR_DOES_NOT_FIT("BelowDiskFloorTest#readsKeyWhoseWriteOnlyOneReplicaHadSpaceFor") {
+        @Override
+        void mutatePeerReply(PeerRequest request, PeerReply reply, Storage storage, Consumer<PeerReply> callback) {
+            callback.accept(
+                    reply instanceof PeerReply.Refused refused && refused.failure() instanceof Failure.StorageFailed
+                            ? new PeerReply.Refused(reply.id(), reply.epoch(), new Failure.Overloaded("disk"))
+                            : reply);
+        }
+    },
+
     /** A vote for a recovery does not survive a restart. */
     FORGET_RECOVERY_VOTE("RegionLossTest#unanimousVoteIsFinal") {
         @Override
@@ -2776,6 +2818,9 @@ enum Mutant {
     <R> UpdateFunction<R> mutatePagedChange(UpdateFunction<R> function) {
         return function;
     }
+
+    /** Runs when the engine has opened its store. */
+    void onOpen(ReplicaStore store) {}
 
     /** Returns the hint store that the node uses. */
     Hints mutateHints(Hints hints) {

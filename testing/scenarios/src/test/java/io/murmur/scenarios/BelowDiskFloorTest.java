@@ -5,6 +5,7 @@ import static io.murmur.scenarios.PagedCluster.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -18,16 +19,33 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Verifies that a cluster whose disks are below the free-disk floor accepts the requests that remove data. */
+@SuppressWarnings("NullAway.Init") // Each test calls start() first.
 class BelowDiskFloorTest {
     private static final Key A = Key.of(ClusterScenario.CACHE.name(), "a");
     private static final Key B = Key.of(ClusterScenario.CACHE.name(), "b");
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-    private final PagedCluster cluster = new PagedCluster(Mutant.NONE, 1, ClusterScenario.CACHE);
-    private final List<NodeId> nodes = cluster.replicasOf(A);
-    private final NodeId node = nodes.getFirst();
+    private PagedCluster cluster;
+    private List<NodeId> nodes;
+    private NodeId node;
+
+    private void start(Mutant mutant) {
+        cluster = new PagedCluster(mutant, 1, ClusterScenario.CACHE);
+        nodes = cluster.replicasOf(A);
+        node = nodes.getFirst();
+    }
+
+    /** Stores a value at both keys, and then fills all disks. */
+    private void startFull(Mutant mutant) {
+        start(mutant);
+        resultOf(cluster.put(node, A, string("value"), 0));
+        resultOf(cluster.put(node, B, string("value"), 0));
+        fill(nodes);
+    }
 
     private void fill(List<NodeId> full) {
         cluster.run(1);
@@ -54,11 +72,36 @@ class BelowDiskFloorTest {
         return cluster.inProcess(node, (process, callback) -> process.change(key, action, TIMEOUT, null, callback));
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "ACCEPT_GROWTH_BELOW_FLOOR"})
+    void rejectsLargerValue(Mutant mutant) {
+        startFull(mutant);
+
+        assertThat(cluster.put(node, A, string("longer value"), 0))
+                .isInstanceOf(mutant == Mutant.NONE ? CasOutcome.Failed.class : CasOutcome.Done.class);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "REJECT_SHRINKING_BELOW_FLOOR"})
+    void acceptsSmallerValue(Mutant mutant) {
+        startFull(mutant);
+
+        assertThat(cluster.put(node, A, string("less"), 0))
+                .isInstanceOf(mutant == Mutant.NONE ? CasOutcome.Done.class : CasOutcome.Failed.class);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "IGNORE_DISK_RESERVE"})
+    void acceptsDeletion(Mutant mutant) {
+        startFull(mutant);
+
+        assertThat(cluster.change(node, A, pages -> (cell, now) -> new UpdateFunction.Update.Remove<>(true)))
+                .isInstanceOf(mutant == Mutant.NONE ? CasOutcome.Done.class : CasOutcome.Failed.class);
+    }
+
     @Test
     void acceptsOnlyChangesThatAddNoData() {
-        resultOf(cluster.put(node, A, string("value"), 0));
-        resultOf(cluster.put(node, B, string("value"), 0));
-        fill(nodes);
+        startFull(Mutant.NONE);
 
         assertRejected(cluster.put(node, A, string("longer value"), 0));
         assertRejected(write(A, "equal"));
@@ -75,9 +118,7 @@ class BelowDiskFloorTest {
 
     @Test
     void acceptsOnlyTransactionsThatAddNoData() {
-        resultOf(cluster.put(node, A, string("value"), 0));
-        resultOf(cluster.put(node, B, string("value"), 0));
-        fill(nodes);
+        startFull(Mutant.NONE);
         Cell longer = new Cell.Live(Version.ZERO, Cell.NEVER, string("longer value"));
         Cell shorter = new Cell.Live(Version.ZERO, Cell.NEVER, string("less"));
 
@@ -88,19 +129,26 @@ class BelowDiskFloorTest {
         resultOf(cluster.transact(node, A, B, cells -> List.of(deleted, deleted)));
     }
 
-    @Test
-    void readsKeyWhoseWriteOnlyOneReplicaHadSpaceFor() {
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "FAIL_READ_IF_REPAIR_DOES_NOT_FIT"})
+    void readsKeyWhoseWriteOnlyOneReplicaHadSpaceFor(Mutant mutant) {
+        start(mutant);
         cluster.apply(node, A, new RegisterAction.Write("old", 0, false));
         fill(nodes.subList(1, 3));
         assertRejected(write(A, "new value"));
 
         RegisterOperation.Result read = cluster.inProcess(node, (process, done) -> process.get(A, TIMEOUT, done));
 
-        assertThat(read).isIn(new RegisterOperation.Done("old"), new RegisterOperation.Done("new value"));
+        if (mutant == Mutant.NONE) {
+            assertThat(read).isIn(new RegisterOperation.Done("old"), new RegisterOperation.Done("new value"));
+        } else {
+            assertRejected(read);
+        }
     }
 
     @Test
     void pagedListCanShrinkButNotGrow() {
+        start(Mutant.NONE);
         cluster.append(node, A, 60);
         fill(nodes);
 

@@ -31,6 +31,8 @@ final class FaultSchedule {
         SLOW_NODE,
         SLOW_DISK,
         FULL_DISK,
+        /** Leaves a random part of the space below the free-disk floor, on one node or on all. */
+        NEARLY_FULL_DISK,
         FAILED_SYNC,
         STALL,
         CLOCK_JUMP,
@@ -42,6 +44,7 @@ final class FaultSchedule {
     private static final double FAULT_FREE_FRACTION = 0.05;
     private static final double MAX_LOSS = 0.2;
     private static final double MAX_DUPLICATION = 0.2;
+    private static final double FREE_DISK_FLOOR = 0.05;
 
     private final World world;
     private final RandomGenerator random;
@@ -187,6 +190,13 @@ final class FaultSchedule {
             case FULL_DISK -> {
                 world.disk(node).setFull(true);
                 scheduleRecovery(() -> world.disk(node).setFull(false));
+            }
+            case NEARLY_FULL_DISK -> {
+                for (NodeId each : random.nextBoolean() ? nodes : List.of(node)) {
+                    SimulatedDisk disk = world.disk(each);
+                    disk.fillUpTo((long) (disk.totalBytes() * random.nextDouble(FREE_DISK_FLOOR)));
+                    scheduleRecovery(disk::deleteForeignFiles);
+                }
             }
             case FAILED_SYNC -> world.disk(node).failNextSync();
             case STALL -> world.stall(node, Duration.ofMillis(random.nextLong(10, 2_000)));

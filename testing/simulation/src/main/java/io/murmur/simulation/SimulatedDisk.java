@@ -98,6 +98,11 @@ public final class SimulatedDisk implements Disk {
         foreignBytes = TOTAL_BYTES - usedBytes() - freeBytes;
     }
 
+    /** Frees the space that {@link #fillUpTo} has taken. */
+    public void deleteForeignFiles() {
+        foreignBytes = 0;
+    }
+
     /** Makes the next fsync of a file fail. */
     public void failNextSync() {
         failsNextSync = true;
@@ -108,9 +113,10 @@ public final class SimulatedDisk implements Disk {
         existing(name).flipBit(position, bit);
     }
 
-    /** Cancels the faults set by {@link #setFull}, {@link #failNextSync} and {@link #crashInside}. */
+    /** Cancels the faults set by {@link #setFull}, {@link #fillUpTo}, {@link #failNextSync} and {@link #crashInside}. */
     public void heal() {
         full = false;
+        deleteForeignFiles();
         failsNextSync = false;
         callsToCrash = 0;
     }

@@ -135,9 +135,8 @@ public final class Garbage {
             if (garbageBytes < Math.max(MIN_BYTES, isUrgent ? 0 : MIN_TOTAL_SHARE * totalBytes(live))) {
                 return List.of();
             }
-            // Without the reserve, a disk that is just above the floor could not free its garbage.
             Set<SsTable> inputs = inputsThatFit(
-                    estimates, isUrgent ? MIN_TABLE_SHARE_BELOW_FLOOR : MIN_TABLE_SHARE, space.spareBytesWithReserve());
+                    estimates, isUrgent ? MIN_TABLE_SHARE_BELOW_FLOOR : MIN_TABLE_SHARE, space.spareBytes());
             return live.stream().filter(inputs::contains).toList();
         } finally {
             live.forEach(SsTable::release);

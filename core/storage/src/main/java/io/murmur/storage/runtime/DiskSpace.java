@@ -108,9 +108,4 @@ public final class DiskSpace {
         long free = disk.freeBytes();
         return free - requiredBytes(free < floorBytes ? Use.REMOVAL : Use.GROWTH);
     }
-
-    /** Returns the size to which a new SSTable may grow if it may use the reserve. Performs blocking I/O. */
-    public long spareBytesWithReserve() throws IOException {
-        return disk.freeBytes() - requiredBytes(Use.REMOVAL);
-    }
 }
