@@ -284,7 +284,8 @@ public final class EngineShard {
         return watcher;
     }
 
-    PageSweeper sweeper() {
+    /** Returns the sweeper. Use it only on this shard's thread. */
+    public PageSweeper sweeper() {
         return sweeper;
     }
 

@@ -76,9 +76,9 @@ final class GossipFixture implements Clock, Timers, Network, GossipListener {
     private final Map<NodeId, FakePeer> peers = new TreeMap<>();
     private final Queue<Runnable> inFlight = new ArrayDeque<>();
     private final Queue<Scheduled> timers = new PriorityQueue<>(Comparator.comparingLong(Scheduled::atNanos));
+    private long nowNanos;
 
     private record Scheduled(long atNanos, Runnable task) {}
-    private long nowNanos;
 
     final List<Sent> sent = new ArrayList<>();
     final List<String> events = new ArrayList<>();

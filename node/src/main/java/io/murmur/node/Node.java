@@ -359,7 +359,10 @@ public final class Node implements NodeView, AutoCloseable {
     private void listenForRedisClients(RespPort redis, RespSettings settings) throws IOException {
         OptionalInt clusterModePort = settings.clusterModePort();
         shards().forEach(shard ->
-                shard.loop().execute(() -> shard.cache().expiries().setListener(redis::expired)));
+                shard.loop().execute(() -> {
+                    shard.cache().expiries().setListener(redis::expired);
+                    shard.sweeper().setListener(redis::elementsExpired);
+                }));
         redis.listen(
                 acceptor,
                 loops,

@@ -6,8 +6,10 @@ import io.murmur.client.Cache;
 import io.murmur.client.ChangeFeed;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
+import io.murmur.datatypes.collection.FieldChange;
 import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RespClient;
+import io.murmur.model.Key;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -414,5 +416,20 @@ class KeyEventsTest {
         writer.run("PUBLISH end end");
 
         assertThat(eventsUntil("end")).containsExactly("hexpired h", "hset h", "hset h");
+    }
+
+    @Test
+    void publishesElementsThatTheSweeperHasDeleted() throws Exception {
+        writer.run("CONFIG SET notify-keyspace-events Ehs");
+        listener.run("PSUBSCRIBE *");
+        List<FieldChange> expired = List.of(new FieldChange(FieldChange.Kind.EXPIRED, new byte[] {'a'}));
+
+        cluster.node("a").resp().elementsExpired(Key.of(cacheName, "h"), true, expired);
+        cluster.node("a").resp().elementsExpired(Key.of(cacheName, "s"), false, expired);
+
+        assertThat(List.of(listener.receive(), listener.receive()))
+                .satisfiesExactlyInAnyOrder(
+                        event -> assertThat(event).contains(":hexpired", "\"h\""),
+                        event -> assertThat(event).contains(":sexpired", "\"s\""));
     }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.Multimap;
+import io.murmur.datatypes.collection.FieldChange;
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
@@ -48,6 +49,7 @@ import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.monitor.CommandObserver;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.pubsub.Channels;
+import io.murmur.redis.pubsub.KeyChange;
 import io.murmur.redis.pubsub.KeyspaceNotifier;
 import io.murmur.redis.pubsub.NonRedisWrites;
 import io.murmur.redis.script.ScriptCommands;
@@ -209,6 +211,12 @@ public final class RespPort implements RespServer.Host {
     /** Publishes the keyspace notification for a key that has expired. */
     public void expired(Key key) {
         notifier.expired(subscriberCache(key), key, events(key));
+    }
+
+    /** Publishes the keyspace notifications for expired hash fields or set members that no command has deleted. */
+    public void elementsExpired(Key key, boolean isHash, List<FieldChange> elements) {
+        KeyChange change = new KeyChange(true, true, false, false, elements, true, List.of());
+        notifier.changed(subscriberCache(key), key, events(key), isHash ? "hdel" : "srem", change);
     }
 
     /**

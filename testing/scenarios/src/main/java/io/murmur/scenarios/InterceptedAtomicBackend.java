@@ -65,7 +65,10 @@ record InterceptedAtomicBackend(AtomicBackend cluster, Mutant mutant, BiConsumer
                         it.sinceNanos(),
                         it.deadlineNanos(),
                         it.origin(),
-                        mutant.mutatePagedChange(it.function()));
+                        // Only the sweeper changes keys at this level.
+                        it.level() == Consistency.EACH_QUORUM
+                                ? mutant.mutateSweeperChange(it.function())
+                                : mutant.mutatePagedChange(it.function()));
             case AtomicRequest.Transaction<R> it ->
                 new AtomicRequest.Transaction<>(
                         it.keys(),

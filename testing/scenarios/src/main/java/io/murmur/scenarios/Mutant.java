@@ -1716,6 +1716,34 @@ enum Mutant {
         }
     },
 
+    /** The sweeper leaves expired hash fields and set members to the next command. */
+    KEEP_EXPIRED_ELEMENTS("ExpiredElementsTest#deletesExactlyTheExpiredFields") {
+        @Override
+        <R> UpdateFunction<R> mutateSweeperChange(UpdateFunction<R> function) {
+            return (current, wallMillis) -> function.apply(current, wallMillis - Duration.ofDays(1).toMillis());
+        }
+    },
+
+    /** The sweeper also deletes the hash fields and set members that expire later. */
+    DELETE_UNEXPIRED_ELEMENTS("ExpiredElementsTest#deletesExactlyTheExpiredFields") {
+        @Override
+        <R> UpdateFunction<R> mutateSweeperChange(UpdateFunction<R> function) {
+            return (current, wallMillis) -> function.apply(current, wallMillis + Duration.ofHours(1).toMillis());
+        }
+    },
+
+    /** The sweeper does not notice that a hash gets a field with a TTL. */
+    IGNORE_FLAT_HASH_WRITES("ExpiredElementsTest#deletesExpiredFieldOfFlatHash") {
+        @Override
+        CellObserver mutateSweepObserver(CellObserver observer) {
+            return reporting(observer, (key, previous, now) -> {
+                if (!(now instanceof Cell.Live live && live.kind() == TypedValue.Kind.HASH)) {
+                    observer.overwritten(key, now, true);
+                }
+            });
+        }
+    },
+
     /** The sweeper does not notice page writes. */
     IGNORE_LATE_PAGES("PageRulesTest#deletesAPageThatIsWrittenAgain") {
         @Override
@@ -2816,6 +2844,11 @@ enum Mutant {
 
     /** Returns a client's atomic operation as the page store submits it. */
     <R> UpdateFunction<R> mutatePagedChange(UpdateFunction<R> function) {
+        return function;
+    }
+
+    /** Returns the function with which the sweeper deletes expired elements. */
+    <R> UpdateFunction<R> mutateSweeperChange(UpdateFunction<R> function) {
         return function;
     }
 

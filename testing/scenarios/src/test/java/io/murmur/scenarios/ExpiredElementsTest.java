@@ -11,19 +11,23 @@ import io.murmur.datatypes.collection.ExpiringValue;
 import io.murmur.datatypes.collection.HashFields;
 import io.murmur.datatypes.collection.MemberSet;
 import io.murmur.datatypes.tree.PageContext;
+import io.murmur.engine.EngineShard;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.simulation.ClusterScenario;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Verifies that the expired elements of paged hashes and sets are deleted without a write by a client. */
+/** Verifies that the expired elements of hashes and sets are deleted without a write by a client. */
 @SuppressWarnings("NullAway.Init") // Each test calls start() first.
 class ExpiredElementsTest {
     private static final Key KEY = Key.of(ClusterScenario.CACHE.name(), "a");
@@ -34,11 +38,11 @@ class ExpiredElementsTest {
     private NodeId node;
     private boolean isHash;
 
-    private void start(boolean useHash, int regions, String events) {
+    private void start(Mutant mutant, boolean useHash, int regions, String events) {
         CacheSettings base = ClusterScenario.CACHE;
         isHash = useHash;
         cluster = new PagedCluster(
-                Mutant.NONE,
+                mutant,
                 regions,
                 new CacheSettings(
                         base.name(),
@@ -91,7 +95,7 @@ class ExpiredElementsTest {
     @ParameterizedTest
     @CsvSource({"true, 1, 0, 100", "false, 1, 0, 100", "true, 1, 3600000, 300", "false, 2, 3600000, 40"})
     void deletesOnlyExpiredElementsOfIdleCollection(boolean useHash, int regions, long survivorTtlMillis, int count) {
-        start(useHash, regions, "");
+        start(Mutant.NONE, useHash, regions, "");
         add("kept", 2, survivorTtlMillis);
         add("expiring", count, SOON_MILLIS);
         cluster.run(12);
@@ -108,14 +112,65 @@ class ExpiredElementsTest {
         assertThat(ExpiringValue.keyExpiresAtMillis(after)).isEqualTo(ExpiringValue.keyExpiresAtMillis(before));
     }
 
-    @Test
-    void keepsExpiredFieldsWhoseEventsMustBePublished() {
-        start(true, 1, "Eh");
+    @ParameterizedTest
+    @CsvSource({"NONE, 4", "KEEP_EXPIRED_ELEMENTS, 44", "DELETE_UNEXPIRED_ELEMENTS, 2"})
+    void deletesExactlyTheExpiredFields(Mutant mutant, int remaining) {
+        start(mutant, true, 1, "");
         add("kept", 2, 0);
+        add("late", 2, LATE_MILLIS);
         add("expiring", 40, 1_000);
 
-        assertThat(cluster.audit()).isEmpty();
+        cluster.run(15);
 
-        assertThat(storedNames()).hasSize(42);
+        assertThat(storedNames()).hasSize(remaining);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "IGNORE_FLAT_HASH_WRITES"})
+    void deletesExpiredFieldOfFlatHash(Mutant mutant) {
+        start(mutant, true, 1, "");
+        cluster.run(5);
+        add("k", 1, 0);
+        add("e", 1, 1_000);
+        assertThat(cluster.root(node, KEY).kind()).isEqualTo(TypedValue.Kind.HASH);
+
+        cluster.run(10);
+
+        assertThat(storedNames()).isEqualTo(mutant == Mutant.NONE ? List.of("k0") : List.of("k0", "e0"));
+    }
+
+    @Test
+    void nextReplicaDeletesExpiredMemberOfFlatSet() {
+        start(Mutant.NONE, false, 1, "");
+        add("k", 1, 0);
+        add("e", 1, SOON_MILLIS);
+        cluster.world().kill(cluster.replicasOf(KEY).getFirst());
+        cluster.run(12);
+        assertThat(cluster.root(node, KEY).kind()).isEqualTo(TypedValue.Kind.EXPIRING_SET);
+
+        cluster.run(10);
+
+        assertThat(storedNames()).containsExactly("k0");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 1", "true, 300", "false, 40"})
+    void reportsEachDeletedElementOnce(boolean useHash, int count) {
+        start(Mutant.NONE, useHash, 1, "Ehs");
+        List<String> reported = new ArrayList<>();
+        for (NodeId each : cluster.replicasOf(KEY)) {
+            EngineShard shard = cluster.inProcess(each, (process, done) -> done.accept(process.engine().shardOf(KEY)));
+            shard.sweeper().setListener((key, isHashKey, elements) -> {
+                assertThat(isHashKey).isEqualTo(useHash);
+                elements.forEach(element -> reported.add(new String(element.name(), UTF_8)));
+            });
+        }
+        add("k", 1, 0);
+        add("e", count, SOON_MILLIS);
+
+        cluster.run(25);
+
+        assertThat(storedNames()).containsExactly("k0");
+        assertThat(reported).hasSize(count).doesNotHaveDuplicates().allMatch(name -> name.startsWith("e"));
     }
 }

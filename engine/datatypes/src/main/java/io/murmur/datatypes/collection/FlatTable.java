@@ -103,6 +103,12 @@ final class FlatTable<P> implements TableLayout<P> {
     }
 
     @Override
+    public boolean deleteExpired(int limit, boolean needsNames) {
+        // Decoding has omitted them.
+        return !expired.isEmpty();
+    }
+
+    @Override
     public List<BinaryString> finishChanges() {
         List<BinaryString> deleted = expired;
         expired = List.of();

@@ -40,7 +40,7 @@ final class PagedTable<P> implements TableLayout<P> {
 
     private final ElementCodec<P> codec;
     private final long nowMillis;
-    private final List<BinaryString> overwrittenExpired = new ArrayList<>();
+    private final List<BinaryString> deletedExpired = new ArrayList<>();
 
     /** The results of {@link #get}. A request may repeat a name, which must not copy a large value each time. */
     private final Map<BinaryString, P> found = new HashMap<>();
@@ -308,7 +308,7 @@ final class PagedTable<P> implements TableLayout<P> {
         byExpiry.remove(NumberKey.of(expiry(stored), name));
         boolean isLive = nowMillis < expiry(stored);
         if (!isLive) {
-            overwrittenExpired.add(name);
+            deletedExpired.add(name);
         }
         return isLive;
     }
@@ -316,8 +316,8 @@ final class PagedTable<P> implements TableLayout<P> {
     @Override
     public List<BinaryString> finishChanges() {
         List<BinaryString> deleted = deleteFirst(Math.min(expiredCount(), DELETIONS_PER_CHANGE * changeCount));
-        deleted.addAll(overwrittenExpired);
-        overwrittenExpired.clear();
+        deleted.addAll(deletedExpired);
+        deletedExpired.clear();
         changeCount = 0;
         root.setHeader(ExpiringValue.rootHeader(lastExpiresAtMillis()));
         return deleted;
@@ -328,14 +328,14 @@ final class PagedTable<P> implements TableLayout<P> {
         return hasExpiringElements() ? NumberKey.number(byExpiry.keyAt(0)) : Cell.NEVER;
     }
 
-    /** Deletes up to {@code limit} expired elements, or all if that empties their trees. Returns false for none. */
-    boolean deleteExpired(int limit) {
+    @Override
+    public boolean deleteExpired(int limit, boolean needsNames) {
         long count = expiredCount();
-        if (count > 0 && count == byExpiry.size()) {
+        if (count > 0 && count == byExpiry.size() && !needsNames) {
             expiring.removeRange(0, count);
             byExpiry.removeRange(0, count);
         } else {
-            deleteFirst(Math.min(count, limit));
+            deletedExpired.addAll(deleteFirst(Math.min(count, limit)));
         }
         return count > 0;
     }

@@ -45,6 +45,14 @@ interface TableLayout<P> extends NameLayout {
     /** Returns when the last element expires, or {@link Cell#NEVER} if any element is persistent. */
     long lastExpiresAtMillis();
 
+    /**
+     * Deletes expired elements, and returns false if there are none.
+     *
+     * @param limit the maximum number of elements to delete one by one
+     * @param needsNames whether {@link #finishChanges} must return their names, which can be much slower
+     */
+    boolean deleteExpired(int limit, boolean needsNames);
+
     /** Completes a series of changes, and returns the names of the expired elements that are deleted with it. */
     List<BinaryString> finishChanges();
 }

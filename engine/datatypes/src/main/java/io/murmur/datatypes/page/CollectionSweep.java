@@ -11,18 +11,14 @@ import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.KeyEvent;
 import io.murmur.model.SystemCache;
-import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CollectionSweep {
     /** Intersects the majorities of SERIAL and of every region's LOCAL_SERIAL. Equals SERIAL in a single region. */
-    private static final Consistency LEVEL = Consistency.EACH_QUORUM;
+    static final Consistency LEVEL = Consistency.EACH_QUORUM;
 
     private final PageStore store;
     private final Storage storage;
@@ -40,7 +36,7 @@ final class CollectionSweep {
     private final String cache;
     private final CollectionId id;
     private final Key ownerKey;
-    private final Supplier<Set<KeyEvent>> events;
+    private final ExpiredElements expired;
 
     private @Nullable Reachability previous;
 
@@ -64,15 +60,14 @@ final class CollectionSweep {
      */
     record Clean(Key key, Version lastChange, long expiresAtMillis) {}
 
-    /** Creates a sweep. {@code events} returns the keyspace notifications that are enabled for the cache. */
-    CollectionSweep(PageStore store, Storage storage, Key ownerKey, CollectionId id, Supplier<Set<KeyEvent>> events) {
+    CollectionSweep(PageStore store, Storage storage, Key ownerKey, CollectionId id, ExpiredElements expired) {
         this.store = store;
         this.storage = storage;
         this.loop = store.cluster().loopOf(ownerKey);
         this.cache = SystemCache.parentOf(ownerKey.cache());
         this.id = id;
         this.ownerKey = ownerKey;
-        this.events = events;
+        this.expired = expired;
     }
 
     /** Records that the local replica has stored a page, or the owner record if {@code name} is null. */
@@ -177,20 +172,12 @@ final class CollectionSweep {
                 hasLatePage = false;
             }
             boolean isIdle = now.isUnchanged() && root.inlineBytes() == 0;
-            return deleteExpired(key, cell)
+            return expired.deleteIfExpired(key, cell)
                     .thenCompose(
                             firstExpiry -> isIdle && firstExpiry > store.clock().wallMillis()
                                     ? finish(key, cell, root, firstExpiry)
                                     : completedFuture(null));
         }));
-    }
-
-    /** Leaves elements whose expiry must be published to the next command, because only commands publish it. */
-    private CompletableFuture<Long> deleteExpired(Key key, Cell.Live cell) {
-        KeyEvent event = cell.kind() == TypedValue.Kind.PAGED_HASH ? KeyEvent.HASH : KeyEvent.SET;
-        return events.get().contains(event)
-                ? completedFuture(Cell.NEVER)
-                : new ExpiredElements(store, loop, key, LEVEL).delete(cell);
     }
 
     private CompletableFuture<Void> deleteGarbage(@Nullable Reachability before, Reachability now) {

@@ -7,33 +7,40 @@ import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.datatypes.collection.ExpiringElements;
 import io.murmur.datatypes.collection.ExpiringValue;
+import io.murmur.datatypes.collection.FieldChange;
 import io.murmur.datatypes.collection.HashFields;
 import io.murmur.datatypes.collection.MemberSet;
+import io.murmur.datatypes.tree.PageContext;
+import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
-import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.model.ring.Caches;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes the expired fields or members of the paged hash or set at a key. Each batch is an ordinary atomic change.
- * Confined to the event loop.
- *
- * @param level the level of the changes
+ * Deletes the expired fields or members of hashes and sets. Each batch is an ordinary atomic change. Confined to the
+ * event loop.
  */
-record ExpiredElements(PageStore store, Loop loop, Key key, Consistency level) {
+record ExpiredElements(PageStore store, Loop loop, Caches caches, PageSweeper.ExpiryListener listener) {
     private static final int BATCH_SIZE = 256;
 
     /** Limits the time for which one collection occupies the sweeper. */
     private static final int MAX_BATCHES = 64;
 
+    /** The committed result of a change. {@code expired} is empty unless the cache publishes events. */
+    private record Batch(boolean isHash, List<FieldChange> expired, boolean mayHaveMore) {
+        static final Batch NONE = new Batch(false, List.of(), false);
+    }
+
     /**
-     * Deletes expired elements if a recently read cell has any.
+     * Deletes expired elements if a recently read root has any.
      *
      * @return when the first element of that cell expires or has expired, or {@link Cell#NEVER}
      */
-    CompletableFuture<Long> delete(Cell.Live cell) {
+    CompletableFuture<Long> deleteIfExpired(Key key, Cell.Live cell) {
         AtomicExecutor operation = store.newOperation(loop);
         CompletableFuture<Long> first = new CompletableFuture<>();
         long nowMillis = store.clock().wallMillis();
@@ -42,46 +49,57 @@ record ExpiredElements(PageStore store, Loop loop, Key key, Consistency level) {
                 cell,
                 deadlineNanos(),
                 current -> {
-                    ExpiringElements<?> elements = decode(current, nowMillis, operation);
+                    ExpiringElements<?> elements = decode(current, nowMillis, operation.pages(key));
                     return elements == null ? Cell.NEVER : elements.firstExpiresAtMillis();
                 },
                 completing(first));
         return first.thenCompose(millis -> millis > nowMillis
                 ? completedFuture(millis)
-                : deleteBatches(MAX_BATCHES).thenApply(done -> millis));
+                : delete(key).thenApply(done -> millis));
     }
 
-    private CompletableFuture<Void> deleteBatches(int remaining) {
+    /** Deletes the expired elements at a key, if it has any. */
+    CompletableFuture<Void> delete(Key key) {
+        return deleteBatches(key, MAX_BATCHES);
+    }
+
+    private CompletableFuture<Void> deleteBatches(Key key, int remaining) {
         AtomicExecutor operation = store.newOperation(loop);
-        UpdateFunction<Boolean> batch = (current, wallMillis) -> {
-            ExpiringElements<?> elements = decode(current, wallMillis, operation);
+        CacheSettings cache = caches.getIncludingClosed(key.cache());
+        boolean hasEvents = cache != null && !cache.events().isEmpty();
+        UpdateFunction<Batch> change = (current, wallMillis) -> {
+            ExpiringElements<?> elements = decode(current, wallMillis, operation.pages(key));
             if (current == null || elements == null) {
-                return new UpdateFunction.Update.Keep<>(false);
+                return new UpdateFunction.Update.Keep<>(Batch.NONE);
             }
+            List<FieldChange> expired = hasEvents ? elements.recordChanges() : List.of();
             elements.deleteExpired(BATCH_SIZE);
+            elements.stopRecording();
             if (!elements.isChanged()) {
-                return new UpdateFunction.Update.Keep<>(false);
+                return new UpdateFunction.Update.Keep<>(Batch.NONE);
             }
             // An element is left, because the cell expires with its last element.
             ExpiringValue next = ExpiringValue.of(elements.encode(), ExpiringValue.keyExpiresAtMillis(current));
-            return new UpdateFunction.Update.Put<>(next.value(), next.expiresAtMillis(), true);
+            Batch batch = new Batch(HashFields.isHash(current), expired, next.value().isPaged());
+            return new UpdateFunction.Update.Put<>(next.value(), next.expiresAtMillis(), batch);
         };
-        CompletableFuture<Boolean> changed = new CompletableFuture<>();
-        operation.update(key, level, store.clock().monotonicNanos(), deadlineNanos(), null, batch, completing(changed));
-        return changed.thenCompose(
-                isChanged -> isChanged && remaining > 1 ? deleteBatches(remaining - 1) : completedFuture(null));
+        CompletableFuture<Batch> committed = new CompletableFuture<>();
+        long nowNanos = store.clock().monotonicNanos();
+        operation.update(key, CollectionSweep.LEVEL, nowNanos, deadlineNanos(), null, change, completing(committed));
+        return committed.thenCompose(batch -> {
+            if (!batch.expired().isEmpty()) {
+                listener.onExpired(key, batch.isHash(), batch.expired());
+            }
+            return batch.mayHaveMore() && remaining > 1 ? deleteBatches(key, remaining - 1) : completedFuture(null);
+        });
     }
 
-    /** Returns null unless the cell holds a paged hash or set. */
-    private @Nullable ExpiringElements<?> decode(Cell.@Nullable Live cell, long nowMillis, PageSource source) {
-        if (cell == null) {
-            return null;
+    /** Returns null unless the cell holds a hash or set. */
+    private static @Nullable ExpiringElements<?> decode(Cell.@Nullable Live cell, long nowMillis, PageContext pages) {
+        if (HashFields.isHash(cell)) {
+            return HashFields.of(cell, nowMillis, pages);
         }
-        return switch (cell.kind()) {
-            case PAGED_HASH -> HashFields.of(cell, nowMillis, source.pages(key));
-            case PAGED_SET -> MemberSet.of(cell, nowMillis, source.pages(key));
-            default -> null;
-        };
+        return MemberSet.isSet(cell) ? MemberSet.of(cell, nowMillis, pages) : null;
     }
 
     private long deadlineNanos() {
