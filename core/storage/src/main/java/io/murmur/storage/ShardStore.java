@@ -288,8 +288,8 @@ final class ShardStore implements Storage {
     }
 
     /**
-     * Returns whether a write below the free-disk floor may wait for the key's stored cell. Otherwise it is rejected, so
-     * that a flood of writes cannot crowd out removals. A command that shrinks a value has just read it into memory.
+     * Returns whether a write below the free-disk floor may wait for the key's stored cell. Otherwise it is rejected,
+     * so that a flood of writes cannot crowd out removals. A command that shrinks a value has just read it into memory.
      */
     private boolean canCompareWithStored(Key key) {
         return lateWrites.undecided() < MAX_WAITING_COMPARISONS || readFromMemory(key) != null;

@@ -122,7 +122,7 @@ class DiskReserveTest {
     @ValueSource(booleans = {false, true})
     void compactionOfGarbageNeedsSpaceAboveTheFloor(boolean hasSpace) {
         writeAndFlush();
-        bench.disk.fillUpTo(floorBytes + (hasSpace ? 200 : 25) * VALUE_BYTES);
+        bench.disk.fillUpTo(floorBytes + (hasSpace ? 200L : 25L) * VALUE_BYTES);
         for (int i = 0; i < KEYS / 2; i++) {
             bench.write(key(i), tombstone(12));
         }

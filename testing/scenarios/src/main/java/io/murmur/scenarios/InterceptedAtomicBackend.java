@@ -66,7 +66,7 @@ record InterceptedAtomicBackend(AtomicBackend cluster, Mutant mutant, BiConsumer
                         it.deadlineNanos(),
                         it.origin(),
                         // Only the sweeper changes keys at this level.
-                        it.level() == Consistency.EACH_QUORUM
+                        it.level().equals(Consistency.EACH_QUORUM)
                                 ? mutant.mutateSweeperChange(it.function())
                                 : mutant.mutatePagedChange(it.function()));
             case AtomicRequest.Transaction<R> it ->

@@ -46,7 +46,7 @@ final class FlatExpiryScan {
         this.store = expired.store();
     }
 
-    /** Returns when the first element of a flat hash or set expires, or {@link Cell#NEVER} if none precedes the cell. */
+    /** Returns when an element of a flat hash or set first expires before its cell, or {@link Cell#NEVER}. */
     static long firstExpiry(Key key, Cell cell) {
         if (!(cell instanceof Cell.Live live) || !key.isEntry()) {
             return Cell.NEVER;
