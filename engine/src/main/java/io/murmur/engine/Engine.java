@@ -10,6 +10,7 @@ import io.murmur.cluster.ClockStatus;
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.Fatal;
 import io.murmur.cluster.Loop;
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.message.ClockMessage;
 import io.murmur.cluster.message.CompareDigests;
@@ -611,6 +612,11 @@ public final class Engine implements Receiver {
 
     @Override
     public void call(ClientRequest request, long sinceNanos, Executor callerLoop, Consumer<ClientReply> reply) {
+        call(request, sinceNanos, Requester.UNKNOWN, callerLoop, reply);
+    }
+
+    /** Runs a request that waits for slow or overloaded nodes as long as its client does, up to its deadline. */
+    public void call(ClientRequest request, long sinceNanos, Requester requester, Executor callerLoop, Consumer<ClientReply> reply) {
         if (request instanceof ClientRequest.GetChanges getChanges) {
             control.run(() -> journals.poll(getChanges, replyTo(request, callerLoop, reply)));
         } else if (request instanceof ClientRequest.GetInvalidations getInvalidations) {
@@ -620,12 +626,12 @@ public final class Engine implements Receiver {
             shard.loop().run(() -> shard.views().coordinate(view, sinceNanos, replyTo(request, callerLoop, reply)));
         } else if (request instanceof ClientRequest.Clear clear) {
             control.run(() -> changes.clearStarted(clear.cache()));
-            router.call(clear, sinceNanos, callerLoop, result -> {
+            router.call(clear, sinceNanos, requester, callerLoop, result -> {
                 control.run(() -> changes.clearEnded(clear.cache()));
                 reply.accept(result);
             });
         } else {
-            router.call(request, sinceNanos, callerLoop, reply);
+            router.call(request, sinceNanos, requester, callerLoop, reply);
         }
     }
 

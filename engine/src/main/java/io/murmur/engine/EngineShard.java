@@ -11,6 +11,7 @@ import io.murmur.cluster.Hints;
 import io.murmur.cluster.Liveness;
 import io.murmur.cluster.Loop;
 import io.murmur.cluster.Network;
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Timers;
@@ -182,7 +183,7 @@ public final class EngineShard {
                         environment.clock(), timers, network, calls, shardEnvironment.liveness(), rings),
                 settings.inspectionTimeout());
         this.isAntiEntropyEnabled = testHooks.isAntiEntropyEnabled();
-        this.views = new ViewCoordinator(loop, clock, quorumSettings, pages, waiters, this::coordinate);
+        this.views = new ViewCoordinator(loop, clock, quorumSettings, pages, waiters, (get, sinceNanos, reply) -> coordinate(get, sinceNanos, Requester.UNKNOWN, reply));
         this.isSweepingEnabled = testHooks.isSweepingEnabled();
     }
 
@@ -366,10 +367,10 @@ public final class EngineShard {
      *
      * @param sinceNanos the arrival time of the request, on the monotonic clock
      */
-    public void coordinate(ClientRequest request, long sinceNanos, Consumer<ClientReply> reply) {
+    public void coordinate(ClientRequest request, long sinceNanos, Requester requester, Consumer<ClientReply> reply) {
         loop.checkCurrent();
         LatencyRecorder timed = new LatencyRecorder(request, sinceNanos, reply);
-        quorum.coordinate(request, sinceNanos, timed);
+        quorum.coordinate(request, sinceNanos, requester, timed);
         timed.isSynchronous = false;
     }
 

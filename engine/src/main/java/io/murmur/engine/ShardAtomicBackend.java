@@ -1,6 +1,7 @@
 package io.murmur.engine;
 
 import io.murmur.cluster.Loop;
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
@@ -36,14 +37,14 @@ record ShardAtomicBackend(ShardRouter router, List<EngineShard> shards, RingSour
 
     @Override
     public void call(Key key, ClientRequest request, Consumer<ClientReply> callback) {
-        loopOf(key).run(() -> router.shardOf(key).quorum().coordinate(request, callback));
+        loopOf(key).run(() -> router.shardOf(key).quorum().coordinate(request, clock.monotonicNanos(), Requester.INTERNAL, callback));
     }
 
     @Override
     public <R> void step(
             Key key, Consistency level, long deadlineNanos, UpdateFunction<R> step, Consumer<CasOutcome<R>> callback) {
         AtomicRequest<R> request =
-                new AtomicRequest.OneKey<>(key, level, clock.monotonicNanos(), deadlineNanos, null, step);
+                new AtomicRequest.OneKey<>(key, level, clock.monotonicNanos(), deadlineNanos, null, Requester.INTERNAL, step);
         loopOf(key).run(() -> router.shardOf(key).quorum().submit(request, callback));
     }
 

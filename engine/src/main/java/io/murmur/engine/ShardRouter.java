@@ -1,5 +1,6 @@
 package io.murmur.engine;
 
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.message.CompareDigests;
@@ -63,15 +64,15 @@ final class ShardRouter {
     }
 
     /** Routes a client request; see {@link Receiver#call}. */
-    void call(ClientRequest request, long sinceNanos, Executor callerLoop, Consumer<ClientReply> reply) {
+    void call(ClientRequest request, long sinceNanos, Requester requester, Executor callerLoop, Consumer<ClientReply> reply) {
         switch (request) {
-            case ClientRequest.Get get -> toShard(shardOf(get.key()), get, sinceNanos, callerLoop, reply);
-            case ClientRequest.Put put -> toShard(shardOf(put.key()), put, sinceNanos, callerLoop, reply);
-            case ClientRequest.Delete delete -> toShard(shardOf(delete.key()), delete, sinceNanos, callerLoop, reply);
+            case ClientRequest.Get get -> toShard(shardOf(get.key()), get, sinceNanos, requester, callerLoop, reply);
+            case ClientRequest.Put put -> toShard(shardOf(put.key()), put, sinceNanos, requester, callerLoop, reply);
+            case ClientRequest.Delete delete -> toShard(shardOf(delete.key()), delete, sinceNanos, requester, callerLoop, reply);
             case ClientRequest.AtomicUpdate change ->
-                toShard(shardOf(change.key()), change, sinceNanos, callerLoop, reply);
-            case ClientRequest.AcquireTag tag -> toShard(shardOf(tag.key()), tag, sinceNanos, callerLoop, reply);
-            case ClientRequest.Clear clear -> clear(clear, sinceNanos, callerLoop, reply);
+                toShard(shardOf(change.key()), change, sinceNanos, requester, callerLoop, reply);
+            case ClientRequest.AcquireTag tag -> toShard(shardOf(tag.key()), tag, sinceNanos, requester, callerLoop, reply);
+            case ClientRequest.Clear clear -> clear(clear, sinceNanos, requester, callerLoop, reply);
             case ClientRequest.ManageCache manage ->
                 throw new IllegalStateException("request cannot be routed to a shard: " + manage);
             case ClientRequest.Transfer transfer ->
@@ -83,10 +84,10 @@ final class ShardRouter {
                 throw new IllegalStateException("request cannot be routed to a shard: " + poll);
             case ClientRequest.View view ->
                 throw new IllegalStateException("request needs a view coordinator: " + view);
-            case ClientRequest.GetRing getRing -> toShard(shards.get(0), getRing, sinceNanos, callerLoop, reply);
-            case ClientRequest.GetAll all -> split(all, all.keys(), sinceNanos, callerLoop, reply, all::subset);
-            case ClientRequest.DeleteAll all -> split(all, all.keys(), sinceNanos, callerLoop, reply, all::subset);
-            case ClientRequest.PutAll all -> split(all, all.keys(), sinceNanos, callerLoop, reply, all::subset);
+            case ClientRequest.GetRing getRing -> toShard(shards.get(0), getRing, sinceNanos, requester, callerLoop, reply);
+            case ClientRequest.GetAll all -> split(all, all.keys(), sinceNanos, requester, callerLoop, reply, all::subset);
+            case ClientRequest.DeleteAll all -> split(all, all.keys(), sinceNanos, requester, callerLoop, reply, all::subset);
+            case ClientRequest.PutAll all -> split(all, all.keys(), sinceNanos, requester, callerLoop, reply, all::subset);
         }
     }
 
@@ -159,7 +160,7 @@ final class ShardRouter {
     }
 
     /** Sends a clear request to every shard that has partitions, and combines the results. */
-    private void clear(ClientRequest.Clear clear, long sinceNanos, Executor callerLoop, Consumer<ClientReply> reply) {
+    private void clear(ClientRequest.Clear clear, long sinceNanos, Requester requester, Executor callerLoop, Consumer<ClientReply> reply) {
         Ring currentRing = ring.get();
         // If there are more shards than partitions, the last shards have no partitions.
         List<EngineShard> clearing =
@@ -168,7 +169,7 @@ final class ShardRouter {
         ClearResult whole = new ClearResult(
                 clearing.size(), result -> reply.accept(new ClientReply.One(clear.id(), epoch[0], result)));
         for (EngineShard shard : clearing) {
-            toShard(shard, clear, sinceNanos, callerLoop, part -> {
+            toShard(shard, clear, sinceNanos, requester, callerLoop, part -> {
                 epoch[0] = Math.max(epoch[0], part.epoch());
                 whole.add(((ClientReply.One) part).result());
             });
@@ -265,15 +266,15 @@ final class ShardRouter {
     private static void toShard(
             EngineShard shard,
             ClientRequest request,
-            long sinceNanos,
+            long sinceNanos, Requester requester,
             Executor callerLoop,
             Consumer<ClientReply> reply) {
         if (shard.loop().isCurrent()) {
-            shard.coordinate(request, sinceNanos, reply);
+            shard.coordinate(request, sinceNanos, requester, reply);
         } else {
             shard.loop()
                     .execute(() -> shard.coordinate(
-                            request, sinceNanos, response -> callerLoop.execute(() -> reply.accept(response))));
+                            request, sinceNanos, requester, response -> callerLoop.execute(() -> reply.accept(response))));
         }
     }
 
@@ -285,12 +286,12 @@ final class ShardRouter {
     private void split(
             ClientRequest whole,
             List<Key> keys,
-            long sinceNanos,
+            long sinceNanos, Requester requester,
             Executor callerLoop,
             Consumer<ClientReply> reply,
             SubrequestFactory part) {
         if (shards.size() == 1) {
-            toShard(shards.get(0), whole, sinceNanos, callerLoop, reply);
+            toShard(shards.get(0), whole, sinceNanos, requester, callerLoop, reply);
             return;
         }
         List<List<Integer>> byShard = new ArrayList<>();
@@ -311,7 +312,7 @@ final class ShardRouter {
                 toShard(
                         shards.get(index),
                         part.of(positions),
-                        sinceNanos,
+                        sinceNanos, requester,
                         callerLoop,
                         response -> merge.add(positions, response));
             }

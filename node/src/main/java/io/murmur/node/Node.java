@@ -64,7 +64,6 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -101,12 +100,6 @@ public final class Node implements NodeView, AutoCloseable {
 
     /** How often to check whether the store has caught up, so that waiting large requests can resume. */
     private static final int MEMORY_POLL_MILLIS = 20;
-
-    /**
-     * How long a large request waits for memory before it is rejected. Redis clients often time out and retry after 2
-     * s.
-     */
-    private static final Duration MAX_MEMORY_WAIT = Duration.ofSeconds(1);
 
     private final NodeConfiguration configuration;
     private final Clock clock;
@@ -194,7 +187,6 @@ public final class Node implements NodeView, AutoCloseable {
                     ring -> rejoin.onRingAdopted(self(), ring));
             ByteBudget requestBytes = new ByteBudget(
                     HeapShares.ofThisJvm(configuration.shards()).requestBytes(),
-                    MAX_MEMORY_WAIT,
                     () -> engine().store().isBehind());
             DescriptorShares descriptors = descriptorShares();
             this.server = new Server(

@@ -3,6 +3,7 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.cluster.Requester;
 import io.murmur.engine.EngineShard;
 import io.murmur.model.Consistency;
 import io.murmur.model.InvariantError;
@@ -39,7 +40,7 @@ class FailStopTest {
                 try {
                     Invariants.check(false, "planted");
                 } catch (InvariantError swallowed) {
-                    shard.coordinate(fromSameTask, System.nanoTime(), reply -> {});
+                    shard.coordinate(fromSameTask, System.nanoTime(), Requester.UNKNOWN, reply -> {});
                 }
             });
             isRunning.join();

@@ -34,7 +34,6 @@ import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -109,7 +108,7 @@ class NodeNetworkContractTest extends NetworkContract {
                     () -> "",
                     (node, claim, callback) -> callback.accept(null),
                     null,
-                    new ByteBudget(1 << 20, Duration.ofSeconds(1), () -> false),
+                    new ByteBudget(1 << 20, () -> false),
                     new ClientBuffers(1 << 20, System::nanoTime, line -> {}),
                     DescriptorShares.ofThisProcess(1, 0, 0, () -> 2));
             Handshake.Hello hello =

@@ -2,7 +2,6 @@ package io.murmur.node;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
-import io.murmur.fixtures.RespClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +23,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  */
 public final class SharedCluster implements BeforeEachCallback, AfterEachCallback, AfterAllCallback {
 
-    private static boolean isJvmWarm;
+    
 
     private final Map<String, String> settings;
     private final String[] names;
@@ -52,7 +51,7 @@ public final class SharedCluster implements BeforeEachCallback, AfterEachCallbac
     /** Returns the cluster, and starts it if necessary. The caller does not close it. */
     public TestCluster get() throws IOException, InterruptedException {
         if (running == null) {
-            warmUpJvm();
+            
             Path folder = Files.createTempDirectory("murmur-cluster");
             TestCluster cluster = TestCluster.started(folder, settings, names);
             running = new Running(
@@ -63,25 +62,6 @@ public final class SharedCluster implements BeforeEachCallback, AfterEachCallbac
             emptyCaches(cluster.node(names[0]));
         }
         return running.cluster();
-    }
-
-    /**
-     * Loads the code of transactions once, as the launcher's training run does for real nodes. On a busy machine,
-     * loading it takes longer than the fixed time limit of a transaction, so these commands may time out.
-     */
-    private static synchronized void warmUpJvm() throws IOException, InterruptedException {
-        if (isJvmWarm) {
-            return;
-        }
-        Path folder = Files.createTempDirectory("murmur-warm-up");
-        try (TestCluster cluster = TestCluster.started(folder, "a", "b");
-                RespClient client = new RespClient(cluster.node("a").respPort())) {
-            for (String key : List.of("{a}2", "{b}2", "{a}3", "{b}3")) {
-                client.execute("EVAL", "redis.call('INCR', KEYS[1]) redis.call('INCR', KEYS[2])", "2", "{a}1", key);
-            }
-        }
-        MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
-        isJvmWarm = true;
     }
 
     /** Creates a cache with a name that no earlier test has used, and returns the name. */

@@ -1,5 +1,6 @@
 package io.murmur.quorum;
 
+import io.murmur.cluster.Requester;
 import io.murmur.model.Key;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.AtomicOperation.PermitOperation;
@@ -40,14 +41,13 @@ final class Coordinator {
         this.tags = new TagCoordinator(context, reads, atomics);
     }
 
-    void coordinate(ClientRequest request, long sinceNanos, Consumer<ClientReply> reply) {
+    void coordinate(ClientRequest request, long sinceNanos, Requester requester, Consumer<ClientReply> reply) {
         long id = request.id();
         switch (request) {
             case ClientRequest.Get get -> reads.get(get, get.key(), get.level(), caller(id, get.traced(), reply));
             case ClientRequest.Put put ->
                 writes.put(
-                        put,
-                        sinceNanos,
+                        put, sinceNanos, requester,
                         put.key(),
                         put.value(),
                         put.tags(),
@@ -56,10 +56,10 @@ final class Coordinator {
                         put.sloppy(),
                         put.origin(),
                         caller(id, put.traced(), reply));
-            case ClientRequest.Delete delete -> writes.delete(delete, sinceNanos, caller(id, delete.traced(), reply));
+            case ClientRequest.Delete delete -> writes.delete(delete, sinceNanos, requester, caller(id, delete.traced(), reply));
             case ClientRequest.GetAll all -> getAll(all, reply);
-            case ClientRequest.PutAll all -> putAll(all, sinceNanos, reply);
-            case ClientRequest.DeleteAll all -> deleteAll(all, sinceNanos, reply);
+            case ClientRequest.PutAll all -> putAll(all, sinceNanos, requester, reply);
+            case ClientRequest.DeleteAll all -> deleteAll(all, sinceNanos, requester, reply);
             case ClientRequest.AtomicUpdate change
             when change.operation() instanceof PermitOperation operation ->
                 permits.coordinate(change, operation, caller(id, change.traced(), reply));
@@ -67,8 +67,7 @@ final class Coordinator {
             case ClientRequest.AcquireTag acquire -> tags.acquire(acquire, caller(id, false, reply));
             case ClientRequest.Clear clear ->
                 writes.clear(
-                        clear,
-                        sinceNanos,
+                        clear, sinceNanos, requester,
                         result -> reply.accept(new ClientReply.One(
                                 id, context.environment().ring().current().epoch(), result)));
             case ClientRequest.ManageCache manage ->
@@ -103,14 +102,12 @@ final class Coordinator {
         }
     }
 
-    private void putAll(ClientRequest.PutAll all, long sinceNanos, Consumer<ClientReply> reply) {
+    private void putAll(ClientRequest.PutAll all, long sinceNanos, Requester requester, Consumer<ClientReply> reply) {
         List<ClientRequest.PutEntry> entries = all.entries();
         MultiKeyReply batch = multiKeyReply(all.id(), entries.size(), reply);
         for (int i = 0; i < entries.size(); i++) {
             ClientRequest.PutEntry entry = entries.get(i);
-            writes.put(
-                    all,
-                    sinceNanos,
+            writes.put(all, sinceNanos, requester,
                     entry.key(),
                     entry.value(),
                     all.tags(),
@@ -122,10 +119,10 @@ final class Coordinator {
         }
     }
 
-    private void deleteAll(ClientRequest.DeleteAll all, long sinceNanos, Consumer<ClientReply> reply) {
+    private void deleteAll(ClientRequest.DeleteAll all, long sinceNanos, Requester requester, Consumer<ClientReply> reply) {
         MultiKeyReply batch = multiKeyReply(all.id(), all.keys().size(), reply);
         for (int i = 0; i < all.keys().size(); i++) {
-            writes.delete(all.single(i), sinceNanos, batch.entry(i));
+            writes.delete(all.single(i), sinceNanos, requester, batch.entry(i));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.murmur.quorum;
 
 import io.murmur.cluster.PaxosPromises;
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
@@ -24,6 +25,7 @@ import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Trace;
 import io.murmur.quorum.call.AccessListener;
 import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.call.CallTimes;
 import io.murmur.quorum.call.ClockGate;
 import io.murmur.quorum.call.PendingOperation;
 import io.murmur.quorum.call.TraceRecorder;
@@ -183,21 +185,23 @@ public final class QuorumShard {
 
     /** Coordinates a client request for any keys. Calls {@code reply} exactly once, possibly before returning. */
     public void coordinate(ClientRequest request, Consumer<ClientReply> reply) {
-        coordinate(request, context.now(), reply);
+        coordinate(request, context.now(), Requester.UNKNOWN, reply);
     }
 
     /**
-     * Coordinates a client request that arrived earlier. A write without a client-assigned version fails if it has
-     * waited too long: this node may have stalled while the client retried elsewhere and wrote newer values.
+     * Coordinates a client request that arrived earlier. A write without a client-assigned version
+     * {@linkplain CallTimes#mayStart may start late} only if its client is known to be waiting.
      *
      * @param sinceNanos the arrival time, on the monotonic clock
      */
-    public void coordinate(ClientRequest request, long sinceNanos, Consumer<ClientReply> reply) {
+    public void coordinate(ClientRequest request, long sinceNanos, Requester requester, Consumer<ClientReply> reply) {
         if (clockGate.mustDelay()) {
-            clockGate.delay(() -> coordinate(request, sinceNanos, reply));
-            return;
+            clockGate.delay(() -> coordinate(request, sinceNanos, requester, reply));
+        } else if (context.admission().mustWait(requester)) {
+            context.admission().add(() -> coordinator.coordinate(request, sinceNanos, requester, reply));
+        } else {
+            coordinator.coordinate(request, sinceNanos, requester, reply);
         }
-        coordinator.coordinate(request, sinceNanos, reply);
     }
 
     /**
@@ -218,8 +222,14 @@ public final class QuorumShard {
     public <R> void run(AtomicRequest<R> request, Consumer<CasOutcome<R>> callback) {
         if (clockGate.mustDelay()) {
             clockGate.delay(() -> run(request, callback));
-            return;
+        } else if (context.admission().mustWait(request.requester())) {
+            context.admission().add(() -> start(request, callback));
+        } else {
+            start(request, callback);
         }
+    }
+
+    private <R> void start(AtomicRequest<R> request, Consumer<CasOutcome<R>> callback) {
         switch (request) {
             case AtomicRequest.OneKey<R> it -> {
                 IdempotencyKey origin = it.origin();
@@ -227,7 +237,7 @@ public final class QuorumShard {
                 long sinceNanos = origin == null ? it.sinceNanos() : context.now();
                 long deadlineNanos =
                         origin == null ? it.deadlineNanos() : context.times().deadline(it.deadlineNanos(), origin);
-                atomics.update(it.key(), it.level(), sinceNanos, deadlineNanos, it.function(), origin, callback);
+                atomics.update(it.key(), it.level(), sinceNanos, deadlineNanos, it.function(), origin, it.requester(), callback);
             }
             case AtomicRequest.Transaction<R> it -> transactions.submit(it, callback);
         }
@@ -393,9 +403,9 @@ public final class QuorumShard {
                 context.now(),
                 context.now() + settings.writeTimeout().toNanos(),
                 change,
-                null,
-                outcome -> {
-                    backgroundChanges--;
+ null, Requester.UNKNOWN,
+ outcome -> {
+ backgroundChanges--;
                     callback.accept(outcome);
                 });
     }

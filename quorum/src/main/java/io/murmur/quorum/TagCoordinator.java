@@ -1,5 +1,6 @@
 package io.murmur.quorum;
 
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.CacheSettings;
@@ -72,7 +73,8 @@ final class TagCoordinator {
                         request.deadlineNanos(),
                         (record, now) ->
                                 createOrExtend(isSameGeneration(record, discarded) ? null : record, minExpiry, now),
-                        null,
+ null,
+ Requester.INTERNAL,
                         outcome -> caller.complete(result(outcome), null));
             }
         });

@@ -2,6 +2,7 @@ package io.murmur.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.UpdateFunction;
@@ -47,7 +48,7 @@ class StalledCoordinatorTest {
     void doesNotStartWriteAfterLongStall(LongFunction<ClientRequest> write) {
         bench.freeze(Duration.ofMillis(1600));
 
-        bench.shard.coordinate(write.apply(deadlineNanos), arrivedNanos, bench.replies::add);
+        bench.shard.coordinate(write.apply(deadlineNanos), arrivedNanos, Requester.UNKNOWN, bench.replies::add);
         bench.advance(Duration.ZERO);
 
         assertThat(bench.result(ClientReply.Failed.class).failure()).isEqualTo(NOT_DONE);
@@ -59,7 +60,7 @@ class StalledCoordinatorTest {
     void startsWriteAfterShortStall(LongFunction<ClientRequest> write) {
         bench.freeze(Duration.ofMillis(400));
 
-        bench.shard.coordinate(write.apply(deadlineNanos), arrivedNanos, bench.replies::add);
+        bench.shard.coordinate(write.apply(deadlineNanos), arrivedNanos, Requester.UNKNOWN, bench.replies::add);
         bench.advance(Duration.ZERO);
 
         assertThat(bench.sentTo(ShardTestBench.SECOND, PeerRequest.Write.class)).hasSize(1);

@@ -1,5 +1,6 @@
 package io.murmur.quorum;
 
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.TransactionView;
 import io.murmur.model.Cell;
@@ -25,7 +26,8 @@ public final class Transactions {
                 Consistency.SERIAL,
                 sinceNanos,
                 deadlineNanos,
-                view -> CompletableFuture.completedFuture(function.apply(view)));
+ Requester.UNKNOWN,
+ view -> CompletableFuture.completedFuture(function.apply(view)));
     }
 
     /** Stores a string in a key, and returns the previous value, or null if the key was absent. */

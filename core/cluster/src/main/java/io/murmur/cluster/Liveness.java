@@ -10,4 +10,9 @@ import io.murmur.model.NodeId;
 public interface Liveness {
 
     boolean isAlive(NodeId node);
+
+    /** Returns whether a node's host receives messages, even if the node itself has not replied for a while. */
+    default boolean isReachable(NodeId node) {
+        return isAlive(node);
+    }
 }

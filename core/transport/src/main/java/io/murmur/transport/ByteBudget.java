@@ -4,6 +4,8 @@ import io.murmur.model.Invariants;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -12,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An asynchronous semaphore that limits the memory of large requests. Waiters are served in FIFO order, so small
- * requests cannot starve large ones. A caller may exceed the limit if no other caller has a reservation. Thread-safe.
+ * requests cannot starve large ones. A caller may exceed the limit if no other caller has a reservation, or if
+ * all reservations are for incomplete requests that wait for more memory, which would be a deadlock. Thread-safe.
  *
  * <p>Like TCP's congestion window, the limit grows when requests complete quickly and shrinks when they are slow. Under
  * overload, a few requests then finish in time instead of all timing out.
@@ -22,15 +25,18 @@ public final class ByteBudget {
     /** The initial and minimum limit is the maximum divided by this number. */
     private static final int MIN_LIMIT_DIVISOR = 8;
 
-    /** A request is slow if it takes longer than the wait timeout divided by this number. */
-    private static final int SLOW_THRESHOLD_DIVISOR = 4;
+    /** A request that takes longer lowers the limit. */
+    private static final long SLOW_NANOS = Duration.ofMillis(250).toNanos();
 
     private final long maxBytes;
-    private final Duration waitTimeout;
+    
     private final BooleanSupplier isPaused;
     private final Deque<Waiter> waiting = new ArrayDeque<>();
     private long limitBytes;
     private long reservedBytes;
+
+    /** The sum of {@link Waiter#receivingBytes}. */
+    private long blockedBytes;
 
     /** A queued reservation. */
     static final class Waiter {
@@ -41,9 +47,13 @@ public final class ByteBudget {
         /** The bytes that the same caller has already reserved. */
         private long callerBytes;
 
-        private Waiter(long bytes, long callerBytes, Executor loop, Runnable callback) {
+        /** The part of those bytes that the caller cannot release until this reservation is granted. */
+        private final long receivingBytes;
+
+        private Waiter(long bytes, long callerBytes, long receivingBytes, Executor loop, Runnable callback) {
             this.bytes = bytes;
             this.callerBytes = callerBytes;
+            this.receivingBytes = receivingBytes;
             this.loop = loop;
             this.callback = callback;
         }
@@ -52,13 +62,12 @@ public final class ByteBudget {
     /**
      * Creates a budget of at most {@code bytes}.
      *
-     * @param waitTimeout the maximum time to wait for a reservation
      * @param isPaused returns whether all reservations are paused; must be thread-safe and non-blocking. Call
      *     {@link #grantWaiters} when the pause ends
      */
-    public ByteBudget(long bytes, Duration waitTimeout, BooleanSupplier isPaused) {
+    public ByteBudget(long bytes,  BooleanSupplier isPaused) {
         this.maxBytes = bytes;
-        this.waitTimeout = waitTimeout;
+        
         this.isPaused = isPaused;
         this.limitBytes = bytes / MIN_LIMIT_DIVISOR;
     }
@@ -68,9 +77,7 @@ public final class ByteBudget {
         return maxBytes;
     }
 
-    Duration waitTimeout() {
-        return waitTimeout;
-    }
+    
 
     public synchronized long reservedBytes() {
         return reservedBytes;
@@ -102,16 +109,17 @@ public final class ByteBudget {
      * full window of slow requests halves it.
      */
     synchronized void adjustLimit(long bytes, long elapsedNanos) {
-        boolean isSlow = elapsedNanos > waitTimeout.toNanos() / SLOW_THRESHOLD_DIVISOR;
+        boolean isSlow = elapsedNanos > SLOW_NANOS;
         long adjusted = limitBytes + (isSlow ? -bytes / 2 : bytes / 8);
         limitBytes = Math.min(maxBytes, Math.max(adjusted, maxBytes / MIN_LIMIT_DIVISOR));
     }
 
     /** Queues a reservation, and runs the callback on {@code loop} when it is granted. */
-    Waiter await(long bytes, long callerBytes, Executor loop, Runnable callback) {
-        Waiter waiter = new Waiter(bytes, callerBytes, loop, callback);
+    Waiter await(long bytes, long callerBytes, long receivingBytes, Executor loop, Runnable callback) {
+        Waiter waiter = new Waiter(bytes, callerBytes, receivingBytes, loop, callback);
         synchronized (this) {
             waiting.add(waiter);
+            blockedBytes += receivingBytes;
         }
         grantWaiters();
         return waiter;
@@ -121,8 +129,9 @@ public final class ByteBudget {
     boolean cancel(Waiter waiter) {
         synchronized (this) {
             if (!waiting.remove(waiter)) {
-                return false;
-            }
+ return false;
+ }
+ blockedBytes -= waiter.receivingBytes;
         }
         // The cancelled waiter may have been blocking the queue.
         grantWaiters();
@@ -147,12 +156,24 @@ public final class ByteBudget {
             if (waiter != null) {
                 waiter.callerBytes -= bytes;
             }
-            while (!waiting.isEmpty() && isFree(waiting.element().bytes, waiting.element().callerBytes)) {
-                Waiter next = waiting.remove();
+            for (Waiter next = nextToGrant(); next != null; next = nextToGrant()) {
+                waiting.remove(next);
+                blockedBytes -= next.receivingBytes;
                 reservedBytes += next.bytes;
                 served.add(next);
             }
         }
         served.forEach(each -> each.loop.execute(each.callback));
+    }
+
+    private @Nullable Waiter nextToGrant() {
+        Waiter first = waiting.peek();
+        if (first == null || isFree(first.bytes, first.callerBytes)) {
+            return first;
+        }
+        // The largest request is chosen again until it is complete, so only one exceeds the limit.
+        return reservedBytes <= blockedBytes && !isPaused.getAsBoolean()
+                ? Collections.max(waiting, Comparator.comparingLong(waiter -> waiter.receivingBytes))
+                : null;
     }
 }

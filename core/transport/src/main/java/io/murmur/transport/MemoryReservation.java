@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the memory that one connection has reserved from a {@link ByteBudget}. The connection reserves memory before
- * it reads a large request. If none is available, it must stop reading until the reservation is granted or times out.
+ * it reads a large request. If none is available, it must stop reading until the reservation is granted.
  * Confined to the connection's event loop.
  */
 public final class MemoryReservation {
@@ -19,11 +19,10 @@ public final class MemoryReservation {
         /** Called when the memory is available. The next {@link #tryReserve} succeeds. */
         void onGranted();
 
-        /** Called when the wait for memory times out. */
-        void onWaitTimeout();
+        
 
         /**
-         * Called when other connections are waiting for memory and this one has not received its request within
+         * Called when other connections are waiting for memory and this one has not started its request within
          * {@value #RECEIVE_TIMEOUT_SECONDS} s.
          */
         void onReceiveTimeout();
@@ -31,29 +30,24 @@ public final class MemoryReservation {
 
     static final int RECEIVE_TIMEOUT_SECONDS = 30;
 
-    /** Determines how long a connection waits for memory. */
-    public enum WaitPolicy {
-        /** Waits for at most the budget's timeout. */
-        LIMITED,
-        /** Waits indefinitely. */
-        UNLIMITED
-    }
-
     private final ByteBudget budget;
     private final EventLoop loop;
-    private final WaitPolicy waitPolicy;
+    
     private final Listener listener;
     private long reservedBytes;
     private ByteBudget.@Nullable Waiter waiter;
-    private @Nullable ScheduledFuture<?> waitTimer;
+    
+    /** The part of {@link #reservedBytes} that belongs to requests that have not started. */
+    private long receivingBytes;
+
     private long grantedBytes;
     private @Nullable ScheduledFuture<?> receiveTimer;
     private boolean isClosed;
 
-    public MemoryReservation(ByteBudget budget, EventLoop loop, WaitPolicy waitPolicy, Listener listener) {
+    public MemoryReservation(ByteBudget budget, EventLoop loop,  Listener listener) {
         this.budget = budget;
         this.loop = loop;
-        this.waitPolicy = waitPolicy;
+        
         this.listener = listener;
     }
 
@@ -61,6 +55,7 @@ public final class MemoryReservation {
     public boolean tryReserve(long bytes) {
         if (grantedBytes > 0) {
             grantedBytes = 0;
+            receivingBytes += bytes;
             startReceiveTimer();
             return true;
         }
@@ -69,13 +64,13 @@ public final class MemoryReservation {
         }
         if (budget.tryReserve(bytes, reservedBytes)) {
             reservedBytes += bytes;
+            receivingBytes += bytes;
             startReceiveTimer();
             return true;
         }
-        waiter = budget.await(bytes, reservedBytes, loop, () -> onGranted(bytes));
-        if (waitPolicy == WaitPolicy.LIMITED) {
-            waitTimer = loop.schedule(this::expireWait, budget.waitTimeout().toNanos(), TimeUnit.NANOSECONDS);
-        }
+        // The client is not at fault while it waits.
+        stopReceiveTimer();
+        waiter = budget.await(bytes, reservedBytes, receivingBytes, loop, () -> onGranted(bytes));
         return false;
     }
 
@@ -95,8 +90,13 @@ public final class MemoryReservation {
         }
     }
 
-    /** Stops the receive timer, because the request has arrived completely. */
-    public void markReceived() {
+    /** Records that a request of this size has started, so that its memory will be released without the client's help. */
+    public void markStarted(long bytes) {
+        receivingBytes -= bytes;
+        stopReceiveTimer();
+    }
+
+    private void stopReceiveTimer() {
         if (receiveTimer != null) {
             receiveTimer.cancel(false);
             receiveTimer = null;
@@ -109,23 +109,9 @@ public final class MemoryReservation {
             budget.release(bytes, null);
             return;
         }
-        cancelWaitTimer();
         reservedBytes += bytes;
         grantedBytes = bytes;
         listener.onGranted();
-    }
-
-    private void cancelWaitTimer() {
-        if (waitTimer != null) {
-            waitTimer.cancel(false);
-        }
-    }
-
-    private void expireWait() {
-        if (waiter != null && budget.cancel(waiter)) {
-            waiter = null;
-            listener.onWaitTimeout();
-        }
     }
 
     /** Returns whether the connection is waiting for memory. */
@@ -157,8 +143,8 @@ public final class MemoryReservation {
      */
     public void close(long usedBytes) {
         isClosed = true;
-        markReceived();
-        cancelWaitTimer();
+        stopReceiveTimer();
+        
         if (waiter != null && budget.cancel(waiter)) {
             waiter = null;
         }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.model.InvariantError;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -14,7 +13,7 @@ class ByteBudgetTest {
     private static final long FAST = 1_000_000;
     private static final long SLOW = 900_000_000;
 
-    private final ByteBudget budget = new ByteBudget(800, Duration.ofSeconds(1), () -> false);
+    private final ByteBudget budget = new ByteBudget(800, () -> false);
 
     @Test
     void limitGrowsAfterFastRequestsAndShrinksAfterSlowOnes() {
@@ -73,13 +72,29 @@ class ByteBudgetTest {
         assertThat(budget.tryReserve(50, 0)).isTrue();
         assertThat(budget.tryReserve(40, 0)).isTrue();
         List<String> served = new ArrayList<>();
-        ByteBudget.Waiter waiter = budget.await(600, 50, Runnable::run, () -> served.add("the second value"));
+        ByteBudget.Waiter waiter = budget.await(600, 50, 50, Runnable::run, () -> served.add("the second value"));
         assertThat(served).isEmpty();
 
         budget.release(40, null);
 
         assertThat(served).containsExactly("the second value");
         assertThat(budget.cancel(waiter)).isFalse();
+    }
+
+    @Test
+    void completesOneRequestAtATimeWhenAllHoldersWaitForMore() {
+        assertThat(budget.tryReserve(40, 0)).isTrue();
+        assertThat(budget.tryReserve(50, 0)).isTrue();
+        List<String> served = new ArrayList<>();
+        budget.await(600, 40, 40, Runnable::run, () -> served.add("smaller"));
+        assertThat(served).isEmpty();
+
+        budget.await(600, 50, 50, Runnable::run, () -> served.add("larger"));
+        budget.await(600, 650, 650, Runnable::run, () -> served.add("larger again"));
+        assertThat(served).containsExactly("larger", "larger again");
+
+        budget.release(1250, null);
+        assertThat(served).endsWith("smaller");
     }
 
     @Test

@@ -162,7 +162,7 @@ public enum Setting {
     MAX_PENDING(
             "max-pending",
             "16384",
-            "maximum concurrent requests that a shard coordinates; further requests fail as overloaded"),
+            "maximum concurrent requests that a shard coordinates; further Redis commands wait, and other requests fail as overloaded"),
     HEDGE_SHARE(
             "hedge-share",
             "0.05",

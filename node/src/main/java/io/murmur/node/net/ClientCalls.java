@@ -1,7 +1,6 @@
 package io.murmur.node.net;
 
 import io.murmur.engine.Receiver;
-import io.murmur.model.Invariants;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -74,11 +73,6 @@ final class ClientCalls {
         }
 
         @Override
-        public void onWaitTimeout() {
-            throw Invariants.fail("a memory reservation without a timeout has timed out");
-        }
-
-        @Override
         public void onReceiveTimeout() {
             LOG.info(
                     "closing {}: the client stalled while sending a large request, and others are waiting"
@@ -113,7 +107,7 @@ final class ClientCalls {
         if (reservedBytes > 0 && !FrameDecoder.isReceivingLargeFrame(channel)) {
             long bytes = reservedBytes;
             reservedBytes = 0;
-            memory.markReceived();
+            memory.markStarted(bytes);
             flushReads(user);
             submit(request, user, System.nanoTime(), bytes);
         } else if (request instanceof ClientRequest.Get get) {

@@ -180,8 +180,13 @@ public final class PeerLinks implements Network, Liveness {
 
     @Override
     public boolean isAlive(NodeId node) {
+        return node.equals(self) || (isReachable(node) && !isConvicted.test(node));
+    }
+
+    @Override
+    public boolean isReachable(NodeId node) {
         Link link = links.get(node);
-        return node.equals(self) || (link != null && link.isReady() && !link.isSilent && !isConvicted.test(node));
+        return node.equals(self) || (link != null && link.isReady() && !link.isSilent);
     }
 
     /**

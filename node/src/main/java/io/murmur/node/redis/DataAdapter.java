@@ -1,5 +1,6 @@
 package io.murmur.node.redis;
 
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.datatypes.page.AtomicExecutor;
@@ -54,8 +55,8 @@ public final class DataAdapter implements DataBackend {
     }
 
     @Override
-    public void call(ClientRequest request, long sinceNanos, Executor callerLoop, Consumer<ClientReply> callback) {
-        engine.call(request, sinceNanos, callerLoop, callback);
+    public void call(ClientRequest request, long sinceNanos, Requester requester, Executor callerLoop, Consumer<ClientReply> callback) {
+        engine.call(request, sinceNanos, requester, callerLoop, callback);
     }
 
     @Override

@@ -45,8 +45,7 @@ class ClientCallsTest {
                     @Override
                     public void onGranted() {}
 
-                    @Override
-                    public void onWaitTimeout() {}
+                    
 
                     @Override
                     public void onReceiveTimeout() {}

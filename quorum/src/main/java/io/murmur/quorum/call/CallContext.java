@@ -37,6 +37,7 @@ public final class CallContext {
     private final CallTimes times;
     private final ClockGate clockGate;
     private final CallLimits limits;
+    private final AdmissionQueue admission;
     private final SlowCalls slowCalls;
     private final TagValidator tags;
     private final LateAcknowledgements lateAcknowledgements;
@@ -64,11 +65,12 @@ public final class CallContext {
         this.calls = environment.calls();
         this.plans = new ReplicaPlans(environment);
         this.requests = new ReplicaRequests(environment, replica, counters);
-        this.times = new CallTimes(environment.clock(), environment.timers(), hybridClock);
+        this.times = new CallTimes(environment, hybridClock, plans);
         this.clockGate = new ClockGate(environment, settings);
         this.limits = new CallLimits(settings, counters);
         this.tags = new TagValidator(environment, router);
         this.slowCalls = new SlowCalls(settings.slowThreshold().toNanos());
+        this.admission = new AdmissionQueue(environment.timers(), settings.maxPending(), () -> pendingCalls);
         this.lateAcknowledgements = new LateAcknowledgements(environment, requests, settings.maxPending());
     }
 
@@ -110,6 +112,10 @@ public final class CallContext {
 
     public ClockGate clockGate() {
         return clockGate;
+    }
+
+    public AdmissionQueue admission() {
+        return admission;
     }
 
     public CallLimits limits() {
@@ -208,6 +214,7 @@ public final class CallContext {
      */
     public void requestEnded() {
         Invariants.checkNotNegative(--pendingCalls, "requests in flight");
+        admission.onRequestEnded();
     }
 
     /** Decrements the count of requests in flight for a traced request, and updates the slow request counter. */

@@ -1,12 +1,16 @@
 package io.murmur.quorum.call;
 
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.Timers;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.Clock;
 import io.murmur.model.HybridClock;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
+import io.murmur.quorum.common.QuorumEnvironment;
+import io.murmur.quorum.plan.ReplicaPlans;
 import java.time.Duration;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** Computes request deadlines, the timeouts of individual steps, and the resend schedule. */
@@ -23,11 +27,8 @@ public final class CallTimes {
     /** Delay before a request without an outcome is first resent. */
     private static final long RESEND_DELAY_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /**
-     * Time within which an operation without a client-assigned id may be started or restarted. Redis clients retry
-     * after a timeout, at least 2 s by default, and a retry is indistinguishable from a new command.
-     */
-    public static final long MAX_START_DELAY_NANOS = Duration.ofMillis(1500).toNanos();
+    private static final long MIN_OVERLOAD_BACKOFF_NANOS = Duration.ofMillis(5).toNanos();
+    private static final long MAX_OVERLOAD_BACKOFF_NANOS = Duration.ofMillis(500).toNanos();
 
     /**
      * Minimum time before a client retries a write. The coordinator restamps a retryable write only within this time.
@@ -36,12 +37,50 @@ public final class CallTimes {
 
     private final Clock clock;
     private final Timers timers;
+    private final RandomGenerator random;
     private final HybridClock hybridClock;
+    private final ReplicaPlans plans;
+    private long smoothedRoundTripNanos;
 
-    CallTimes(Clock clock, Timers timers, HybridClock hybridClock) {
-        this.clock = clock;
-        this.timers = timers;
+    CallTimes(QuorumEnvironment environment, HybridClock hybridClock, ReplicaPlans plans) {
+        this.clock = environment.clock();
+        this.timers = environment.timers();
+        this.random = environment.random();
         this.hybridClock = hybridClock;
+        this.plans = plans;
+    }
+
+    /**
+     * Returns whether a change without an idempotency key may get a new version now. That version would overwrite
+     * anything that its client has written after giving up. An old request therefore needs a client that is still
+     * connected. It also must not have seen a network partition, which could hide that the client has disconnected.
+     *
+     * @param startedNanos the arrival time of the request, on the monotonic clock
+     */
+    public boolean mayStart(long startedNanos, long nowNanos, Requester requester) {
+        long earliestTimeoutNanos = startedNanos + Requester.MIN_CLIENT_TIMEOUT_NANOS;
+        return nowNanos - earliestTimeoutNanos <= 0
+                || (!plans.hasLostQuorumSince(earliestTimeoutNanos) && requester.isClientWaiting());
+    }
+
+    /** Records how long a majority of replicas took to reply to a request. */
+    public void recordRoundTrip(long nanos) {
+        smoothedRoundTripNanos += (nanos - smoothedRoundTripNanos) / 8;
+    }
+
+    /**
+     * Returns a timeout, raised to twice the smoothed round-trip time (RFC 6298). On slow nodes, a fixed timeout would
+     * repeat requests that are about to succeed, and so add to the load that delays them.
+     */
+    public long allowForRoundTrips(long timeoutNanos) {
+        return Math.max(timeoutNanos, 2 * smoothedRoundTripNanos);
+    }
+
+    /** Schedules another attempt of a request that overloaded replicas have rejected, later for an older request. */
+    public Timer afterOverloadBackoff(TraceRecorder trace, Runnable retry) {
+        long elapsedNanos = clock.monotonicNanos() - trace.startedNanos();
+        long nanos = Math.clamp(elapsedNanos / 4, MIN_OVERLOAD_BACKOFF_NANOS, MAX_OVERLOAD_BACKOFF_NANOS);
+        return timers.after(Duration.ofNanos(random.nextLong(nanos / 2, nanos)), retry);
     }
 
     /**
@@ -99,7 +138,7 @@ public final class CallTimes {
 
     /**
      * Schedules the next resend of a request, or its expiry if that comes first. Resends recover lost messages; they
-     * start after one second and back off exponentially.
+     * start after one second, or later on slow nodes, and back off exponentially.
      *
      * @param resend resends the request; it must call this method again
      * @param expire runs at the deadline
@@ -108,7 +147,7 @@ public final class CallTimes {
         long now = clock.monotonicNanos();
         long remainingNanos = Math.max(0, trace.deadlineNanos() - now);
         long elapsedNanos = now - trace.startedNanos();
-        long resendDelayNanos = Math.max(RESEND_DELAY_NANOS - elapsedNanos, elapsedNanos);
+        long resendDelayNanos = Math.max(allowForRoundTrips(RESEND_DELAY_NANOS) - elapsedNanos, elapsedNanos);
         return remainingNanos <= resendDelayNanos
                 ? timers.after(Duration.ofNanos(remainingNanos), expire)
                 : timers.after(Duration.ofNanos(resendDelayNanos), resend);

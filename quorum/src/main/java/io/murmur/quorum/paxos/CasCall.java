@@ -1,5 +1,6 @@
 package io.murmur.quorum.paxos;
 
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerReply;
@@ -36,6 +37,10 @@ public final class CasCall<R> {
         void onSuccess(R result, @Nullable Version version, int holders, int required);
 
         void onFailure(Failure failure);
+
+        default Requester requester() {
+            return Requester.UNKNOWN;
+        }
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(CasCall.class);
@@ -144,14 +149,15 @@ public final class CasCall<R> {
 
     /**
      * Applies the operation to the current cell, and returns the tentative result. Discards the change if the operation
-     * has no id for deduplication and has waited so long that its client may have retried it.
+     * has no id for deduplication and {@linkplain CallTimes#mayStart its client may have retried it}.
      */
-    Applied<R> apply(Cell current, long wallMillis, long nowNanos) {
+    Applied<R> apply(Cell current, long wallMillis, long nowNanos, CallTimes times) {
         UpdateFunction.Update<R> step =
                 change.usesStoredForm() ? change.applyToCell(current, wallMillis) : applyToValue(current, wallMillis);
         boolean isTooLate = origin == null
                 && !isTransactionStep()
-                && nowNanos - trace.startedNanos() > CallTimes.MAX_START_DELAY_NANOS;
+                && !(step instanceof UpdateFunction.Update.Keep<?>)
+                && !times.mayStart(trace.startedNanos(), nowNanos, callback.requester());
         return new Applied<>(this, isTooLate ? new UpdateFunction.Update.Keep<>(step.result()) : step, isTooLate);
     }
 

@@ -1,5 +1,6 @@
 package io.murmur.quorum.paxos;
 
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.CacheSettings;
@@ -68,8 +69,7 @@ public final class CasCoordinator {
             long sinceNanos,
             long deadlineNanos,
             UpdateFunction<R> change,
-            @Nullable IdempotencyKey origin,
-            Consumer<CasOutcome<R>> callback) {
+            @Nullable IdempotencyKey origin, Requester requester, Consumer<CasOutcome<R>> callback) {
         CacheSettings cache = context.settings().caches().get(key.cache());
         // Transaction steps bypass the overload limit, because other operations wait for them.
         Failure rejection =
@@ -95,7 +95,7 @@ public final class CasCoordinator {
                 plan,
                 level,
                 change,
-                operation.newCallback(trace, context.counters()),
+                operation.newCallback(trace, context.counters(), requester),
                 context.times().markRetryIfDelayed(origin));
     }
 
@@ -171,10 +171,6 @@ public final class CasCoordinator {
             CasProposer first = new CasProposer(context, shared, trace.key(), level, plan, call);
             proposers.computeIfAbsent(trace.key(), key -> new ArrayList<>(1)).add(first);
             first.start();
-        } else if (existing.isFull() && !call.isTransactionStep()) {
-            context.counters().increment(QuorumCounter.OVERLOADED);
-            call.fail(new Failure.Overloaded(
-                    CasQueue.MAX_OPERATIONS + " atomic operations are already queued for this key"));
         } else {
             context.counters().increment(QuorumCounter.CHANGES_COMBINED);
             existing.add(call);
@@ -228,7 +224,7 @@ public final class CasCoordinator {
         if (!isChanging(key) && context.wallMillis() - lock.transactionId().wallMillis() >= MIN_ABANDONED_MILLIS) {
             UpdateFunction<Boolean> read = (current, wallMillis) -> new UpdateFunction.Update.Keep<>(true);
             Consistency level = lock.levelFrom(context.plans().localRegion());
-            update(key, level, now, now + writeTimeoutNanos, read, null, outcome -> {});
+            update(key, level, now, now + writeTimeoutNanos, read, null, Requester.INTERNAL, outcome -> {});
         }
     }
 
@@ -251,8 +247,13 @@ public final class CasCoordinator {
         }
 
         /** Returns a callback that stores the outcome and ends the trace. */
-        CasCall.Callback<R> newCallback(TraceRecorder trace, Counters<QuorumCounter> counters) {
+        CasCall.Callback<R> newCallback(TraceRecorder trace, Counters<QuorumCounter> counters, Requester requester) {
             return new CasCall.Callback<>() {
+                @Override
+                public Requester requester() {
+                    return requester;
+                }
+
                 @Override
                 public void onSuccess(R result, @Nullable Version version, int holders, int required) {
                     counters.increment(QuorumCounter.CHANGES);

@@ -17,7 +17,7 @@ final class CasFairness {
     /** Maximum number of tracked keys. The least recently updated key is evicted. */
     private static final int MAX_KEYS = 1 << 10;
 
-    private static final long MAX_YIELD_NANOS = 100_000_000;
+    
 
     /** A key is no longer tracked once its yield time falls below this. */
     private static final long MIN_YIELD_NANOS = 500_000;
@@ -36,11 +36,12 @@ final class CasFairness {
      * Increases the yield time after another coordinator has preempted this one.
      *
      * @param roundNanos the duration of the failed round
+     * @param maxYieldNanos the limit of the yield time
      */
-    void recordConflict(Key key, long roundNanos, long now) {
+    void recordConflict(Key key, long roundNanos, long maxYieldNanos, long now) {
         YieldPeriod period = periods.remove(key);
         long before = period == null ? 0 : period.yieldNanos;
-        periods.put(key, new YieldPeriod(Math.min(MAX_YIELD_NANOS, before + 2 * roundNanos), now));
+        periods.put(key, new YieldPeriod(Math.min(maxYieldNanos, before + 2 * roundNanos), now));
         if (periods.size() > MAX_KEYS) {
             Iterator<Key> oldest = periods.keySet().iterator();
             oldest.next();

@@ -178,10 +178,6 @@ final class CasProposer implements PendingOperation {
         return level;
     }
 
-    boolean isFull() {
-        return queue.isFull();
-    }
-
     /** Returns the most recently queued operation, or null if the queue is empty. */
     @Nullable
     CasCall<?> last() {
@@ -369,9 +365,8 @@ final class CasProposer implements PendingOperation {
         if (retry == null) {
             return false;
         }
-        phase = Phase.PAUSED;
-        context.calls().close(id);
-        timer.set(retry);
+        pause(retry);
+        timer.resetRoundTimeout();
         proposal = null;
         return true;
     }
@@ -403,6 +398,7 @@ final class CasProposer implements PendingOperation {
         switch (phase) {
             case PREPARING, ACCEPTING -> {
                 if (round.responses().isMet()) {
+                    context.times().recordRoundTrip(context.now() - round.startedNanos());
                     if (phase == Phase.ACCEPTING) {
                         accepted();
                     } else if (round.responses().acknowledged() == round.plan().localMask()) {
@@ -440,6 +436,9 @@ final class CasProposer implements PendingOperation {
             restart(Reason.RING_CHANGE);
         } else if (round.preemptingVersion() != null) {
             onPreempted(round.preemptingVersion());
+        } else if (round.failure() instanceof Failure.Overloaded) {
+            recordInDoubt();
+            pause(context.times().afterOverloadBackoff(trace, () -> restart(Reason.REPLACEMENT)));
         } else if (!round.isAwaitingNewerRing()) {
             recordInDoubt();
             fail(round.failure());
@@ -475,15 +474,20 @@ final class CasProposer implements PendingOperation {
     }
 
     private void pause(long nanos, Runnable callback) {
+        pause(context.timers().after(Duration.ofNanos(nanos), callback));
+    }
+
+    private void pause(Timer resume) {
         phase = Phase.PAUSED;
         context.calls().close(id);
-        timer.after(nanos, callback);
+        timer.set(resume);
     }
 
     /** Abandons a phase whose replies take too long, and retries. */
     private void onRoundTimeout() {
         if (round.preemptingVersion() == null) {
             trace.timedOut(Action.PREPARE, Action.ACCEPT, Action.DIGEST);
+            timer.doubleRoundTimeout();
             restart(Reason.REPLACEMENT);
         } else {
             onPreempted(round.preemptingVersion());
@@ -657,6 +661,7 @@ final class CasProposer implements PendingOperation {
         proposal = null;
         hasTriedFastPath = false;
         timer.resetConflicts();
+        timer.resetRoundTimeout();
         int required = round.responses().required();
         all.forEach(applied -> applied.complete(version, holders, required));
         if (phase != Phase.ENDED) {

@@ -22,10 +22,11 @@ final class CasTimer {
     /** Extends the timeout of a round for each whole MiB of the key's cell, which assumes at least 8 MiB/s. */
     private static final long NANOS_PER_MEBIBYTE = 125_000_000;
 
-    /** The backoff stops growing after this many consecutive conflicts. */
+    /** The backoff stops growing after this many consecutive conflicts or timeouts. */
     private static final int MAX_BACKOFF_DOUBLINGS = 4;
 
     private static final long MIN_BACKOFF_NANOS = 500_000;
+    private static final long MAX_YIELD_NANOS = 100_000_000;
 
     /** A backoff lasts at most the remaining time divided by this number. */
     private static final int BACKOFF_DIVISOR = 8;
@@ -34,6 +35,7 @@ final class CasTimer {
     private final CasFairness fairness;
     private final Key key;
     private int conflicts;
+    private int timeouts;
     private int cellMebibytes;
     private @Nullable Timer timer;
 
@@ -72,7 +74,17 @@ final class CasTimer {
     }
 
     long roundTimeoutNanos(long deadlineNanos) {
-        return timeoutNanos(deadlineNanos, ROUND_TIMEOUT_DIVISOR) + cellMebibytes * NANOS_PER_MEBIBYTE;
+        long nanos = timeoutNanos(deadlineNanos, ROUND_TIMEOUT_DIVISOR) + cellMebibytes * NANOS_PER_MEBIBYTE;
+        return Math.max(nanos, Math.min(nanos << timeouts, (deadlineNanos - now()) / ROUND_TIMEOUT_DIVISOR));
+    }
+
+    /** Backs off after a round has timed out, so that a round can complete even if the replicas have just slowed down. */
+    void doubleRoundTimeout() {
+        timeouts = Math.min(timeouts + 1, MAX_BACKOFF_DOUBLINGS);
+    }
+
+    void resetRoundTimeout() {
+        timeouts = 0;
     }
 
     /** Returns how long to wait for the remaining replies after one replica has reported a higher ballot. */
@@ -82,7 +94,7 @@ final class CasTimer {
 
     private long timeoutNanos(long deadlineNanos, int divisor) {
         long remainingNanos = deadlineNanos - now();
-        return Math.max(MIN_ROUND_TIMEOUT_NANOS, CallTimes.fractionOfRemaining(remainingNanos, divisor));
+        return context.times().allowForRoundTrips(Math.max(MIN_ROUND_TIMEOUT_NANOS, CallTimes.fractionOfRemaining(remainingNanos, divisor)));
     }
 
     /**
@@ -92,7 +104,7 @@ final class CasTimer {
     long yieldNanos(long deadlineNanos) {
         long now = now();
         long remainingNanos = fairness.remainingNanos(key, now);
-        return conflicts > 0 || remainingNanos > CallTimes.fractionOfRemaining(deadlineNanos - now, BACKOFF_DIVISOR)
+        return conflicts > 0 || remainingNanos > (deadlineNanos - now) / BACKOFF_DIVISOR
                 ? 0
                 : remainingNanos;
     }
@@ -105,12 +117,16 @@ final class CasTimer {
     long nextBackoffNanos(long roundStartedNanos, long deadlineNanos) {
         long now = now();
         long elapsedNanos = Math.max(MIN_BACKOFF_NANOS, now - roundStartedNanos);
-        fairness.recordConflict(key, elapsedNanos, now);
+        fairness.recordConflict(key, elapsedNanos, allowForCompetitor(MAX_YIELD_NANOS), now);
         int maxJitterFactor = 1 << Math.min(conflicts++, MAX_BACKOFF_DOUBLINGS);
         long nanos = (long) (elapsedNanos * (1 + context.environment().random().nextDouble() * maxJitterFactor));
-        return Math.min(
-                nanos,
-                Math.max(MIN_BACKOFF_NANOS, CallTimes.fractionOfRemaining(deadlineNanos - now, BACKOFF_DIVISOR)));
+        long maxNanos = Math.max(MIN_BACKOFF_NANOS, CallTimes.fractionOfRemaining(deadlineNanos - now, BACKOFF_DIVISOR));
+        return Math.min(nanos, allowForCompetitor(maxNanos));
+    }
+
+    /** Returns a delay, raised on slow nodes so that a competitor can complete both phases. */
+    private long allowForCompetitor(long nanos) {
+        return Math.max(nanos, 2 * context.times().allowForRoundTrips(0));
     }
 
     /** Records an accepted proposal, and returns whether a conflict preceded it. */

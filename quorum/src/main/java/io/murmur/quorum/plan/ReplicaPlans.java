@@ -32,6 +32,7 @@ public final class ReplicaPlans {
     private final OutageTracker outages = new OutageTracker();
     private final Map<NodeId, LatencyWindow> latencies = new HashMap<>();
     private int rankings;
+    private @Nullable Long lastQuorumLossNanos;
 
     /** The ring for which plans are cached, by current factor, next factor and partition. */
     private @Nullable Ring cachedRing;
@@ -104,12 +105,21 @@ public final class ReplicaPlans {
         local = now == null ? local : now;
     }
 
-    /** Returns the replicas that are considered alive, as a bit mask. */
+    /**
+     * Returns the replicas that are considered alive, as a bit mask. If they are too few for a quorum, includes those
+     * that are still connected: the failure detector cannot distinguish a slow node from a dead one, but TCP can.
+     */
     public int alive(ReplicaPlan plan) {
         int alive = 0;
         for (int index = 0; index < plan.size(); index++) {
             if (index == plan.self() || isAlive(plan.node(index))) {
                 alive |= 1 << index;
+            }
+        }
+        if (alive != plan.all()
+                && !(plan.rule(Consistency.QUORUM).isMetBy(alive, plan) && plan.rule(Consistency.LOCAL_QUORUM).isMetBy(alive, plan))) {
+            for (int index = 0; index < plan.size(); index++) {
+                alive |= environment.liveness().isReachable(plan.node(index)) ? 1 << index : 0;
             }
         }
         if (alive != plan.all() || !outages.isEmpty()) {
@@ -145,6 +155,14 @@ public final class ReplicaPlans {
         for (int index = 0; index < plan.size(); index++) {
             outages.observe(plan.node(index), (alive & (1 << index)) == 0, now);
         }
+        if (!plan.rule(Consistency.QUORUM).isMetBy(alive, plan)) {
+            lastQuorumLossNanos = now;
+        }
+    }
+
+    /** Returns whether a request has found most of its replicas unreachable after a time on the monotonic clock. */
+    public boolean hasLostQuorumSince(long nanos) {
+        return lastQuorumLossNanos != null && lastQuorumLossNanos - nanos > 0;
     }
 
     /**

@@ -311,6 +311,9 @@ final class PendingRead implements PendingOperation, HedgedRead.Read {
         }
         if (context.plans().isOutdated(plan)) {
             reroute();
+        } else if (rejection instanceof Failure.Overloaded) {
+            close();
+            call.retryAfterOverload();
         } else if (!context.plans().isFutureEpoch(rejectionEpoch)) {
             fail(rejection == null ? call.timeout(replied()) : rejection);
         }

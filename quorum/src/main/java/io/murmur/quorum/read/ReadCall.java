@@ -286,6 +286,11 @@ final class ReadCall {
                         null);
     }
 
+    /** Starts the read again after overloaded replicas have rejected it. */
+    void retryAfterOverload() {
+        context.times().afterOverloadBackoff(trace, () -> new PendingRead(nextAttempt(Reason.REPLACEMENT)).start());
+    }
+
     /** Fails the read. The failure reports no effect, even if a repair was written. */
     void fail(Failure failure) {
         context.counters().increment(QuorumCounter.READS_FAILED);

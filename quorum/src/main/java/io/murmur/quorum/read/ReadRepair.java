@@ -262,6 +262,8 @@ final class ReadRepair implements PendingOperation {
     private void failOrUsePaxos(ReadCall read) {
         if (rejection instanceof Failure.StorageFailed && read.isOrderedWithPaxos()) {
             read.readThroughPaxos();
+        } else if (rejection instanceof Failure.Overloaded) {
+            read.retryAfterOverload();
         } else {
             read.fail(failure(read));
         }

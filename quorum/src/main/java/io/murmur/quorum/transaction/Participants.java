@@ -139,6 +139,12 @@ final class Participants {
         }
     }
 
+    /** Returns the factor by which waits for replicas are extended; 1 unless round trips take longer than a tick. */
+    long slowdown() {
+        long tickNanos = Transaction.TICK.toNanos();
+        return context.times().allowForRoundTrips(tickNanos) / tickNanos;
+    }
+
     boolean hasResponsiveMajority(KeyState key) {
         return key.isMajority(responsive(key.plan()));
     }
@@ -148,7 +154,7 @@ final class Participants {
         int responsive = 0;
         for (int index = 0; index < plan.size(); index++) {
             Participant participant = byNode.get(plan.node(index));
-            responsive |= participant != null && participant.silentTicks < MAX_SILENT_TICKS ? 1 << index : 0;
+            responsive |= participant != null && participant.silentTicks < MAX_SILENT_TICKS * slowdown() ? 1 << index : 0;
         }
         return responsive;
     }

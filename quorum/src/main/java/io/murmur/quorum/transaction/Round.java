@@ -32,9 +32,6 @@ final class Round {
     /** An idle tick lasts one tick longer for each such amount in flight, because large cells take time to store. */
     private static final long BYTES_PER_TICK = 2 << 20;
 
-    /** Number of times that overloaded replicas may reject a key of a large round before it fails. */
-    private static final int MAX_OVERLOADS = 32;
-
     /** The content of a round. */
     interface Exchange {
 
@@ -68,7 +65,7 @@ final class Round {
         private int bytes;
         private int succeeded;
         private int failed;
-        private int overloads;
+        
         private @Nullable Failure failure;
 
         Votes(KeyState key, long id) {
@@ -85,7 +82,7 @@ final class Round {
     private final List<Votes> sent = new ArrayList<>();
     private final Set<Votes> inFlight = new LinkedHashSet<>();
     private long bytesInFlight;
-    private long bytesSent;
+    
     private long ticks;
     private int idleTicks;
     private boolean isOver;
@@ -115,7 +112,7 @@ final class Round {
             if (votes.key.isMajority(alive)) {
                 votes.bytes = send(votes, alive, deadlineNanos);
                 bytesInFlight += votes.bytes;
-                bytesSent += votes.bytes;
+                
             } else {
                 giveUp(votes, votes.key.unavailable(alive));
             }
@@ -161,7 +158,7 @@ final class Round {
                 finish(votes);
                 exchange.onMajority(votes.key);
             }
-        } else if (isBackpressure(reply) && ++votes.overloads <= MAX_OVERLOADS) {
+        } else if (reply instanceof PeerReply.Refused refused && refused.failure() instanceof Failure.Overloaded) {
             // The next idle tick resends the request.
             idleTicks = Math.min(idleTicks, 1);
         } else {
@@ -185,13 +182,6 @@ final class Round {
                 && votes.key.isMajority(votes.succeeded | votes.failed);
     }
 
-    /** Returns whether a reply reports an overload that this round may have caused, and can therefore wait out. */
-    private boolean isBackpressure(PeerReply reply) {
-        return reply instanceof PeerReply.Refused refused
-                && refused.failure() instanceof Failure.Overloaded
-                && (bytesSent >= TransactionMessage.FULL_BYTES || keys.size() > MAX_KEYS_IN_FLIGHT);
-    }
-
     private static boolean isStored(PeerReply reply) {
         return reply instanceof PeerReply.Accepted || reply instanceof PeerReply.WriteReply;
     }
@@ -207,7 +197,7 @@ final class Round {
 
     /** Resends requests, and gives up the keys whose replicas are down. Call it at regular intervals. */
     void tick() {
-        boolean isIdleTick = ++ticks % (1 + bytesInFlight / BYTES_PER_TICK) == 0;
+        boolean isIdleTick = ++ticks % (participants.slowdown() + bytesInFlight / BYTES_PER_TICK) == 0;
         idleTicks += isIdleTick ? 1 : 0;
         boolean isResendDue =
                 isIdleTick && idleTicks > 1 && (Integer.bitCount(idleTicks) == 1 || idleTicks % MAX_RESEND_TICKS == 0);

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 final class Transaction implements PeerCalls.ReplyHandler {
 
     /** The interval at which locks are renewed and rounds check their progress. */
-    private static final Duration TICK = Duration.ofMillis(100);
+    static final Duration TICK = Duration.ofMillis(100);
 
     /** Number of ticks after which a round that waits for no lock counts as stalled. */
     static final int MAX_IDLE_TICKS = 10;

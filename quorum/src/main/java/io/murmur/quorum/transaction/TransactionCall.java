@@ -1,6 +1,7 @@
 package io.murmur.quorum.transaction;
 
 import com.google.common.collect.Sets;
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
@@ -14,7 +15,6 @@ import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.protocol.Failure.Timeout.Cause;
 import io.murmur.quorum.call.CallContext;
-import io.murmur.quorum.call.CallTimes;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumFailures;
 import java.time.Duration;
@@ -47,7 +47,8 @@ final class TransactionCall<R> {
     /** The time after which even a request that makes progress fails. */
     private static final long MAX_NANOS = Duration.ofMinutes(1).toNanos();
 
-    private static final long EXTENSION_NANOS = Duration.ofMillis(500).toNanos();
+    /** The interval at which a slow request checks whether it may continue. */
+    private static final long CHECK_INTERVAL_NANOS = Duration.ofMillis(500).toNanos();
 
     private static final Logger LOG = LoggerFactory.getLogger(TransactionCall.class);
 
@@ -59,7 +60,7 @@ final class TransactionCall<R> {
     private final Set<Key> declaredKeys;
     private Set<Key> discoveredKeys = Set.of();
     private @Nullable Transaction transaction;
-    private long deadlineNanos;
+    
     private Timer deadline;
 
     /** The request's age when it was last seen to make progress. */
@@ -69,7 +70,7 @@ final class TransactionCall<R> {
     private @Nullable Failure rejection;
     private int wrongRuns;
     private int failedAttempts;
-    private int failedAttemptsAtExtension;
+    
     private boolean isGrouped;
     private boolean isInDoubt;
     private boolean isAwaitingPartition;
@@ -92,10 +93,8 @@ final class TransactionCall<R> {
         this.priority = priority;
         this.callback = callback;
         this.declaredKeys = new LinkedHashSet<>(request.keys());
-        long sinceNanos = request.sinceNanos();
-        this.deadlineNanos =
-                sinceNanos + Math.min(request.deadlineNanos() - sinceNanos, CallTimes.MAX_START_DELAY_NANOS);
-        this.deadline = scheduleDeadline();
+        long timeoutNanos = request.deadlineNanos() - request.sinceNanos();
+        this.deadline = scheduleCheck(request.sinceNanos() + Math.min(timeoutNanos, Requester.MIN_CLIENT_TIMEOUT_NANOS) - context.now());
         context.requestStarted();
     }
 
@@ -209,29 +208,39 @@ final class TransactionCall<R> {
 
     // ---- completion
 
-    private Timer scheduleDeadline() {
-        return context.timers().after(Duration.ofNanos(Math.max(0, deadlineNanos - context.now())), this::onDeadline);
+    private Timer scheduleCheck(long delayNanos) {
+        return context.timers().after(Duration.ofNanos(Math.max(0, delayNanos)), () -> {
+            if (isPending()) {
+                deadline = scheduleCheck(CHECK_INTERVAL_NANOS);
+            }
+        });
     }
 
     /**
-     * Extends the deadline if the client is waiting and no fault is the cause of the delay, or fails the request. A
-     * request that has made progress may stall for a quarter of that time, so that a short pause does not waste it.
+     * Returns whether the request may still take effect, and fails it otherwise. A large transaction outlives its
+     * deadline while its client waits. It may then stall for a quarter of the time for which it has made progress, so
+     * that a short pause does not waste its work.
      */
-    private void onDeadline() {
+    boolean isPending() {
+        if (isCompleted) {
+            return false;
+        }
         long now = context.now();
         long elapsedNanos = now - request.sinceNanos();
+        boolean isInTime = request.deadlineNanos() - now > 0;
+        if (isInTime && elapsedNanos < Requester.MIN_CLIENT_TIMEOUT_NANOS) {
+            return true;
+        }
         progressNanos = transaction == null || transaction.isStalled() ? progressNanos : elapsedNanos;
-        if (transaction != null
-                && elapsedNanos - progressNanos <= progressNanos / 4
-                && failedAttempts - failedAttemptsAtExtension <= 1
-                && elapsedNanos < MAX_NANOS
-                && request.function().isClientWaiting()) {
-            failedAttemptsAtExtension = failedAttempts;
-            deadlineNanos = now + EXTENSION_NANOS;
-            deadline = scheduleDeadline();
-        } else {
+        boolean mayWait = isInTime
+                || (elapsedNanos - progressNanos <= progressNanos / 4
+                        && elapsedNanos < MAX_NANOS
+                        && request.requester().isClientWaiting());
+        // A transaction whose decision is in flight needs no new version.
+        if (!mayWait || (!isInDoubt && !context.times().mayStart(request.sinceNanos(), now, request.requester()))) {
             fail(Failure.Timeout.of(timeoutCause()));
         }
+        return !isCompleted;
     }
 
     private Cause timeoutCause() {
@@ -241,18 +250,9 @@ final class TransactionCall<R> {
         if (transaction.isStalled()) {
             return Cause.MAJORITY;
         }
-        return transaction.isWaitingForLocks() || failedAttempts > failedAttemptsAtExtension
+        return transaction.isWaitingForLocks() || failedAttempts > 0
                 ? Cause.LOCKS
                 : Cause.EXECUTION;
-    }
-
-    /** Returns whether the request may still take effect. After a pause, its timer may not have run yet. */
-    boolean isPending() {
-        if (!isCompleted && context.now() - deadlineNanos >= 0) {
-            deadline.cancel();
-            onDeadline();
-        }
-        return !isCompleted;
     }
 
     /** Lets a committed request wait for its reply. */

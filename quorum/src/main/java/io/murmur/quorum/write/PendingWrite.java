@@ -83,7 +83,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingWrite implements PendingOperation {
 
-    /** Maximum number of rounds per ring. */
+    /** Maximum number of rounds per ring, unless the client is known to be waiting. */
     private static final int MAX_ROUNDS = 16;
 
     /** A superseded round waits for the other replicas for the remaining time divided by this number. */
@@ -92,11 +92,13 @@ final class PendingWrite implements PendingOperation {
     /** When hints count, an unresponsive replica gets one after the remaining time divided by this number. */
     private static final int HINT_DELAY_DIVISOR = 2;
 
-    /** Minimum time before a client that assigns no versions retries a write. Such a retry gets a new version. */
-    private static final long UNVERSIONED_RETRY_NANOS = 1_000_000_000;
+    /**
+     * Time within which a clear may start. It needs one write per partition, which is slow on a cold node, but must not
+     * run late enough to remove values that its caller wrote afterwards.
+     */
+    static final long MAX_CLEAR_DELAY_NANOS = 5_000_000_000L;
 
-    /** Maximum time during which a clear may be restamped. */
-    private static final long MAX_CLEAR_NANOS = 1_500_000_000;
+    
 
     /** A clear is restamped for at most a quarter of its timeout, because the Java client retries after a third. */
     private static final int CLEAR_RESTAMP_DIVISOR = 4;
@@ -109,10 +111,12 @@ final class PendingWrite implements PendingOperation {
 
     private WriteRound round;
     private int rounds;
+    private long sentNanos;
     private boolean hasEnded;
     private @Nullable Timer deadline;
     private @Nullable Timer nextRoundTimer;
     private @Nullable Timer hintTimer;
+    private @Nullable Timer overloadTimer;
 
     /**
      * Creates a write, without sending it.
@@ -171,11 +175,7 @@ final class PendingWrite implements PendingOperation {
         round.recordUnreachable();
         long now = context.now();
         long remainingNanos = trace.deadlineNanos() - now;
-        // A delayed write gets a fresh version, which would overwrite anything its client wrote after timing out.
-        boolean isTooDelayed = !isRetryable()
-                && !RangeTombstone.isKey(trace.key())
-                && now - trace.startedNanos() > CallTimes.MAX_START_DELAY_NANOS;
-        if (remainingNanos <= 0 || isTooDelayed) {
+        if (remainingNanos <= 0 || !mayStart(now)) {
             end(new Failed(Failure.Timeout.notStarted(round.responses.required())));
             return;
         }
@@ -189,12 +189,20 @@ final class PendingWrite implements PendingOperation {
         }
     }
 
+    private boolean mayStart(long nowNanos) {
+        if (RangeTombstone.isKey(trace.key())) {
+            return nowNanos - trace.startedNanos() <= MAX_CLEAR_DELAY_NANOS || call.mayStart(context, nowNanos);
+        }
+        return isRetryable() || call.mayStart(context, nowNanos);
+    }
+
     /**
      * Continues a write that a {@link WriteBatch} has already sent to all replicas.
      *
      * @param holders the replicas that have acknowledged so far, which do not meet the level yet
      */
-    void resumeFromBatch(long id, int holders) {
+    void resumeFromBatch(long id, int holders, long batchSentNanos) {
+        sentNanos = batchSentNanos;
         round = new WriteRound(round.plan, round.cell, round.plan.all());
         round.sentInBatch(id, holders);
         rounds++;
@@ -213,6 +221,7 @@ final class PendingWrite implements PendingOperation {
 
     private void send() {
         rounds++;
+        sentNanos = context.now();
         round.send();
     }
 
@@ -251,11 +260,10 @@ final class PendingWrite implements PendingOperation {
         } else if (round.cannotSucceed()) {
             if (context.plans().isOutdated(round.plan)) {
                 reroute();
-            } else if (round.restamped() != null && rounds < MAX_ROUNDS) {
+            } else if (round.restamped() != null && hasRoundsLeft()) {
                 adoptVersion(round.restamped(), round.plan);
             } else if (round.superseding() != null
-                    && rounds < MAX_ROUNDS
-                    && round.canQuorumReply()
+                    && hasRoundsLeft() && round.canQuorumReply()
                     && !round.mayHaveSucceeded()) {
                 // An outstanding reply may show that the write already succeeded. Restamping would then overwrite later
                 // writes.
@@ -271,13 +279,25 @@ final class PendingWrite implements PendingOperation {
                     .after(
                             Duration.ofNanos(CallTimes.fractionOfRemaining(remainingNanos, RESTAMP_DELAY_DIVISOR)),
                             this::onRestampTimeout);
+        } else if (round.needsOverloadedReplicas() && overloadTimer == null) {
+            overloadTimer = context.times().afterOverloadBackoff(trace, () -> {
+                overloadTimer = null;
+                if (!hasEnded) {
+                    round.resendToOverloaded();
+                }
+            });
         }
+    }
+
+    private boolean hasRoundsLeft() {
+        return rounds < MAX_ROUNDS || call.requester().isClientWaiting();
     }
 
     private void succeed(int acknowledged, int hintedAcks) {
         int required = round.responses.required();
         Invariants.check(
                 acknowledged >= required, "a write succeeded with %s of %s acknowledgements", acknowledged, required);
+        context.times().recordRoundTrip(context.now() - sentNanos);
         context.counters().increment(QuorumCounter.WRITES);
         context.counters().add(QuorumCounter.HINTED_ACKS, hintedAcks);
         end(new Written(round.cell.version(), acknowledged, required, hintedAcks));
@@ -287,7 +307,7 @@ final class PendingWrite implements PendingOperation {
     private void onRestampTimeout() {
         nextRoundTimer = null;
         Version superseding = round.superseding();
-        if (!hasEnded && superseding != null && rounds < MAX_ROUNDS && canRestampEarly()) {
+        if (!hasEnded && superseding != null && hasRoundsLeft() && canRestampEarly()) {
             restamp(superseding, round.plan);
         }
     }
@@ -305,15 +325,15 @@ final class PendingWrite implements PendingOperation {
         return !isRetryable() || round.hasQuorumReplied() || round.isSupersededInEveryQuorum();
     }
 
-    /**
-     * Returns how long after its start the write may be restamped: less than its client waits before retrying
-     * elsewhere. Clients wait longer for a clear.
-     */
-    private long restampWindowNanos() {
-        if (RangeTombstone.isKey(trace.key())) {
-            return Math.min(MAX_CLEAR_NANOS, (trace.deadlineNanos() - trace.startedNanos()) / CLEAR_RESTAMP_DIVISOR);
+    /** Returns whether the client cannot have retried the write elsewhere yet. Clients wait longer for a clear. */
+    private boolean mayRestamp(long nowNanos) {
+        if (!isRetryable()) {
+            return call.mayStart(context, nowNanos);
         }
-        return isRetryable() ? CallTimes.MIN_CLIENT_RETRY_NANOS : UNVERSIONED_RETRY_NANOS;
+        long windowNanos = RangeTombstone.isKey(trace.key())
+                ? Math.min(trace.deadlineNanos() - trace.startedNanos(), MAX_CLEAR_DELAY_NANOS) / CLEAR_RESTAMP_DIVISOR
+                : CallTimes.MIN_CLIENT_RETRY_NANOS;
+        return nowNanos - trace.startedNanos() <= windowNanos;
     }
 
     private void restamp(Version higher, ReplicaPlan plan) {
@@ -322,16 +342,16 @@ final class PendingWrite implements PendingOperation {
             end(new Failed(new Failure.ClockDrift(tooFarAhead, Effect.UNKNOWN)));
             return;
         }
+        // Stamped before the check, so that a stall between the two cannot make the version newer than a retry.
+        context.hybridClock().observe(higher);
+        Version version = context.hybridClock().stamp();
         long now = context.now();
         // After a stall, replies can be processed before the deadline timer.
-        boolean isOverdue = now - trace.deadlineNanos() >= 0;
-        if (isOverdue || now - trace.startedNanos() > restampWindowNanos()) {
+        if (now - trace.deadlineNanos() >= 0 || !mayRestamp(now)) {
             end(new Failed(round.timeout()));
             return;
         }
         context.counters().increment(QuorumCounter.RESTAMPS);
-        context.hybridClock().observe(higher);
-        Version version = context.hybridClock().stamp();
         Invariants.check(version.isAfter(higher), "the clock issued %s after it had observed %s", version, higher);
         nextRound(Reason.RESTAMP, plan, call.content().of(version));
     }
@@ -487,6 +507,9 @@ final class PendingWrite implements PendingOperation {
         private int holders;
         /** Replicas that rejected the cell with a transient failure and need a hint. */
         private int rejecting;
+
+        /** The rejecting replicas that are only overloaded. They get the request again if the level needs them. */
+        private int overloaded;
         /** Replicas that rejected the cell permanently and must not get a hint. */
         private int excludedFromHints;
         /** Replicas for which a local hint has been requested. */
@@ -661,6 +684,21 @@ final class PendingWrite implements PendingOperation {
         /** Resends outstanding requests with the same id. */
         void resend() {
             sendTo(alive & ~holders & ~rejecting & ~plan.localMask(), Reason.REPLACEMENT);
+            if (isCurrentRound(this)) {
+                resendToOverloaded();
+            }
+        }
+
+        boolean needsOverloadedReplicas() {
+            return overloaded != 0 && !rule.isMetBy(alive & ~rejecting, plan);
+        }
+
+        void resendToOverloaded() {
+            int replicas = overloaded & ~holders;
+            overloaded = 0;
+            rejecting &= ~replicas;
+            sendTo(replicas & ~plan.localMask(), Reason.REPLACEMENT);
+            sendTo(replicas & plan.localMask(), Reason.REPLACEMENT);
         }
 
         private void sendTo(int replicas, Reason reason) {
@@ -803,6 +841,10 @@ final class PendingWrite implements PendingOperation {
             }
             boolean isFirst = (rejecting & bit) == 0;
             rejecting |= bit;
+            if (reply.failure() instanceof Failure.Overloaded && !isSloppy && !doHintsCount()) {
+                overloaded |= bit;
+                return;
+            }
             // In a newer ring the node may not be a replica. The next round finds the right replicas.
             boolean mayUseFallback = isSloppy && !(reply.failure() instanceof Failure.StaleRing);
             if (((storedOnFallback | awaitingFallback) & bit) == 0

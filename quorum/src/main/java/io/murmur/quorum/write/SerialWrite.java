@@ -1,5 +1,6 @@
 package io.murmur.quorum.write;
 
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Counters;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param defaultVersion the version to report if nothing was written, because a delete found no cell
  */
-record SerialWrite(Counters<QuorumCounter> counters, TraceRecorder trace, Version defaultVersion)
+record SerialWrite(Counters<QuorumCounter> counters, TraceRecorder trace, Requester requester, Version defaultVersion)
         implements CasCall.Callback<Boolean> {
 
     /**

@@ -54,6 +54,7 @@ final class WriteBatch implements PeerCalls.ReplyHandler {
     /** Writes that this batch has completed. */
     private long completed;
 
+    private long sentNanos;
     private @Nullable Timer timer;
 
     private static final class Write {
@@ -139,22 +140,22 @@ final class WriteBatch implements PeerCalls.ReplyHandler {
 
     void send() {
         long now = context.now();
-        long detachDelayNanos = Long.MAX_VALUE;
+        long detachDelayNanos = MAX_NANOS;
         long longestNanos = 0;
         for (Write write : writes) {
-            long remainingNanos = write.call.deadlineNanos() - now;
-            detachDelayNanos =
-                    Math.min(detachDelayNanos, Math.min(remainingNanos, write.call.startedNanos() + MAX_NANOS - now));
+            long remainingNanos = write.call.mayStart(context, now) ? write.call.deadlineNanos() - now : 0;
+            detachDelayNanos = Math.min(detachDelayNanos, remainingNanos);
             longestNanos = Math.max(longestNanos, remainingNanos);
         }
         if (detachDelayNanos <= 0) {
-            // This node has stalled, so each write must check whether it may still be sent.
+            // Some write is too late, so each must check whether it may still be sent.
             BatchMasks.forEach(attached, index -> {
                 Write write = writes.get(index);
                 toPendingWrite(write, write.call.startTrace(context)).start();
             });
             return;
         }
+        sentNanos = now;
         context.calls().register(id, this);
         timer = context.timers().after(Duration.ofNanos(detachDelayNanos), this::detachAll);
         NodeId self = context.environment().self();
@@ -223,14 +224,14 @@ final class WriteBatch implements PeerCalls.ReplyHandler {
             if ((attached & bit) == 0 || isSlow) {
                 forward(target.node, index, reply.replyTo(index));
             } else {
-                count(target.node, write, bit);
+                count(target, write, bit);
             }
         });
     }
 
-    private void count(NodeId holder, Write write, long bit) {
+    private void count(Target holder, Write write, long bit) {
         ReplicaPlan plan = write.call.plan();
-        write.holders |= 1 << plan.indexOf(holder);
+        write.holders |= 1 << plan.indexOf(holder.node);
         if (write.holders == plan.all()) {
             attached &= ~bit;
         }
@@ -240,6 +241,7 @@ final class WriteBatch implements PeerCalls.ReplyHandler {
         QuorumRule rule = plan.rule(write.call.level());
         if (rule.isMetBy(write.holders, plan)) {
             completed |= bit;
+            context.times().recordRoundTrip(holder.repliedNanos - sentNanos);
             context.counters().increment(QuorumCounter.WRITES);
             context.requestEnded();
             Written written = new Written(
@@ -285,7 +287,7 @@ final class WriteBatch implements PeerCalls.ReplyHandler {
         ReplicaPlan plan = write.call.plan();
         TraceRecorder trace = traceOf(write);
         if ((completed & bit) == 0) {
-            toPendingWrite(write, trace).resumeFromBatch(write.request.id(), write.holders);
+            toPendingWrite(write, trace).resumeFromBatch(write.request.id(), write.holders, sentNanos);
             return;
         }
         trace.endedInBatch();

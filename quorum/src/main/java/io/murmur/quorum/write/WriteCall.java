@@ -1,5 +1,6 @@
 package io.murmur.quorum.write;
 
+import io.murmur.cluster.Requester;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.HybridClock;
@@ -9,6 +10,7 @@ import io.murmur.model.Version;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Trace;
 import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.call.CallTimes;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.call.TraceRecorder.Caller;
 import io.murmur.quorum.plan.ReplicaPlan;
@@ -28,8 +30,7 @@ record WriteCall(
         long startedNanos,
         long deadlineNanos,
         Content content,
-        @Nullable IdempotencyKey clientOrigin,
-        Caller caller) {
+        @Nullable IdempotencyKey clientOrigin, Requester requester, Caller caller) {
 
     /**
      * Creates the cell for a given version. All other fields, such as the expiry, stay the same when a write is
@@ -56,6 +57,11 @@ record WriteCall(
     /** Returns the identity that the client assigned to this write, or creates one with a new version. */
     IdempotencyKey origin(HybridClock clock) {
         return clientOrigin == null ? new IdempotencyKey(clock.stamp(), startedNanos, false) : clientOrigin;
+    }
+
+    /** Returns whether the write may get a new version from this node; see {@link CallTimes#mayStart}. */
+    boolean mayStart(CallContext context, long nowNanos) {
+        return context.times().mayStart(startedNanos, nowNanos, requester);
     }
 
     /** Starts a trace, which counts the write as in flight. */

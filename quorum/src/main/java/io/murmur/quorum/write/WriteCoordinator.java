@@ -1,5 +1,6 @@
 package io.murmur.quorum.write;
 
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
@@ -27,7 +28,6 @@ import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.paxos.CasCoordinator;
 import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.replica.Replica;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -39,12 +39,6 @@ import org.jspecify.annotations.Nullable;
  * operation at a serial level or to invalidate a tag, otherwise as a {@link PendingWrite}.
  */
 public final class WriteCoordinator {
-
-    /**
-     * Timeout of a clear. It needs one write per partition, which is slow on a cold node, but must not run late enough
-     * to remove values that its caller wrote afterwards.
-     */
-    private static final long CLEAR_TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
 
     private final CallContext context;
     private final Replica replica;
@@ -74,7 +68,7 @@ public final class WriteCoordinator {
      */
     public void put(
             ClientRequest request,
-            long sinceNanos,
+            long sinceNanos, Requester requester,
             Key key,
             TypedValue value,
             List<TagGeneration> tags,
@@ -110,6 +104,7 @@ public final class WriteCoordinator {
                 Trace.Kind.PUT,
                 request,
                 sinceNanos,
+                requester,
                 key,
                 requestedLevel,
                 sloppy,
@@ -121,7 +116,7 @@ public final class WriteCoordinator {
     }
 
     /** Writes a tombstone. */
-    public void delete(ClientRequest.Delete delete, long sinceNanos, Caller caller) {
+    public void delete(ClientRequest.Delete delete, long sinceNanos, Requester requester, Caller caller) {
         CacheSettings cache = context.settings().caches().get(delete.key().cache());
         Failure rejection = context.rejection(delete.key(), cache);
         if (rejection != null || cache == null) {
@@ -132,6 +127,7 @@ public final class WriteCoordinator {
                 Trace.Kind.DELETE,
                 delete,
                 sinceNanos,
+                requester,
                 delete.key(),
                 delete.level(),
                 delete.sloppy(),
@@ -148,7 +144,7 @@ public final class WriteCoordinator {
     }
 
     /** Writes a range tombstone to each partition that this shard coordinates. */
-    public void clear(ClientRequest.Clear clear, long sinceNanos, Consumer<Result> callback) {
+    public void clear(ClientRequest.Clear clear, long sinceNanos, Requester requester, Consumer<Result> callback) {
         CacheSettings cache = context.settings().caches().getIncludingClosed(clear.cache());
         if (cache == null) {
             callback.accept(new Failed(QuorumFailures.unknownCache(clear.cache())));
@@ -167,13 +163,13 @@ public final class WriteCoordinator {
                     Trace.Kind.DELETE,
                     clear,
                     sinceNanos,
+                    requester,
                     key,
                     context.plans().plan(first, cache).majorityLevel(level),
                     false,
                     cache,
                     RangeTombstone::cell,
-                    clear.origin(),
-                    CLEAR_TIMEOUT_NANOS,
+                    clear.origin(), Math.max(writeTimeoutNanos, PendingWrite.MAX_CLEAR_DELAY_NANOS),
                     (part, trace) -> {
                         context.slowCalls().addIfSlow(trace);
                         if (part instanceof Written written) {
@@ -187,7 +183,7 @@ public final class WriteCoordinator {
     private void write(
             Trace.Kind kind,
             ClientRequest request,
-            long sinceNanos,
+            long sinceNanos, Requester requester,
             Key key,
             @Nullable Consistency requestedLevel,
             boolean sloppy,
@@ -222,8 +218,7 @@ public final class WriteCoordinator {
                 startedNanos,
                 startedNanos + remainingNanos,
                 content,
-                context.times().markRetryIfDelayed(clientOrigin),
-                caller);
+                context.times().markRetryIfDelayed(clientOrigin), requester, caller);
         if (level.isSerial() || (kind == Trace.Kind.DELETE && TagRecord.isKey(key))) {
             Cell cell = content.of(call.origin(context.hybridClock()).version());
             TraceRecorder trace = call.startTrace(context);
@@ -232,7 +227,7 @@ public final class WriteCoordinator {
                     plan,
                     level,
                     SerialWrite.of(key, cell),
-                    new SerialWrite(context.counters(), trace, cell.version()),
+                    new SerialWrite(context.counters(), trace, requester, cell.version()),
                     call.clientOrigin());
             return;
         }

@@ -4,6 +4,7 @@ import static io.murmur.quorum.ShardTestBench.SECOND;
 import static io.murmur.quorum.ShardTestBench.THIRD;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.message.PeerRequest.Write;
 import io.murmur.model.Consistency;
 import io.murmur.protocol.ClientReply;
@@ -50,7 +51,7 @@ class RequestResendTest {
     @Test
     void writeSupersededAfterRestampWindowHasUnknownOutcome() {
         bench.put("value", Consistency.QUORUM);
-        bench.advance(PAST_RESEND_DELAY);
+        bench.advance(Duration.ofNanos(Requester.MIN_CLIENT_TIMEOUT_NANOS + 1));
         int sent = bench.sent.size();
 
         bench.supersede(SECOND, ShardTestBench.version(ShardTestBench.WALL_MILLIS + 1000, THIRD));

@@ -452,12 +452,12 @@ class CasProposerTest {
     }
 
     @Test
-    void rejectsOperationWhenQueueIsFull() {
-        for (int i = 0; i <= CasQueue.MAX_OPERATIONS; i++) {
+    void queuesThousandsOfOperationsForOneKey() {
+        for (int i = 0; i < 5000; i++) {
             readAtomically();
         }
 
-        assertThat(failure()).isInstanceOf(Failure.Overloaded.class);
+        assertThat(bench.shard.pendingCalls()).isEqualTo(5000);
     }
 
     @Test

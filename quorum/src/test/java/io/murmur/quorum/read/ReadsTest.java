@@ -300,12 +300,20 @@ class ReadsTest {
     }
 
     @Test
-    void reportsOverloadOfReplicas() {
+    void readsAgainAfterReplicasWereOverloaded() {
         bench.storage.fault = StorageFault.OVERLOADED;
         bench.get(Consistency.QUORUM);
         bench.reject(SECOND, new Failure.Overloaded("there"));
 
-        assertThat(bench.failure(Failure.Overloaded.class).effect()).isEqualTo(Effect.NONE);
+        bench.reject(THIRD, new Failure.Overloaded("there"));
+        assertThat(bench.replies).isEmpty();
+        bench.storage.fault = null;
+        bench.sent.clear();
+
+        bench.advance(Duration.ofMillis(5));
+        bench.respond(bench.sent.getFirst().to(), null);
+
+        assertThat(bench.value()).isNull();
     }
 
     /** The request for the cell fails after the digests have arrived. */
@@ -415,9 +423,9 @@ class ReadsTest {
         ShardTestBench wide = new ShardTestBench(Layouts.ring(2, 3));
         wide.get(Consistency.LOCAL_QUORUM);
 
-        wide.reject(SECOND, new Failure.Overloaded("there"));
+        wide.reject(SECOND, new Failure.StorageFailed("there", Failure.Effect.NONE));
 
-        assertThat(wide.failure(Failure.Overloaded.class).where()).isEqualTo("there");
+        assertThat(wide.failure(Failure.StorageFailed.class).detail()).isEqualTo("there");
         assertThat(wide.sent).extracting(ShardTestBench.Sent::to).containsOnly(SECOND);
     }
 

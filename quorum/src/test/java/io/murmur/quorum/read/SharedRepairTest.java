@@ -35,6 +35,8 @@ import org.junit.jupiter.api.Test;
  */
 class SharedRepairTest {
 
+    private static final Failure REJECTION = new Failure.ClockDrift(1000, Failure.Effect.NONE);
+
     private static final Cell.Live OLDEST = live(WALL_MILLIS, "oldest");
     private static final Cell.Live OLDER = live(WALL_MILLIS + 1, "older");
     private static final Cell.Live NEWER = live(WALL_MILLIS + 2, "newer");
@@ -185,10 +187,10 @@ class SharedRepairTest {
 
         bench.reject(SECOND, bench.lastTo(SECOND, Write.class), new Failure.Overloaded("second"));
         assertThat(bench.replies).isEmpty();
-        bench.reject(THIRD, new Failure.Overloaded("third"));
+        bench.reject(THIRD, REJECTION);
 
         assertThat(List.of(1, 2))
-                .allSatisfy(read -> assertThat(result(read)).isEqualTo(new Failed(new Failure.Overloaded("third"))));
+                .allSatisfy(read -> assertThat(result(read)).isEqualTo(new Failed(REJECTION)));
     }
 
     @Test
@@ -196,7 +198,7 @@ class SharedRepairTest {
         readWithStalePeer(1, OLDER);
         readWithStalePeer(2, NEWER);
         bench.reject(SECOND, bench.lastTo(SECOND, Write.class), new Failure.Overloaded("second"));
-        bench.reject(THIRD, new Failure.Overloaded("third"));
+        bench.reject(THIRD, REJECTION);
         assertThat(result(1)).isInstanceOf(Failed.class);
 
         bench.acknowledge(SECOND);

@@ -332,7 +332,7 @@ class IdempotentRetryTest {
         bench.dead.add(THIRD);
         put(version(NOW, SECOND), false);
 
-        bench.reject(SECOND, new Failure.Overloaded("busy"));
+        bench.reject(SECOND, new Failure.StorageFailed("disk full", Failure.Effect.NONE));
         bench.storage.catchUp();
 
         assertThat(bench.sentTo(SECOND, Write.class)).hasSize(1);

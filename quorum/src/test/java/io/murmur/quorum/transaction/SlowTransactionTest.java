@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
-import io.murmur.cluster.atomic.TransactionView;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.protocol.Failure;
 import io.murmur.quorum.FaultyNodes;
 import io.murmur.quorum.Transactions;
 import java.time.Duration;
@@ -19,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests transactions that overloaded replicas or a slow function delay. */
 class SlowTransactionTest {
@@ -47,25 +46,16 @@ class SlowTransactionTest {
         public void onCrash(Node node) {}
     }
 
-    @Test
-    void largeTransactionWaitsForOverloadedReplicas() {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 1 << 20})
+    void waitsForOverloadedReplicas(int bytes) {
         cluster.nodes.values().forEach(node -> node.storage.overloadedWrites = 3);
 
-        write(1 << 20, Duration.ZERO);
+        write(bytes, Duration.ZERO);
         cluster.quiesce();
 
         assertThat(outcomes).singleElement().isInstanceOf(CasOutcome.Done.class);
         assertThat(runs).isOne();
-    }
-
-    @Test
-    void smallTransactionFailsWhenReplicasAreOverloaded() {
-        cluster.nodes.values().forEach(node -> node.storage.overloadedWrites = 1);
-
-        write(1, Duration.ZERO);
-        cluster.quiesce();
-
-        assertThat(((CasOutcome.Failed<Boolean>) outcomes.getFirst()).failure()).isInstanceOf(Failure.Overloaded.class);
     }
 
     @ParameterizedTest
@@ -100,26 +90,18 @@ class SlowTransactionTest {
 
     /** Starts to write a value for a client that keeps waiting. Only the first run of the function takes time. */
     private void write(int bytes, Duration firstRun) {
-        TransactionFunction<Boolean> function = new TransactionFunction<>() {
-            @Override
-            public CompletableFuture<Boolean> run(TransactionView view) {
-                Transactions.put(view, KEY, new byte[bytes]);
-                CompletableFuture<Boolean> result = new CompletableFuture<>();
-                cluster.time.after(runs++ == 0 ? firstRun : Duration.ZERO, () -> result.complete(true));
-                return result;
-            }
-
-            @Override
-            public boolean isClientWaiting() {
-                return true;
-            }
+        TransactionFunction<Boolean> function = view -> {
+            Transactions.put(view, KEY, new byte[bytes]);
+            CompletableFuture<Boolean> result = new CompletableFuture<>();
+            cluster.time.after(runs++ == 0 ? firstRun : Duration.ZERO, () -> result.complete(true));
+            return result;
         };
         long now = cluster.time.nanos();
         cluster.randomNode()
                 .shard
                 .submit(
                         new AtomicRequest.Transaction<>(
-                                List.of(KEY), Consistency.SERIAL, now, now + 1_000_000_000L, function),
+                                List.of(KEY), Consistency.SERIAL, now, now + 1_000_000_000L, () -> true, function),
                         outcomes::add);
     }
 }

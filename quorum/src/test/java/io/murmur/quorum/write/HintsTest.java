@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 /** Tests when a write stores hints, and when a hint counts as an acknowledgement. */
 class HintsTest {
 
+    private static final Failure DISK_FULL = new Failure.StorageFailed("disk full", Failure.Effect.NONE);
     private static final Failure OVERLOADED = new Failure.Overloaded("there");
 
     private final ShardTestBench bench = new ShardTestBench();
@@ -188,7 +189,7 @@ class HintsTest {
     @Test
     void failedWriteStillAwaitsLateAcks() {
         bench.put("value", Consistency.ALL);
-        bench.reject(SECOND, OVERLOADED);
+        bench.reject(SECOND, DISK_FULL);
         bench.failure(Failure.StorageFailed.class);
         assertThat(bench.hints.owners()).containsExactly(SECOND);
 
@@ -273,7 +274,7 @@ class HintsTest {
     void strictLevelsDoNotCountHints() {
         bench.dead.add(THIRD);
         bench.put("value", Consistency.QUORUM);
-        bench.reject(SECOND, OVERLOADED);
+        bench.reject(SECOND, DISK_FULL);
 
         bench.failure(Failure.StorageFailed.class);
         assertThat(bench.hints.owners()).containsExactly(SECOND, THIRD);

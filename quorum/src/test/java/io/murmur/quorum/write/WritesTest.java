@@ -14,6 +14,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -254,12 +255,28 @@ class WritesTest {
     }
 
     @Test
-    void replicaOverloadHasUnknownEffect() {
+    void resendsWriteOnlyToOverloadedReplicas() {
+        bench.put("value", Consistency.ALL);
+        bench.acknowledge(SECOND);
+        bench.reject(THIRD, new Failure.Overloaded("there"));
+        assertThat(bench.replies).isEmpty();
+        bench.sent.clear();
+
+        bench.advance(Duration.ofMillis(5));
+        assertThat(bench.sent).extracting(ShardTestBench.Sent::to).containsExactly(THIRD);
+        bench.acknowledge(THIRD);
+
+        assertThat(bench.result()).isInstanceOf(ClientReply.Written.class);
+    }
+
+    @Test
+    void writeThatStaysOverloadedTimesOutWithUnknownEffect() {
         bench.storage.fault = StorageFault.OVERLOADED;
 
         bench.put("value", Consistency.ALL);
+        bench.advance(Duration.ofSeconds(5));
 
-        assertThat(bench.failure(Failure.StorageFailed.class).effect()).isEqualTo(Effect.UNKNOWN);
+        assertThat(bench.failure(Failure.Timeout.class).effect()).isEqualTo(Effect.UNKNOWN);
     }
 
     @Test
@@ -345,7 +362,7 @@ class WritesTest {
         bench.put("value", Consistency.QUORUM);
         bench.rejectAsStale(SECOND, 7);
 
-        bench.reject(THIRD, new Failure.Overloaded("there"));
+        bench.reject(THIRD, new Failure.StorageFailed("disk full", Failure.Effect.NONE));
         assertThat(bench.replies).as("the ring may yet come").isEmpty();
         bench.advance(Duration.ofSeconds(1));
 

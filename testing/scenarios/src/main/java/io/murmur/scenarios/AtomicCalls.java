@@ -1,5 +1,6 @@
 package io.murmur.scenarios;
 
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.UpdateFunction;
@@ -33,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 /** Translates the register actions of a linearizability test into requests to a node's engine. */
 final class AtomicCalls {
 
+    private static final Requester CONNECTED_CLIENT = () -> true;
+
     private final Engine engine;
     private final NodeEnvironment environment;
     private final boolean usesSerialGets;
@@ -58,7 +61,8 @@ final class AtomicCalls {
         engine.call(
                 request,
                 environment.clock().monotonicNanos(),
-                environment.shard(),
+ CONNECTED_CLIENT,
+ environment.shard(),
                 reply -> callback.accept(result(reply)));
     }
 
@@ -104,7 +108,7 @@ final class AtomicCalls {
             default -> {
                 long now = environment.clock().monotonicNanos();
                 AtomicRequest<Optional<String>> request = new AtomicRequest.OneKey<>(
-                        key, serialLevel, now, deadlineNanos, origin, new ActionFunction(action));
+                        key, serialLevel, now, deadlineNanos, origin, CONNECTED_CLIENT, new ActionFunction(action));
                 engine.shardOf(key).submit(request, environment.shard(), outcome -> callback.accept(result(outcome)));
             }
         }

@@ -65,6 +65,7 @@ record InterceptedAtomicBackend(AtomicBackend cluster, Mutant mutant, BiConsumer
                         it.sinceNanos(),
                         it.deadlineNanos(),
                         it.origin(),
+                        it.requester(),
                         // Only the sweeper changes keys at this level.
                         it.level().equals(Consistency.EACH_QUORUM)
                                 ? mutant.mutateSweeperChange(it.function())
@@ -74,8 +75,7 @@ record InterceptedAtomicBackend(AtomicBackend cluster, Mutant mutant, BiConsumer
                         it.keys(),
                         it.level(),
                         it.sinceNanos(),
-                        it.deadlineNanos(),
-                        mutant.mutateTransaction(it.function()));
+                        it.deadlineNanos(), mutant.mutateRequester(it.requester()), mutant.mutateTransaction(it.function()));
         };
         cluster.submit(mutated, callerLoop, callback);
     }

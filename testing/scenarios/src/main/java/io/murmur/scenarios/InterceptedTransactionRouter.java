@@ -23,7 +23,7 @@ record InterceptedTransactionRouter(TransactionRouter router, Mutant mutant) imp
             router.submit(
                     target,
                     new AtomicRequest.OneKey<>(
-                            target, it.level(), it.sinceNanos(), it.deadlineNanos(), it.origin(), step),
+                            target, it.level(), it.sinceNanos(), it.deadlineNanos(), it.origin(), it.requester(), step),
                     callback);
         } else {
             router.submit(key, request, callback);

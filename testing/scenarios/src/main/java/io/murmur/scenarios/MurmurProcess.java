@@ -6,6 +6,7 @@ import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Hints;
 import io.murmur.cluster.Liveness;
 import io.murmur.cluster.Loop;
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Timers;
@@ -234,7 +235,7 @@ final class MurmurProcess implements SimulatedProcess {
     }
 
     private EngineEnvironment environment() {
-        Liveness liveness = node -> environment.liveness().isAlive(node) && !isConvicted(node);
+        Liveness liveness = node -> mutant.ignoresNetworkPartitions() || (environment.liveness().isAlive(node) && !isConvicted(node));
         return new EngineEnvironment(
                 environment.clock(),
                 environment.disk(),
@@ -668,6 +669,11 @@ final class MurmurProcess implements SimulatedProcess {
     @Override
     public <R> void transact(
             List<Key> keys, Duration timeout, TransactionFunction<R> function, Consumer<CasOutcome<R>> callback) {
+        long deadlineNanos = monotonicNanos() + timeout.toNanos();
+        transact(keys, timeout, () -> deadlineNanos - monotonicNanos() > 0, function, callback);
+    }
+
+    <R> void transact(List<Key> keys, Duration timeout, Requester requester, TransactionFunction<R> function, Consumer<CasOutcome<R>> callback) {
         if (engine.ring() == null || isStopping) {
             callback.accept(new CasOutcome.Failed<>(new Failure.Unavailable(0, 1)));
         } else {
@@ -675,7 +681,7 @@ final class MurmurProcess implements SimulatedProcess {
             EngineShard shard = keys.isEmpty() ? engine.shards().getFirst() : engine.shardOf(keys.getFirst());
             shard.submit(
                     new AtomicRequest.Transaction<>(
-                            keys, Consistency.SERIAL, now, now + timeout.toNanos(), mutant.mutateTransaction(function)),
+                            keys, Consistency.SERIAL, now, now + timeout.toNanos(), mutant.mutateRequester(requester), mutant.mutateTransaction(function)),
                     environment.shard(),
                     callback);
         }

@@ -5,8 +5,10 @@ import io.murmur.cluster.AccessCounters;
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Hints;
 import io.murmur.cluster.PurgeBoundaries;
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
+import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Timers;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.TransactionView;
@@ -77,7 +79,6 @@ import io.murmur.protocol.AtomicOperation.TakePermits;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Invalidations;
 import io.murmur.protocol.ClientRequest;
-import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.ViewElement;
@@ -103,7 +104,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
@@ -1481,19 +1481,11 @@ enum Mutant {
         }
     },
 
-    /** A large transaction fails as soon as its replicas are overloaded. */
-    FAIL_LARGE_ROUND_ON_OVERLOAD("TransactionFlowControlTest#largeTransactionOutlastsABriefOverload") {
+    /** A transaction fails as soon as its replicas are overloaded. */
+    FAIL_ROUND_ON_OVERLOAD("TransactionFlowControlTest#outlastsAnOverload") {
         @Override
         TransactionInbox newInbox(Engine engine, NodeEnvironment environment) {
-            return new TransactionInbox.HidingOverload(engine, environment, new Failure.BadRequest("overloaded"));
-        }
-    },
-
-    /** A transaction of any size keeps resending its requests to overloaded replicas. */
-    RESEND_AFTER_EVERY_OVERLOAD("TransactionFlowControlTest#reportsAnOverloadThatItCannotWaitOut") {
-        @Override
-        TransactionInbox newInbox(Engine engine, NodeEnvironment environment) {
-            return new TransactionInbox.HidingOverload(engine, environment, null);
+            return new TransactionInbox.FailingOnOverload(engine, environment);
         }
     },
 
@@ -1564,18 +1556,32 @@ enum Mutant {
     /** A transaction keeps waiting for its locks after the lease of its new pages has ended. */
     OUTLIVE_PAGE_LEASE("RerunTest#transactionDoesNotOutliveTheLeaseOfItsPages") {
         @Override
-        <R> TransactionFunction<R> mutateTransaction(TransactionFunction<R> function) {
-            return new TransactionFunction<>() {
-                @Override
-                public CompletableFuture<R> run(TransactionView view) {
-                    return function.run(view);
-                }
+        Requester mutateRequester(Requester requester) {
+            return () -> true;
+        }
+    },
 
-                @Override
-                public boolean isClientWaiting() {
-                    return true;
-                }
-            };
+    /** A late change starts although its client has disconnected. */
+    IGNORE_DISCONNECTED_CLIENT("SlowNodesTest#abandonedCommandDoesNotOverwriteNewerData") {
+        @Override
+        Requester mutateRequester(Requester requester) {
+            return () -> true;
+        }
+    },
+
+    /** A late change trusts an open connection, although a network partition may have hidden its end. */
+    TRUST_CONNECTION_AFTER_PARTITION("SlowNodesTest#commandDoesNotStartLateAfterNetworkPartition") {
+        @Override
+        boolean ignoresNetworkPartitions() {
+            return true;
+        }
+    },
+
+    /** A change fails when it is late or its shard is busy, although its client is waiting. */
+    IGNORE_WAITING_CLIENT("SlowNodesTest#commandWaitsForStalledReplicas") {
+        @Override
+        Requester mutateRequester(Requester requester) {
+            return Requester.UNKNOWN;
         }
     },
 
@@ -2686,6 +2692,16 @@ enum Mutant {
     /** Returns the request with which the page store reads or writes pages. */
     ClientRequest mutatePageRequest(ClientRequest request) {
         return request;
+    }
+
+    /** Returns whether the shards consider unreachable nodes alive. */
+    boolean ignoresNetworkPartitions() {
+        return false;
+    }
+
+    /** Returns the node's view of the client of a request. */
+    Requester mutateRequester(Requester requester) {
+        return requester;
     }
 
     /** Returns the transaction that a client or the page store submits. */

@@ -175,27 +175,20 @@ class TransactionInbox {
         }
     }
 
-    /** Keeps the coordinator from learning that a replica is overloaded. */
-    static final class HidingOverload extends TransactionInbox {
-        private final @Nullable Failure substitute;
+    /** Reports an overloaded replica to the coordinator as a permanent failure. */
+    static final class FailingOnOverload extends TransactionInbox {
 
-        /** Creates an inbox that reports another failure instead, or drops the reply if that is null. */
-        HidingOverload(Engine engine, NodeEnvironment environment, @Nullable Failure substitute) {
+        FailingOnOverload(Engine engine, NodeEnvironment environment) {
             super(engine, environment);
-            this.substitute = substitute;
         }
 
         @Override
         List<PeerReply> replies(List<PeerReply> sent) {
-            List<PeerReply> received = new ArrayList<>();
-            for (PeerReply reply : sent) {
-                if (!(reply instanceof PeerReply.Refused it && it.failure() instanceof Failure.Overloaded)) {
-                    received.add(reply);
-                } else if (substitute != null) {
-                    received.add(new PeerReply.Refused(reply.id(), reply.epoch(), substitute));
-                }
-            }
-            return received;
+            return sent.stream()
+                    .map(reply -> reply instanceof PeerReply.Refused it && it.failure() instanceof Failure.Overloaded
+                            ? new PeerReply.Refused(it.id(), it.epoch(), new Failure.BadRequest("overloaded"))
+                            : reply)
+                    .toList();
         }
     }
 

@@ -3,6 +3,7 @@ package io.murmur.scenarios;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
@@ -487,7 +488,7 @@ class RegionRulesTest {
                 node.engine()
                         .shardOf(keys.getFirst())
                         .submit(
-                                new AtomicRequest.Transaction<>(keys, level, now, now + TIMEOUT.toNanos(), function),
+                                new AtomicRequest.Transaction<>(keys, level, now, now + TIMEOUT.toNanos(), Requester.UNKNOWN, function),
                                 Runnable::run,
                                 outcomes::add);
             });

@@ -135,7 +135,7 @@ class RerunTest {
         CasOutcome<Boolean> outcome = cluster.inProcess(node, (process, callback) -> {
             long now = process.monotonicNanos();
             process.newPageOperation(Duration.ZERO, () -> isClientWaiting)
-                    .update(A, Consistency.SERIAL, now, now + TIMEOUT.toNanos(), null, put, callback);
+                    .update(A, Consistency.SERIAL, now, now + 3 * TIMEOUT.toNanos(), null, put, callback);
         });
         cluster.run(5);
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.Network;
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
@@ -42,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -348,22 +350,22 @@ final class TransactionCluster {
 
     /** Starts a transaction whose client keeps waiting after the deadline, as a Redis client does. */
     <R> Pending<R> transactAsync(NodeId node, List<Key> declared, TransactionFunction<R> function) {
-        return submit(node, declared, TIMEOUT, new TransactionFunction<R>() {
-            @Override
-            public CompletableFuture<R> run(TransactionView view) {
-                return function.run(view);
-            }
-
-            @Override
-            public boolean isClientWaiting() {
-                return true;
-            }
-        });
+        return submit(node, declared, TIMEOUT, () -> true, function);
     }
 
+    /** Starts a transaction whose client is not known to be waiting. */
     <R> Pending<R> submit(NodeId node, List<Key> declared, Duration timeout, TransactionFunction<R> function) {
+        return submit(node, declared, timeout, Requester.UNKNOWN, function);
+    }
+
+    <R> Pending<R> submit(NodeId node, List<Key> declared, Duration timeout, Requester requester, TransactionFunction<R> function) {
+        return start(node, (process, callback) -> process.transact(declared, timeout, requester, function, callback));
+    }
+
+    /** Starts any request in a node's process. */
+    <R> Pending<R> start(NodeId node, BiConsumer<MurmurProcess, Consumer<CasOutcome<R>>> request) {
         Pending<R> pending = new Pending<>(node);
-        world.runInProcess(node, process -> process.transact(declared, timeout, function, pending::end));
+        world.runInProcess(node, process -> request.accept((MurmurProcess) process, pending::end));
         return pending;
     }
 

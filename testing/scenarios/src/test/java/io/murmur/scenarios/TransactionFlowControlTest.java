@@ -72,26 +72,10 @@ class TransactionFlowControlTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"NONE, true", "FAIL_LARGE_ROUND_ON_OVERLOAD, false"})
-    void largeTransactionOutlastsABriefOverload(Mutant mutant, boolean isCommitted) {
-        assertThat(outcomeOfOverload(mutant, 600, Duration.ofMillis(300)))
+    @CsvSource({"NONE, 2, true", "NONE, 600, true", "FAIL_ROUND_ON_OVERLOAD, 2, false"})
+    void outlastsAnOverload(Mutant mutant, int keys, boolean isCommitted) {
+        assertThat(outcomeOfOverload(mutant, keys, Duration.ofSeconds(2)))
                 .isInstanceOf(isCommitted ? CasOutcome.Done.class : CasOutcome.Failed.class);
-    }
-
-    /** A small transaction has not caused the overload, and a large one does not wait indefinitely. */
-    @ParameterizedTest
-    @CsvSource({
-        "NONE, 2, 50, true",
-        "NONE, 600, 2000, true",
-        "RESEND_AFTER_EVERY_OVERLOAD, 2, 50, false",
-        "RESEND_AFTER_EVERY_OVERLOAD, 600, 2000, false"
-    })
-    void reportsAnOverloadThatItCannotWaitOut(Mutant mutant, int keys, int millis, boolean isReported) {
-        CasOutcome<?> outcome = outcomeOfOverload(mutant, keys, Duration.ofMillis(millis));
-
-        assertThat(outcome instanceof CasOutcome.Failed<?> it && it.failure().equals(OVERLOADED))
-                .as("%s", outcome)
-                .isEqualTo(isReported);
     }
 
     /** Runs a transaction whose lock requests all replicas reject for some time. */

@@ -271,7 +271,7 @@ class TransactionProgressTest {
     @Test
     void operationThatTimesOutBehindALongTransactionHasNoEffect() {
         TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
-        cluster.transactAsync(FIRST, BOTH, cluster.slowly(Duration.ofSeconds(3), BOTH, BOTH));
+        cluster.transactAsync(FIRST, BOTH, cluster.slowly(TransactionCluster.TIMEOUT.plusSeconds(1), BOTH, BOTH));
         cluster.world.run(Duration.ofMillis(50));
 
         assertThat(cluster.incrementOne(SECOND, A).failure().effect()).isEqualTo(Failure.Effect.NONE);

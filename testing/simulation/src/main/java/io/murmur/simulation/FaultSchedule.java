@@ -29,6 +29,8 @@ final class FaultSchedule {
         DUPLICATION,
         DELAY,
         SLOW_NODE,
+        /** Limits the CPU time of several nodes, so that a majority can be slow. */
+        SLOW_CPUS,
         SLOW_DISK,
         FULL_DISK,
         /** Leaves a random part of the space below the free-disk floor, on one node or on all. */
@@ -182,6 +184,11 @@ final class FaultSchedule {
             case SLOW_NODE -> {
                 world.slowDown(node, random.nextInt(10, 1_000));
                 scheduleRecovery(() -> world.slowDown(node, 1));
+            }
+            case SLOW_CPUS -> {
+                for (NodeId each : random.nextBoolean() ? nodes : List.copyOf(randomSubset(nodes))) {
+                    scheduleRecovery(world.throttle(each, random.nextDouble(0.05, 0.5), Duration.ofMillis(random.nextLong(100, 800))));
+                }
             }
             case SLOW_DISK -> {
                 world.slowDisk(node, random.nextInt(5, 200));

@@ -11,6 +11,7 @@ final class Machine {
     private final SimulatedDisk disk;
     private final RandomGenerator random;
     private long skewMillis;
+    private CpuQuota quota = CpuQuota.UNLIMITED;
     private int slowness = 1;
     private int diskSlowness = 1;
     private long downSinceNanos;
@@ -98,6 +99,14 @@ final class Machine {
     }
 
     /** Returns the factor by which event-loop tasks take longer than normal. */
+    CpuQuota quota() {
+        return quota;
+    }
+
+    void throttle(CpuQuota next) {
+        quota = next;
+    }
+
     int slowness() {
         return slowness;
     }
@@ -118,6 +127,7 @@ final class Machine {
     /** Clears all injected slowdowns and disk faults. The clock keeps its skew. */
     void heal() {
         slowness = 1;
+        quota = CpuQuota.UNLIMITED;
         diskSlowness = 1;
         disk.heal();
     }

@@ -4,12 +4,14 @@ import io.murmur.cluster.Loop;
 import io.murmur.cluster.Timers;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** A simulated thread that runs tasks one at a time in submission order. Each task consumes simulated time. */
 final class SimulatedThread implements Loop {
 
     private final EventScheduler scheduler;
     private final LongSupplier taskNanos;
+    private final Supplier<CpuQuota> quota;
     private final Consumer<Runnable> taskRunner;
     private final Timers timers;
     private long busyUntilNanos;
@@ -21,16 +23,17 @@ final class SimulatedThread implements Loop {
      * @param taskNanos supplies the duration of the next task
      * @param taskRunner runs a task in the owning process, or drops it if the process has exited
      */
-    SimulatedThread(EventScheduler scheduler, LongSupplier taskNanos, Consumer<Runnable> taskRunner) {
+    SimulatedThread(EventScheduler scheduler, LongSupplier taskNanos, Supplier<CpuQuota> quota, Consumer<Runnable> taskRunner) {
         this.scheduler = scheduler;
         this.taskNanos = taskNanos;
+        this.quota = quota;
         this.taskRunner = taskRunner;
         this.timers = new SimulatedTimers(scheduler, this);
     }
 
     @Override
     public void execute(Runnable task) {
-        busyUntilNanos = Math.max(busyUntilNanos, scheduler.nowNanos()) + taskNanos.getAsLong();
+        busyUntilNanos = quota.get().nextRunnableNanos(Math.max(busyUntilNanos, scheduler.nowNanos()) + taskNanos.getAsLong());
         scheduler.at(
                 busyUntilNanos,
                 () -> taskRunner.accept(() -> {

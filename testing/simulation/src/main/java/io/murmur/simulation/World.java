@@ -390,6 +390,17 @@ public final class World {
         }
     }
 
+    /**
+     * Limits a node's CPU time as a container's quota does: it runs only for the given share of each period. Returns an
+     * action that ends the limit.
+     */
+    public Runnable throttle(NodeId id, double share, Duration period) {
+        Machine machine = machine(id);
+        log(machine.port().name(), "runs for " + Math.round(100 * share) + " % of every " + period.toMillis() + " ms");
+        machine.throttle(new CpuQuota(period.toNanos(), (long) (share * period.toNanos()), machine.random().nextLong(period.toNanos())));
+        return () -> machine.throttle(CpuQuota.UNLIMITED);
+    }
+
     /** Returns a node's disk, for fault injection. */
     public SimulatedDisk disk(NodeId id) {
         return machine(id).disk();

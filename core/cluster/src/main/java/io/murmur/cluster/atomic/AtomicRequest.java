@@ -1,5 +1,6 @@
 package io.murmur.cluster.atomic;
 
+import io.murmur.cluster.Requester;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.protocol.IdempotencyKey;
@@ -22,6 +23,9 @@ public sealed interface AtomicRequest<R> {
     /** Returns the deadline, on the monotonic clock. */
     long deadlineNanos();
 
+    /** Returns the client, on which it depends whether the request may start late. */
+    Requester requester();
+
     /**
      * An operation on one key, which needs only Paxos.
      *
@@ -33,8 +37,15 @@ public sealed interface AtomicRequest<R> {
             long sinceNanos,
             long deadlineNanos,
             @Nullable IdempotencyKey origin,
+            Requester requester,
             UpdateFunction<R> function)
-            implements AtomicRequest<R> {}
+            implements AtomicRequest<R> {
+
+        /** Creates a request for an {@linkplain Requester#UNKNOWN unknown} client. */
+        public OneKey(Key key, Consistency level, long sinceNanos, long deadlineNanos, @Nullable IdempotencyKey origin, UpdateFunction<R> function) {
+            this(key, level, sinceNanos, deadlineNanos, origin, Requester.UNKNOWN, function);
+        }
+    }
 
     /**
      * A transaction on any keys of any caches.
@@ -43,6 +54,6 @@ public sealed interface AtomicRequest<R> {
      *     empty at a serial level
      */
     record Transaction<R>(
-            List<Key> keys, Consistency level, long sinceNanos, long deadlineNanos, TransactionFunction<R> function)
+            List<Key> keys, Consistency level, long sinceNanos, long deadlineNanos, Requester requester, TransactionFunction<R> function)
             implements AtomicRequest<R> {}
 }

@@ -31,12 +31,5 @@ public interface TransactionFunction<R> {
      */
     CompletableFuture<R> run(TransactionView view);
 
-    /**
-     * Returns whether the client is known to be waiting for the reply. The request then outlives its deadline while it
-     * queues for locks or does its work. Otherwise it must start its last run soon after its arrival, because the
-     * client may have retried it elsewhere. Called on any event loop.
-     */
-    default boolean isClientWaiting() {
-        return false;
-    }
+    
 }

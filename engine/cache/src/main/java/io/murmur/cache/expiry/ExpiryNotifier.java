@@ -270,7 +270,7 @@ public final class ExpiryNotifier implements CellObserver {
         readsInFlight++;
         long now = environment.clock().monotonicNanos();
         long deadlineNanos = now + settings.readTimeout().toNanos();
-        quorum.coordinate(new ClientRequest.Get(0, 0, deadlineNanos, due.key(), Consistency.QUORUM), now, reply -> {
+        quorum.coordinate(new ClientRequest.Get(0, 0, deadlineNanos, due.key(), Consistency.QUORUM), reply -> {
             readsInFlight--;
             ClientReply.Result result = ((ClientReply.One) reply).result();
             if (result instanceof ClientReply.Value value) {

@@ -1,5 +1,6 @@
 package io.murmur.datatypes.page;
 
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
@@ -13,7 +14,6 @@ import io.murmur.model.TagGeneration;
 import io.murmur.model.TypedValue;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * determines the next step.
  *
  * <p>A request on one key starts as a Paxos operation, which holds no lock, so each rerun is a new submission. It
- * becomes a transaction if it needs another key or a worker, keeps being postponed, or times out. A transaction fetches
+ * becomes a transaction if it needs another key or a worker, or keeps being postponed. A transaction fetches
  * pages, writes pages and moves to a worker within one submission, while its keys stay locked, so no writer can starve
  * it.
  *
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the result type of the caller's function
  */
 @SuppressWarnings("unchecked")
-abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>> {
+abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, Requester {
     final AtomicExecutor operation;
     final Consistency level;
     final Consumer<CasOutcome<R>> callback;
@@ -89,14 +89,9 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>> {
             committed.unflushed.forEach(
                     (key, pages) -> operation.store().flusher().start(key, level, pages));
             complete(new CasOutcome.Done<>((R) committed.result, done.version(), done.holders()));
-        } else if (!(outcome instanceof CasOutcome.Failed<Object> failed && tryWaitForLock(failed.failure()))) {
+        } else {
             complete((CasOutcome<R>) outcome);
         }
-    }
-
-    /** Continues a failed request in a form that can wait for a long transaction, and returns whether it did. */
-    boolean tryWaitForLock(Failure failure) {
-        return false;
     }
 
     /** Starts the work that must precede the next run. Call it on the caller's event loop. */
@@ -122,11 +117,16 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>> {
         }
     }
 
-    /** Returns whether the request may outlive its deadline. It must not outlive the leases of its pages. */
+    /** Returns whether the request may continue late. It must not outlive the leases of its pages. */
+    @Override
     public final boolean isClientWaiting() {
         RootAdmission roots = admission;
         return (roots == null || roots.areLeasesValidAt(operation.nowNanos() + timeoutNanos))
                 && operation.isClientWaiting();
+    }
+
+    final Requester requester() {
+        return operation.mayOutliveDeadline() ? this : Requester.UNKNOWN;
     }
 
     private void fail(Failure failure) {
@@ -161,9 +161,6 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>> {
         /** Enough to fetch one path through a deep tree. */
         private static final int MAX_SUBMISSIONS = 6;
 
-        /** Enough for a transaction to notice silent replicas. It extends its deadline if they reply. */
-        private static final long LOCK_CHECK_NANOS = Duration.ofMillis(500).toNanos();
-
         /** Higher than for a transaction, because leaving the event loop also costs the rounds of a transaction. */
         private static final int MAX_ELEMENTS_ON_LOOP = 10 * AtomicExecutor.MAX_ELEMENTS_ON_LOOP;
 
@@ -188,7 +185,7 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>> {
         void submit() {
             postponed = null;
             submissions++;
-            operation.submit(new AtomicRequest.OneKey<>(key, level, sinceNanos, deadlineNanos, origin, this), this);
+            operation.submit(new AtomicRequest.OneKey<>(key, level, sinceNanos, deadlineNanos, origin, requester(), this), this);
         }
 
         @Override
@@ -199,25 +196,6 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>> {
             }
             boolean isStarving = submissions >= MAX_SUBMISSIONS && canBecomeTransaction();
             return isSlow || isStarving ? new Transaction<>(this, List.of(key), task(), isSlow) : this;
-        }
-
-        /** Paxos cannot distinguish a locked key from silent replicas. A transaction can, and waits only for a lock. */
-        @Override
-        boolean tryWaitForLock(Failure failure) {
-            // A deletion within one region must write a tombstone even for an absent key, which a transaction omits.
-            boolean mayBeRegional =
-                    isDeletion() && !level.equals(Consistency.SERIAL) && !level.equals(Consistency.QUORUM);
-            if (!(failure instanceof Failure.Timeout)
-                    || failure.effect() != Failure.Effect.NONE
-                    || !canBecomeTransaction()
-                    || mayBeRegional
-                    || !isClientWaiting()) {
-                return false;
-            }
-            sinceNanos = operation.nowNanos();
-            deadlineNanos = sinceNanos + LOCK_CHECK_NANOS;
-            new Transaction<>(this, List.of(key), task(), false).submit();
-            return true;
         }
 
         /** A transaction has no idempotency key, and sees no tags. */
@@ -339,7 +317,7 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>> {
 
         @Override
         void submit() {
-            operation.submit(new AtomicRequest.Transaction<>(keys, level, sinceNanos, deadlineNanos, this), this);
+            operation.submit(new AtomicRequest.Transaction<>(keys, level, sinceNanos, deadlineNanos, requester(), this), this);
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.murmur.datatypes.page;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.UpdateFunction;
@@ -68,9 +69,7 @@ public final class AtomicExecutor implements PageSource {
     private int lookups;
 
     /** The command that uses an operation. Thread-safe. */
-    public interface Caller {
-        /** Returns whether the client is still waiting for the reply. */
-        boolean isClientWaiting();
+    public interface Caller extends Requester {
 
         /** Returns the threads for the command's slow functions. */
         Workers workers();

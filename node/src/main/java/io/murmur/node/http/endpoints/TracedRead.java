@@ -1,6 +1,7 @@
 package io.murmur.node.http.endpoints;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.cluster.Requester;
 import io.murmur.engine.EngineShard;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -52,7 +53,7 @@ record TracedRead(Key key, Consistency level) {
     CompletableFuture<ClientReply> execute(EngineShard shard, long deadlineNanos) {
         CompletableFuture<ClientReply> reply = new CompletableFuture<>();
         shard.coordinate(
-                new ClientRequest.Get(0, 0, deadlineNanos, key, level, true), System.nanoTime(), reply::complete);
+                new ClientRequest.Get(0, 0, deadlineNanos, key, level, true), System.nanoTime(), Requester.UNKNOWN, reply::complete);
         return reply;
     }
 

@@ -89,22 +89,6 @@ public final class RequestDecoder {
         this.budget = budget;
     }
 
-    /**
-     * Discards the large arguments of the current request for lack of memory. The request is still returned, with a
-     * {@link CommandRequest#rejection}.
-     *
-     * @return the number of reserved bytes that the caller must release
-     */
-    long discardLargeArguments() {
-        rejection = "TRYAGAIN overloaded: not enough memory for this large request; the command was not run";
-        isSkipping = true;
-        argument = EMPTY;
-        List<byte[]> before = arguments == null ? List.of() : arguments;
-        long held = largeArgumentBytes(before);
-        before.replaceAll(each -> each.length > LARGE_VALUE_BYTES ? EMPTY : each);
-        return held;
-    }
-
     /** Returns the total size of the large arguments. */
     static long largeArgumentBytes(Iterable<byte[]> arguments) {
         long bytes = 0;

@@ -21,7 +21,7 @@ public final class RequestStream {
     /** Receives flow-control events and prefetch hints. */
     public interface Listener {
 
-        /** Called when decoding can resume, because memory was granted or the wait for it timed out. */
+        /** Called when decoding can resume, because memory was granted. */
         void onResume();
 
         /** Called when the client stalls in the middle of a large request while other clients wait for memory. */
@@ -49,13 +49,13 @@ public final class RequestStream {
 
     public RequestStream(RequestDecoder.Bounds bounds, ByteBudget budget, EventLoop loop, Listener listener) {
         this.budgetShare =
-                new MemoryReservation(budget, loop, MemoryReservation.WaitPolicy.LIMITED, new BudgetListener(listener));
+                new MemoryReservation(budget, loop,  new BudgetListener(listener));
         this.decoder = new RequestDecoder(bounds, budgetShare::tryReserve);
         this.requests = new RequestQueue(decoder, listener::prefetch);
     }
 
-    /** Resumes decoding when memory is granted. On timeout, first discards the request's large arguments. */
-    private final class BudgetListener implements MemoryReservation.Listener {
+    /** Resumes decoding when memory is granted.  */
+    private static final class BudgetListener implements MemoryReservation.Listener {
 
         private final Listener listener;
 
@@ -65,12 +65,6 @@ public final class RequestStream {
 
         @Override
         public void onGranted() {
-            listener.onResume();
-        }
-
-        @Override
-        public void onWaitTimeout() {
-            budgetShare.release(decoder.discardLargeArguments());
             listener.onResume();
         }
 
@@ -128,9 +122,7 @@ public final class RequestStream {
             append(ByteBufAllocator.DEFAULT.buffer(chunk.length).writeBytes(chunk));
             request = requests.next(unread);
         }
-        if (request != null && request.largeArgumentBytes() > 0) {
-            budgetShare.markReceived();
-        }
+        
         return request;
     }
 
@@ -148,8 +140,16 @@ public final class RequestStream {
         return backlogBytes + (unread == null ? 0 : unread.readableBytes() + decoder.heldBytes());
     }
 
+    /** Records that a request has started. Until then, a blocked command or a slow client can delay it indefinitely. */
+    public void onStarted(long largeArgumentBytes) {
+        if (largeArgumentBytes > 0) {
+            budgetShare.markStarted(largeArgumentBytes);
+        }
+    }
+
     /** Releases the memory reserved for a rejected request. */
     public void onRejected(CommandRequest request) {
+        onStarted(request.largeArgumentBytes());
         budgetShare.release(request.largeArgumentBytes());
     }
 

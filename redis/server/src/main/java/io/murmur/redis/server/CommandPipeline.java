@@ -17,13 +17,18 @@ final class CommandPipeline {
     /** Maximum number of commands in flight. */
     private static final int MAX_IN_FLIGHT = 1024;
 
+    private static final int WINDOW_STEP = 4;
+
+    /** The window shrinks while commands take longer. Further ones then wait in the socket, where they have no timeout. */
+    private static final long TARGET_LATENCY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     /** Limit on the expected total reply size of the commands in flight, estimated from the largest recent reply. */
     private static final long MAX_EXPECTED_REPLY_BYTES = 16 << 20;
 
     /** No further command starts while pending requests and buffered replies occupy this many bytes. */
     private static final long MAX_BUFFERED_BYTES = 16 << 20;
 
-    /** Maximum number of commands in flight until the size of their replies has been observed. */
+    /** Maximum number of commands in flight until their latency and the size of their replies have been observed. */
     private static final int INITIAL_IN_FLIGHT = 16;
 
     /** The connection is closed if more than this many push messages queue up behind a slow command. */
@@ -35,6 +40,10 @@ final class CommandPipeline {
     private final Deque<PendingCommand> pending = new ArrayDeque<>();
     private final InFlightKeys keys = new InFlightKeys();
     private final long maxExpectedReplyBytes;
+    
+    /** The current limit on the commands in flight, like TCP's congestion window. */
+    private int window = INITIAL_IN_FLIGHT;
+
     private int inFlight;
     private long commands;
     private int running;
@@ -64,7 +73,7 @@ final class CommandPipeline {
      */
     boolean hasCapacity() {
         return !isExclusive
-                && inFlight < MAX_IN_FLIGHT
+                && inFlight < window
                 && (inFlight == 0 || (long) inFlight * replySizeEstimate < maxExpectedReplyBytes)
                 && pending.size() < MAX_IN_FLIGHT
                 && heldBytes < MAX_BUFFERED_BYTES;
@@ -149,6 +158,12 @@ final class CommandPipeline {
         running--;
         runningWrites -= command.conflictsWithReads() ? 1 : 0;
         runningExclusive -= command.isExclusive() ? 1 : 0;
+    }
+
+    /** Adapts the number of commands in flight to the latency of a completed one. */
+    void adaptWindow(long latencyNanos) {
+        int step = latencyNanos > TARGET_LATENCY_NANOS ? -WINDOW_STEP : WINDOW_STEP;
+        window = Math.clamp(window + step, INITIAL_IN_FLIGHT, MAX_IN_FLIGHT);
     }
 
     /** Accounts for memory that a command occupies until its reply is written. */

@@ -1,5 +1,6 @@
 package io.murmur.redis.server;
 
+import io.murmur.cluster.Requester;
 import io.murmur.model.CacheSettings;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
@@ -90,6 +91,9 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     /** The time at which input was last received or reading last resumed, from {@link #nanoTime}. */
     private long quietSinceNanos;
 
+    /** The time since which the next command has been unable to start, or null. */
+    private @Nullable Long busySinceNanos;
+
     private boolean isPaused;
     private boolean isProcessing;
     /** Whether reading has stopped. Requests that were already received still run. */
@@ -98,6 +102,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     /** Whether the connection has stopped starting commands. */
     private boolean isClosing;
 
+    private volatile boolean isInputShutDown;
     private volatile boolean isClosed;
 
     /** Handles flow-control events and prefetch hints from the request stream. */
@@ -256,6 +261,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
      * still complete. After a longer wait the client has presumably timed out, so the connection is closed.
      */
     private void onInputShutdown() {
+        isInputShutDown = true;
         if (replies.isDrained() || server.pauseDetector().exceedsThreshold(nanoTime.getAsLong() - quietSinceNanos)) {
             channel.close();
         } else {
@@ -331,7 +337,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
                     break;
                 }
                 waiting = null;
-                if (isAbandoned(commandTimer.lastNanos())) {
+                if (isAbandoned(commandTimer.lastNanos()) || hasGivenUpDuringBackpressure()) {
                     isClosing = true;
                     break;
                 }
@@ -361,6 +367,9 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
             isClosing = true;
         }
         boolean isBusy = requests.isWaitingForMemory() || (requests.hasMore() && (waiting != null || !hasCapacity()));
+        if (isBusy && busySinceNanos == null) {
+            busySinceNanos = nanoTime.getAsLong();
+        }
         boolean shouldStopReading = isDraining || isClosing || (stall.isStalled() ? isBacklogFull() : isBusy);
         if (channel.config().isAutoRead() == shouldStopReading && !isClosed) {
             channel.config().setAutoRead(!shouldStopReading);
@@ -370,6 +379,16 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
             }
         }
         closeIfDone();
+    }
+
+    /** Returns whether the client has disconnected during a long wait, in which its socket was not read. */
+    private boolean hasGivenUpDuringBackpressure() {
+        Long sinceNanos = busySinceNanos;
+        if (sinceNanos == null) {
+            return false;
+        }
+        busySinceNanos = null;
+        return nanoTime.getAsLong() - sinceNanos > Requester.MIN_CLIENT_TIMEOUT_NANOS && server.pauseDetector().hasDisconnected(channel, System.nanoTime());
     }
 
     private long maxBacklogBytes() {
@@ -449,6 +468,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         lastCommand = next.command().name();
         auth.onCommand(lastCommand);
         pipeline.add(pending, next);
+        requests.onStarted(pending.reservedBytes());
         server.tracking().beforeCommand(session, next);
         if (isBatched) {
             batcher.add(next, pending);
@@ -501,6 +521,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
             return;
         }
         commandTimer.onCompleted(command, reply);
+        pipeline.adaptWindow(commandTimer.lastNanos() - command.startNanos());
         pipeline.writeCompleted(command, reply, replies, session);
         if (!isProcessing) {
             if (requests.hasMore() || waiting != null || isClosing || isDraining) {
@@ -570,7 +591,12 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
 
     @Override
     public boolean isInputClosed() {
-        return isClosed || isDraining || Transport.hasPeerClosed(channel, System.nanoTime());
+        return isDraining || !isClientConnected();
+    }
+
+    @Override
+    public boolean isClientConnected() {
+        return !isClosed && !isInputShutDown && !Transport.hasPeerClosed(channel, System.nanoTime());
     }
 
     /** Sets or clears the authenticated user, and adjusts the request size limits. */

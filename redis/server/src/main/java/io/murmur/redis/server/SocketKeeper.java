@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
  * {@link SocketKeeperProcess} (SCM_RIGHTS, see unix(7)), which leaves it alone while the node is healthy. When the node
  * dies, the helper shuts down output and discards input until the client closes.
  *
- * <p>If heartbeats stop for 1 s, the node is suspended or in a long garbage collection. The helper then shuts down
- * output on the connections from other nodes, so that they route clients elsewhere. After 1.5 s it does the same for
+ * <p>If the node neither sends heartbeats nor uses CPU time for 1.3 s, it is suspended. The helper then shuts down
+ * output on the connections from other nodes, so that they route clients elsewhere. After 1.7 s it does the same for
  * existing and new client connections, until heartbeats resume. Clients thus fail over without waiting for two timeouts
  * of 2 s or more.
  *

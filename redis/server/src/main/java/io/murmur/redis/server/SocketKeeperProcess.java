@@ -23,6 +23,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.channels.NotYetConnectedException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -45,14 +46,17 @@ final class SocketKeeperProcess {
 
     private static final int CHECK_INTERVAL_MILLIS = 100;
 
-    /** Number of checks without a heartbeat (1 s) after which other nodes are disconnected from the stalled node. */
-    private static final int PEER_DISCONNECT_CHECKS = 10;
+    /** Number of checks after which a heartbeat is late, and the node's CPU time is sampled. */
+    private static final int LATE_CHECKS = 3;
+
+    /** Number of checks (1.3 s) after which other nodes are disconnected. A pause of a second stays below it. */
+    private static final int PEER_DISCONNECT_CHECKS = 13;
 
     /**
-     * Number of checks without a heartbeat (1.5 s) after which clients are disconnected. By then other nodes no longer
-     * route clients here, and client timeouts of 2 s or more have not fired yet.
+     * Number of checks (1.7 s) after which clients are disconnected. By then other nodes no longer route clients here,
+     * and client timeouts of 2 s or more have not fired yet.
      */
-    private static final int CLIENT_DISCONNECT_CHECKS = 15;
+    private static final int CLIENT_DISCONNECT_CHECKS = 17;
 
     /** Limits the connections accepted for a stalled node to fewer descriptors than the node reserves for storage. */
     private static final int MAX_NEW_CONNECTIONS = 48;
@@ -67,10 +71,14 @@ final class SocketKeeperProcess {
     /** The numbers of sockets that the node released before their descriptors arrived. */
     private final Set<Long> releasedEarly = new HashSet<>();
 
-    /** Checks since the last line from the node. Counting checks instead of time ignores pauses of this process. */
+    /**
+     * Checks since the last line from the node, except those while it used CPU time. Counting checks instead of time
+     * ignores pauses of this process.
+     */
     private int checksSinceHeartbeat;
 
     private final AtomicInteger newConnections = new AtomicInteger();
+    private Duration nodeCpuTime = Duration.ZERO;
     private long nextNumber;
     private @Nullable Channel node;
 
@@ -161,6 +169,10 @@ final class SocketKeeperProcess {
      * for disconnects before running commands.
      */
     private synchronized void checkHeartbeat() {
+        // A node that collects garbage under a CPU limit is silent for seconds, but only slow.
+        if (checksSinceHeartbeat >= LATE_CHECKS && hasNodeUsedCpu()) {
+            checksSinceHeartbeat = LATE_CHECKS;
+        }
         List<Socket> listening = listening();
         if (listening.isEmpty() || ++checksSinceHeartbeat < PEER_DISCONNECT_CHECKS) {
             return;
@@ -181,6 +193,12 @@ final class SocketKeeperProcess {
         }
         // Also disconnect clients that reconnect.
         rejectNewConnections(MAX_NEW_CONNECTIONS);
+    }
+
+    private boolean hasNodeUsedCpu() {
+        Duration before = nodeCpuTime;
+        nodeCpuTime = ProcessHandle.current().parent().flatMap(parent -> parent.info().totalCpuDuration()).orElse(before);
+        return !nodeCpuTime.equals(before);
     }
 
     /** Returns the listening sockets that this process holds. */

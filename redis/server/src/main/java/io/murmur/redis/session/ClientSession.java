@@ -5,7 +5,6 @@ import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
 import io.murmur.redis.backend.ChangeBackend;
-import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.security.User;
@@ -51,6 +50,9 @@ public final class ClientSession {
          * client may still be reading replies.
          */
         boolean isInputClosed();
+
+        /** Returns whether the client has not closed its side, even if this node is shutting down. Thread-safe. */
+        boolean isClientConnected();
 
         /**
          * Returns whether the client disconnected while this process was paused. It may since have retried on another

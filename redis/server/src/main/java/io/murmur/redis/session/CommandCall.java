@@ -190,7 +190,7 @@ public final class CommandCall implements AtomicExecutor.Caller {
 
     @Override
     public boolean isClientWaiting() {
-        return !session.connection().isInputClosed();
+        return session.connection().isClientConnected();
     }
 
     @Override

@@ -82,7 +82,7 @@ class CommandBatcherTest {
                     statistics,
                     null,
                     () -> 10,
-                    new ByteBudget(1 << 20, Duration.ofSeconds(1), () -> false),
+                    new ByteBudget(1 << 20, () -> false),
                     new ClientBuffers(20 << 20, System::nanoTime, line -> {}),
                     new ProcessPauseDetector(Duration.ofDays(1), System.nanoTime(), (client, since) -> false))
             .connection(channel, false, channel.eventLoop().ticker()::nanoTime);

@@ -101,7 +101,7 @@ class RespConnectionTest {
     /** The threshold is so high that only simulated pauses are detected. */
     private final ProcessPauseDetector pauses = pauseDetector(Duration.ofDays(1));
 
-    private final ByteBudget budget = new ByteBudget(1 << 20, Duration.ofSeconds(1), () -> false);
+    private final ByteBudget budget = new ByteBudget(1 << 20, () -> false);
     private final ClientBuffers buffers = new ClientBuffers(20 << 20, System::nanoTime, line -> {});
     private final RespServer server = server(1000, null);
     private final EmbeddedChannel channel = new EmbeddedChannel();
@@ -1166,21 +1166,23 @@ class RespConnectionTest {
         assertThat(budget.reservedBytes()).isZero();
     }
 
-    @Test
-    void rejectsLargeRequestWhenWaitForMemoryTimesOut() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void largeRequestWaitsForMemoryAsLongAsItsClientDoes(boolean hasGivenUp) {
         write(channel, set("a", 700_000));
-        EmbeddedChannel other = connect();
-        other.freezeTime();
-        String second = set("b", 700_000);
-        write(other, second.substring(0, 100_000));
-        advance(other, 2);
-        assertThat(other.config().isAutoRead()).isTrue();
-        write(other, second.substring(100_000) + "ping\n");
+        EmbeddedChannel other = new EmbeddedChannel();
+        other.pipeline().addLast(server.connection(other, false, other.eventLoop().ticker()::nanoTime));
+        other.pipeline().fireChannelActive();
+        write(other, set("b", 700_000));
+        advance(other, 60);
+        assertThat(other.config().isAutoRead()).isFalse();
+        hasClientDisconnected = hasGivenUp;
 
-        assertThat(repliesOf(other)).startsWith("-TRYAGAIN overloaded").endsWith("|+PONG|");
-        assertThat(started).hasSize(1);
+        complete(started.keySet().iterator().next());
+        other.runPendingTasks();
+
+        assertThat(started).hasSize(hasGivenUp ? 0 : 1);
         other.close();
-        assertThat(budget.reservedBytes()).isEqualTo(700_000);
     }
 
     @Test

@@ -1,0 +1,246 @@
+package io.murmur.scenarios;
+
+import static io.murmur.scenarios.TransactionCluster.A;
+import static io.murmur.scenarios.TransactionCluster.B;
+import static io.murmur.scenarios.TransactionCluster.C;
+import static io.murmur.scenarios.TransactionCluster.FIRST;
+import static io.murmur.scenarios.TransactionCluster.SECOND;
+import static io.murmur.scenarios.TransactionCluster.THIRD;
+import static io.murmur.scenarios.TransactionCluster.count;
+import static io.murmur.scenarios.TransactionCluster.counter;
+import static io.murmur.scenarios.TransactionCluster.increment;
+import static io.murmur.scenarios.TransactionCluster.key;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.cluster.Requester;
+import io.murmur.cluster.atomic.AtomicRequest;
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.scenarios.TransactionCluster.Hold;
+import io.murmur.scenarios.TransactionCluster.Pending;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that the commands of a connected Redis client wait for slow nodes, and that abandoned ones do not. */
+class SlowNodesTest {
+
+    /** The default of {@code timeouts.write}. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+    /** Longer than any client is assumed to wait. */
+    private static final Duration DELAY = Duration.ofSeconds(3);
+
+    private static final List<NodeId> NODES = List.of(FIRST, SECOND, THIRD);
+    private static final int NEWER = 100;
+
+    private TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
+    private Mutant mutant = Mutant.NONE;
+    private boolean isConnected = true;
+
+    /** The ways to change a key. The first sets it to 1, and the others increment it. */
+    enum Command {
+        PLAIN,
+        ATOMIC,
+        TRANSACTION
+    }
+
+    static Stream<Arguments> commands(Mutant mutant) {
+        return Stream.of(Command.values()).flatMap(it -> Stream.of(Arguments.of(it, Mutant.NONE), Arguments.of(it, mutant)));
+    }
+
+    static Stream<Arguments> waitingCommands() {
+        return commands(Mutant.IGNORE_WAITING_CLIENT);
+    }
+
+    static Stream<Arguments> abandonedCommands() {
+        return commands(Mutant.IGNORE_DISCONNECTED_CLIENT);
+    }
+
+    static Stream<Arguments> partitionedCommands() {
+        return commands(Mutant.TRUST_CONNECTION_AFTER_PARTITION);
+    }
+
+    static LongStream manySeeds() {
+        return LongStream.rangeClosed(4, 100);
+    }
+
+    @ParameterizedTest
+    @MethodSource("waitingCommands")
+    void commandWaitsForStalledReplicas(Command command, Mutant applied) {
+        use(applied);
+        Hold stall = isolateFirstNode();
+        Pending<Boolean> late = send(FIRST, command, A);
+        writeNewerValue();
+        cluster.world.run(DELAY);
+
+        stall.release();
+
+        assertThat(late.outcome() instanceof CasOutcome.Done).as("%s", late).isEqualTo(applied == Mutant.NONE);
+        cluster.finish();
+    }
+
+    @ParameterizedTest
+    @MethodSource("abandonedCommands")
+    void abandonedCommandDoesNotOverwriteNewerData(Command command, Mutant applied) {
+        use(applied);
+        Hold stall = isolateFirstNode();
+        Pending<Boolean> abandoned = send(FIRST, command, A);
+        cluster.world.run(DELAY);
+        isConnected = false;
+        writeNewerValue();
+
+        stall.release();
+        abandoned.outcome();
+
+        assertThat(cluster.get(SECOND, A).result() == NEWER).isEqualTo(applied == Mutant.NONE);
+        cluster.finish();
+    }
+
+    /** The node cannot see that its client has disconnected, because the partition separates them too. */
+    @ParameterizedTest
+    @MethodSource("partitionedCommands")
+    void commandDoesNotStartLateAfterNetworkPartition(Command command, Mutant applied) {
+        use(applied);
+        Runnable healOutbound = cluster.world.cut(Set.of(FIRST), Set.of(SECOND, THIRD));
+        Runnable healInbound = cluster.world.cut(Set.of(SECOND, THIRD), Set.of(FIRST));
+        Pending<Boolean> abandoned = send(FIRST, command, A);
+        cluster.world.run(DELAY);
+        writeNewerValue();
+
+        healOutbound.run();
+        healInbound.run();
+        abandoned.outcome();
+
+        assertThat(cluster.get(SECOND, A).result() == NEWER).isEqualTo(applied == Mutant.NONE);
+        cluster.finish();
+    }
+
+    @Test
+    void commandsWaitForALongTransaction() {
+        Pending<?> holder = cluster.transactAsync(SECOND, List.of(A), cluster.slowly(DELAY.multipliedBy(3), List.of(), List.of(A)));
+        cluster.world.run(Duration.ofMillis(100));
+
+        List<Pending<Boolean>> waiting = Stream.of(Command.values()).map(it -> send(FIRST, it, A)).toList();
+
+        assertThat(waiting).allSatisfy(it -> assertThat(it.latency()).isGreaterThan(DELAY));
+        holder.result();
+        cluster.finish();
+    }
+
+    @Test
+    void commandsBeyondThePendingLimitWaitTheirTurn() {
+        // Each node has up to three shards, and one key has one shard.
+        List<Pending<Boolean>> burst = IntStream.range(0, 20_000).mapToObj(index -> send(FIRST, Command.ATOMIC, A)).toList();
+
+        burst.forEach(Pending::result);
+        assertThat(cluster.read(List.of(A))).containsExactly(burst.size());
+        cluster.finish();
+    }
+
+    /** Each node runs for a tenth of the time, in periods so long that round trips exceed all fixed timeouts. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void noCommandFailsOnThrottledNodes(long seed) {
+        cluster = new TransactionCluster(Mutant.NONE, 3, seed);
+        Random random = new Random(seed);
+        for (NodeId node : NODES) {
+            cluster.world.throttle(node, 0.1, Duration.ofMillis(random.nextInt(100, 250)));
+            cluster.world.slowDown(node, random.nextInt(1, 20));
+        }
+        cluster.world.slowDisk(THIRD, 500);
+        List<List<Pending<Boolean>>> increments = new ArrayList<>();
+        List<List<? extends Pending<?>>> others = new ArrayList<>();
+        for (NodeId node : NODES) {
+            increments.add(cluster.repeat(() -> send(node, random.nextBoolean() ? Command.ATOMIC : Command.TRANSACTION, A)));
+            others.add(cluster.repeat(() -> send(node, Command.PLAIN, B)));
+            others.add(cluster.repeat(() -> send(node, Command.ATOMIC, C)));
+        }
+
+        for (int pause = 0; pause < 6; pause++) {
+            cluster.world.run(Duration.ofSeconds(5));
+            cluster.world.stall(NODES.get(random.nextInt(NODES.size())), Duration.ofSeconds(1));
+        }
+        cluster.world.heal();
+        cluster.finish();
+
+        Stream.concat(increments.stream(), others.stream()).flatMap(List::stream).forEach(Pending::result);
+        assertThat(cluster.read(List.of(A))).containsExactly(increments.stream().mapToInt(List::size).sum());
+    }
+
+    @ParameterizedTest
+    @MethodSource("manySeeds")
+    @Tag("soak")
+    void noCommandFailsOnThrottledNodesWithManySeeds(long seed) {
+        noCommandFailsOnThrottledNodes(seed);
+    }
+
+    private void use(Mutant applied) {
+        mutant = applied.unlessDisabled();
+        cluster = new TransactionCluster(applied);
+    }
+
+    /** Delays all messages of the first node, unnoticed by the failure detectors. */
+    private Hold isolateFirstNode() {
+        return cluster.hold(sent -> sent.from().equals(FIRST) != sent.to().equals(FIRST));
+    }
+
+    /** Writes atomically, so that an earlier plain write cannot count as concurrent and immediately overwritten. */
+    private void writeNewerValue() {
+        cluster.world.run(Duration.ofMillis(100));
+        cluster.transact(SECOND, List.of(A), view -> {
+                    view.put(A, counter(NEWER, Version.ZERO));
+                    return true;
+                })
+                .result();
+    }
+
+    private Pending<Boolean> send(NodeId node, Command command, Key key) {
+        Requester client = () -> isConnected;
+        return cluster.start(node, (process, callback) -> {
+            long now = process.monotonicNanos();
+            long deadline = now + TIMEOUT.toNanos();
+            switch (command) {
+                case PLAIN -> process.engine().call(
+                        new ClientRequest.Put(0, 0, deadline, key, counter(1, Version.ZERO).value(), 0, Consistency.QUORUM),
+                        now,
+                        mutant.mutateRequester(client),
+                        Runnable::run,
+                        reply -> callback.accept(((ClientReply.One) reply).result() instanceof ClientReply.Failed failed
+                                ? new CasOutcome.Failed<>(failed.failure())
+                                : new CasOutcome.Done<>(true, null, 0)));
+                case ATOMIC -> {
+                    UpdateFunction<Boolean> function = (cell, wallMillis) -> new UpdateFunction.Update.Put<>(
+                            counter(count(cell) + 1, Version.ZERO).value(), Cell.NEVER, true);
+                    process.engine().shardOf(key).submit(
+                            new AtomicRequest.OneKey<>(key, Consistency.SERIAL, now, deadline, null, mutant.mutateRequester(client), function),
+                            Runnable::run,
+                            callback);
+                }
+                case TRANSACTION -> {
+                    List<Key> keys = List.of(key, key("other"));
+                    process.transact(keys, TIMEOUT, client, view -> CompletableFuture.completedFuture(!increment(view, keys, keys).isEmpty()), callback);
+                }
+            }
+        });
+    }
+}
