@@ -79,6 +79,7 @@ import io.murmur.protocol.AtomicOperation.TakePermits;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Invalidations;
 import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.ViewElement;
