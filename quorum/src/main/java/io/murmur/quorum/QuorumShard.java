@@ -24,6 +24,7 @@ import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Trace;
 import io.murmur.quorum.call.AccessListener;
+import io.murmur.quorum.call.AdmissionQueue;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.CallTimes;
 import io.murmur.quorum.call.ClockGate;
@@ -220,10 +221,11 @@ public final class QuorumShard {
 
     /** Like {@link #submit}, but keeps a transaction on this shard. */
     public <R> void run(AtomicRequest<R> request, Consumer<CasOutcome<R>> callback) {
+        AdmissionQueue admission = request instanceof AtomicRequest.Transaction<R> ? context.transactionAdmission() : context.admission();
         if (clockGate.mustDelay()) {
             clockGate.delay(() -> run(request, callback));
-        } else if (context.admission().mustWait(request.requester())) {
-            context.admission().add(() -> start(request, callback));
+        } else if (admission.mustWait(request.requester())) {
+            admission.add(() -> start(request, callback));
         } else {
             start(request, callback);
         }

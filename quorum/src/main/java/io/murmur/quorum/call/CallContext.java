@@ -18,6 +18,7 @@ import io.murmur.quorum.common.QuorumSettings;
 import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.plan.ReplicaPlans;
 import io.murmur.quorum.replica.Replica;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,12 +39,14 @@ public final class CallContext {
     private final ClockGate clockGate;
     private final CallLimits limits;
     private final AdmissionQueue admission;
+    private final AdmissionQueue transactionAdmission;
     private final SlowCalls slowCalls;
     private final TagValidator tags;
     private final LateAcknowledgements lateAcknowledgements;
 
     private AccessListener accessListener = AccessListener.NONE;
     private int pendingCalls;
+    private int pendingTransactions;
 
     /**
      * Creates the shared services of one shard.
@@ -70,8 +73,16 @@ public final class CallContext {
         this.limits = new CallLimits(settings, counters);
         this.tags = new TagValidator(environment, router);
         this.slowCalls = new SlowCalls(settings.slowThreshold().toNanos());
-        this.admission = new AdmissionQueue(environment.timers(), settings.maxPending(), () -> pendingCalls);
+        this.admission = newAdmissionQueue(16, () -> pendingCalls - pendingTransactions);
+        // A transaction costs several times as much, and renews its locks for as long as it is in flight.
+        this.transactionAdmission = newAdmissionQueue(128, () -> pendingTransactions);
         this.lateAcknowledgements = new LateAcknowledgements(environment, requests, settings.maxPending());
+    }
+
+    /** Creates a queue that leaves most of {@code max-pending} to other clients and to internal requests. */
+    private AdmissionQueue newAdmissionQueue(int minLimitDivisor, IntSupplier inFlight) {
+        int maxPending = settings.maxPending();
+        return new AdmissionQueue(environment.timers(), times, Math.ceilDiv(maxPending, minLimitDivisor), Math.ceilDiv(maxPending, 4), inFlight);
     }
 
     public QuorumEnvironment environment() {
@@ -114,8 +125,13 @@ public final class CallContext {
         return clockGate;
     }
 
+    /** Returns the queue for all requests except transactions. */
     public AdmissionQueue admission() {
         return admission;
+    }
+
+    public AdmissionQueue transactionAdmission() {
+        return transactionAdmission;
     }
 
     public CallLimits limits() {
@@ -215,6 +231,19 @@ public final class CallContext {
     public void requestEnded() {
         Invariants.checkNotNegative(--pendingCalls, "requests in flight");
         admission.onRequestEnded();
+    }
+
+    /** Counts a transaction as in flight. */
+    public void transactionStarted() {
+        pendingTransactions++;
+        requestStarted();
+    }
+
+    /** Decrements the count of transactions in flight. */
+    public void transactionEnded() {
+        pendingTransactions--;
+        requestEnded();
+        transactionAdmission.onRequestEnded();
     }
 
     /** Decrements the count of requests in flight for a traced request, and updates the slow request counter. */

@@ -68,6 +68,11 @@ public final class CallTimes {
         smoothedRoundTripNanos += (nanos - smoothedRoundTripNanos) / 8;
     }
 
+    /** Returns the recent average of the round-trip times. */
+    public long smoothedRoundTripNanos() {
+        return smoothedRoundTripNanos;
+    }
+
     /**
      * Returns a timeout, raised to twice the smoothed round-trip time (RFC 6298). On slow nodes, a fixed timeout would
      * repeat requests that are about to succeed, and so add to the load that delays them.

@@ -126,7 +126,7 @@ final class CasTimer {
 
     /** Returns a delay, raised on slow nodes so that a competitor can complete both phases. */
     private long allowForCompetitor(long nanos) {
-        return Math.max(nanos, 2 * context.times().allowForRoundTrips(0));
+        return Math.max(nanos, 4 * context.times().smoothedRoundTripNanos());
     }
 
     /** Records an accepted proposal, and returns whether a conflict preceded it. */

@@ -95,7 +95,7 @@ final class TransactionCall<R> {
         this.declaredKeys = new LinkedHashSet<>(request.keys());
         long timeoutNanos = request.deadlineNanos() - request.sinceNanos();
         this.deadline = scheduleCheck(request.sinceNanos() + Math.min(timeoutNanos, Requester.MIN_CLIENT_TIMEOUT_NANOS) - context.now());
-        context.requestStarted();
+        context.transactionStarted();
     }
 
     /** Returns the declared keys, and the others that the last run has used. */
@@ -294,7 +294,7 @@ final class TransactionCall<R> {
                                 ? QuorumCounter.TRANSACTIONS
                                 : QuorumCounter.TRANSACTIONS_FAILED);
         whenIdle(() -> {
-            context.requestEnded();
+            context.transactionEnded();
             try {
                 callback.accept(outcome);
             } catch (RuntimeException e) {

@@ -157,6 +157,19 @@ class SlowNodesTest {
         cluster.finish();
     }
 
+    @Test
+    void transactionsThatWaitForALockDoNotBlockOthersForLong() {
+        cluster.transactAsync(SECOND, List.of(A), cluster.slowly(DELAY.multipliedBy(3), List.of(), List.of(A)));
+        cluster.world.run(Duration.ofMillis(100));
+        IntStream.range(0, 500).forEach(index -> send(FIRST, Command.TRANSACTION, A));
+
+        // Its first key selects the same shard.
+        Pending<?> unrelated = cluster.increment(FIRST, List.of(key("{a}other")));
+
+        assertThat(unrelated.latency()).isLessThan(DELAY);
+        cluster.finish();
+    }
+
     /** Each node runs for a tenth of the time, in periods so long that round trips exceed all fixed timeouts. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})

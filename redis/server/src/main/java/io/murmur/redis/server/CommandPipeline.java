@@ -163,7 +163,7 @@ final class CommandPipeline {
     /** Adapts the number of commands in flight to the latency of a completed one. */
     void adaptWindow(long latencyNanos) {
         int step = latencyNanos > TARGET_LATENCY_NANOS ? -WINDOW_STEP : WINDOW_STEP;
-        window = Math.clamp(window + step, INITIAL_IN_FLIGHT, MAX_IN_FLIGHT);
+        window = Math.clamp(window + step, 1, MAX_IN_FLIGHT);
     }
 
     /** Accounts for memory that a command occupies until its reply is written. */
