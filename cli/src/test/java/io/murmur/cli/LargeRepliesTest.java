@@ -74,7 +74,7 @@ class LargeRepliesTest {
         cluster.prepareFolder();
         cluster.startFounders();
         Await.until("the node accepts writes", Duration.ofMinutes(2), () -> {
-            try (RespClient client = logIn()) {
+            try (RespClient client = logIn(openSocket())) {
                 return client.run("SET ready 1").equals("OK");
             } catch (Exception e) {
                 return false;
@@ -95,8 +95,11 @@ class LargeRepliesTest {
         assertThat(Files.readAllLines(gcLog)).noneMatch(line -> line.contains("Pause Full"));
     }
 
-    private static RespClient logIn() throws Exception {
-        Socket socket = tls.getSocketFactory().createSocket("127.0.0.1", cluster.respPort(0));
+    private static Socket openSocket() throws IOException {
+        return tls.getSocketFactory().createSocket("127.0.0.1", cluster.respPort(0));
+    }
+
+    private static RespClient logIn(Socket socket) throws IOException {
         RespClient client = new RespClient(socket);
         // Readers of large elements take turns, so the last one waits for the others.
         socket.setSoTimeout(120_000);
@@ -105,7 +108,7 @@ class LargeRepliesTest {
     }
 
     private RespClient connect() throws Exception {
-        clients.add(logIn());
+        clients.add(logIn(openSocket()));
         return clients.getLast();
     }
 
@@ -188,6 +191,30 @@ class LargeRepliesTest {
         readConcurrently(24, "long", 2, index -> index + padding);
     }
 
+    /** These clients exhaust the memory for replies, and take over 10 s to make their sockets writable again. */
+    @Test
+    void slowReadersStayConnectedWhileOthersWaitForMemory() throws Exception {
+        int elementBytes = 7 << 20;
+        push(connect(), "slow", 2, 1, index -> "x".repeat(elementBytes));
+        List<Callable<?>> tasks = new ArrayList<>();
+        for (int reader = 0; reader < 6; reader++) {
+            Socket socket = openSocket();
+            clients.add(logIn(socket));
+            clients.getLast().send("LRANGE", "slow", "0", "-1");
+            tasks.add(() -> {
+                for (int read = 0; read < 2 * elementBytes >> 14; read++) {
+                    socket.getInputStream().skipNBytes(1 << 14);
+                    if (read < 100) {
+                        Await.elapse(Duration.ofMillis(200));
+                    }
+                }
+                return true;
+            });
+        }
+
+        runAll(tasks);
+    }
+
     @Test
     void consumerReceivesABacklogOf70Megabytes() throws Exception {
         RespClient client = connect();
@@ -228,7 +255,7 @@ class LargeRepliesTest {
 
     @Test
     void largeMessagesReachAllSubscribers() throws Exception {
-        String message = "x".repeat(4 << 20);
+        String message = "x".repeat(7 << 20);
         List<Callable<?>> tasks = new ArrayList<>();
         for (int subscriber = 0; subscriber < 40; subscriber++) {
             RespClient client = connect();

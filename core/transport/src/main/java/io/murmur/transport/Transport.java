@@ -152,6 +152,17 @@ public final class Transport {
     }
 
     /**
+     * Returns how long ago the kernel last sent data on a connection, in nanoseconds. This shows the progress of a slow
+     * reader long before its socket becomes writable. Returns {@link Long#MAX_VALUE} without epoll. Call it on the
+     * channel's event loop.
+     */
+    public static long nanosSinceDataSent(Channel channel) {
+        return channel instanceof EpollSocketChannel epoll && epoll.isActive()
+                ? TimeUnit.MILLISECONDS.toNanos(epoll.tcpInfo().lastDataSent())
+                : Long.MAX_VALUE;
+    }
+
+    /**
      * Returns whether the connection is broken, or the remote side has closed it and sent nothing since
      * {@code sinceNanos} ({@link System#nanoTime}). Unread input may remain. Returns false without epoll.
      * Thread-safe.

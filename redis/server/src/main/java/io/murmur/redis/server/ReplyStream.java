@@ -7,6 +7,7 @@ import io.murmur.redis.resp.RequestDecoder;
 import io.murmur.transport.Addresses;
 import io.murmur.transport.ClientBuffers;
 import io.murmur.transport.LargeArrayWrite;
+import io.murmur.transport.Transport;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -294,8 +295,9 @@ final class ReplyStream {
     }
 
     private void check() {
+        long pausedNanos = channel.eventLoop().ticker().nanoTime() - progressNanos;
         long stalledSeconds =
-                TimeUnit.NANOSECONDS.toSeconds(channel.eventLoop().ticker().nanoTime() - progressNanos);
+                TimeUnit.NANOSECONDS.toSeconds(Math.min(pausedNanos, Transport.nanosSinceDataSent(channel)));
         List<Reply.Parts> streamed = queue.stream()
                 .flatMap(reply -> reply.unfinishedParts().stream())
                 .toList();
