@@ -202,7 +202,7 @@ class LargeRepliesTest {
             clients.add(logIn(socket));
             clients.getLast().send("LRANGE", "slow", "0", "-1");
             tasks.add(() -> {
-                for (int read = 0; read < 2 * elementBytes >> 14; read++) {
+                for (int read = 0; read < 2 * elementBytes / (1 << 14); read++) {
                     socket.getInputStream().skipNBytes(1 << 14);
                     if (read < 100) {
                         Await.elapse(Duration.ofMillis(200));
