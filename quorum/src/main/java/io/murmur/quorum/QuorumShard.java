@@ -199,7 +199,7 @@ public final class QuorumShard {
         if (clockGate.mustDelay()) {
             clockGate.delay(() -> coordinate(request, sinceNanos, requester, reply));
         } else if (context.admission().mustWait(requester)) {
-            context.admission().add(() -> coordinator.coordinate(request, sinceNanos, requester, reply));
+            context.admission().add(onEnd -> coordinator.coordinate(request, sinceNanos, requester, runFirst(onEnd, reply)));
         } else {
             coordinator.coordinate(request, sinceNanos, requester, reply);
         }
@@ -225,10 +225,17 @@ public final class QuorumShard {
         if (clockGate.mustDelay()) {
             clockGate.delay(() -> run(request, callback));
         } else if (admission.mustWait(request.requester())) {
-            admission.add(() -> start(request, callback));
+            admission.add(onEnd -> start(request, runFirst(onEnd, callback)));
         } else {
             start(request, callback);
         }
+    }
+
+    private static <T> Consumer<T> runFirst(Runnable task, Consumer<T> callback) {
+        return result -> {
+            task.run();
+            callback.accept(result);
+        };
     }
 
     private <R> void start(AtomicRequest<R> request, Consumer<CasOutcome<R>> callback) {
@@ -310,11 +317,12 @@ public final class QuorumShard {
     }
 
     /**
-     * Returns the number of requests in flight, excluding background operations. It is 0 once a stopping node has
+     * Returns the number of requests in flight or queued, excluding background operations. It is 0 once a stopping node has
      * drained.
      */
     public int pendingCalls() {
-        return context.pendingCalls() + clockGate.delayedRequests() - backgroundChanges;
+        int queued = clockGate.delayedRequests() + context.admission().size() + context.transactionAdmission().size();
+        return context.pendingCalls() + queued - backgroundChanges;
     }
 
     /**

@@ -154,9 +154,11 @@ public final class CasCall<R> {
     Applied<R> apply(Cell current, long wallMillis, long nowNanos, CallTimes times) {
         UpdateFunction.Update<R> step =
                 change.usesStoredForm() ? change.applyToCell(current, wallMillis) : applyToValue(current, wallMillis);
+        // A result that is not final leads to a new submission, which would count as a fresh request.
+        boolean isReadOnly = step instanceof UpdateFunction.Update.Keep<?> && change.isFinal(step.result());
         boolean isTooLate = origin == null
                 && !isTransactionStep()
-                && !(step instanceof UpdateFunction.Update.Keep<?>)
+                && !isReadOnly
                 && !times.mayStart(trace.startedNanos(), nowNanos, callback.requester());
         return new Applied<>(this, isTooLate ? new UpdateFunction.Update.Keep<>(step.result()) : step, isTooLate);
     }

@@ -34,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -132,6 +133,44 @@ class SlowNodesTest {
         abandoned.outcome();
 
         assertThat(cluster.get(SECOND, A).result() == NEWER).isEqualTo(applied == Mutant.NONE);
+        cluster.finish();
+    }
+
+    /** A command that needs pages or another key is submitted again, and its age then counts from zero. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void onlyFinalReadCompletesLateAfterNetworkPartition(boolean isFinal) {
+        UpdateFunction<Boolean> read = new UpdateFunction<>() {
+            @Override
+            public Update<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
+                return new Update.Keep<>(true);
+            }
+
+            @Override
+            public boolean isFinal(Boolean result) {
+                return isFinal;
+            }
+        };
+        Hold stall = isolateFirstNode();
+        Pending<Boolean> late = cluster.start(FIRST, (process, callback) -> {
+            long now = process.monotonicNanos();
+            process.engine().shardOf(A).submit(
+                    new AtomicRequest.OneKey<>(A, Consistency.SERIAL, now, now + TIMEOUT.toNanos(), null, () -> true, read),
+                    Runnable::run,
+                    callback);
+        });
+        // The partition falls within one long round, so only another request of the shard notices it.
+        cluster.world.run(Duration.ofSeconds(4));
+        Runnable healOutbound = cluster.world.cut(Set.of(FIRST), Set.of(SECOND, THIRD));
+        Runnable healInbound = cluster.world.cut(Set.of(SECOND, THIRD), Set.of(FIRST));
+        send(FIRST, Command.ATOMIC, key("{a}other")).outcome();
+
+        healOutbound.run();
+        healInbound.run();
+        cluster.world.run(Duration.ofSeconds(1));
+        stall.release();
+
+        assertThat(late.outcome() instanceof CasOutcome.Done).as("%s", late).isEqualTo(isFinal);
         cluster.finish();
     }
 

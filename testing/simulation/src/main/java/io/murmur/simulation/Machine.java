@@ -98,7 +98,6 @@ final class Machine {
         skewMillis = millis;
     }
 
-    /** Returns the factor by which event-loop tasks take longer than normal. */
     CpuQuota quota() {
         return quota;
     }
@@ -107,6 +106,7 @@ final class Machine {
         quota = next;
     }
 
+    /** Returns the factor by which event-loop tasks take longer than normal. */
     int slowness() {
         return slowness;
     }
