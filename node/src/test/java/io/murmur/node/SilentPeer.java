@@ -59,7 +59,7 @@ public final class SilentPeer implements AutoCloseable {
         });
     }
 
-    /** Starts replying: rejects all pending and future writes on the open connections as overloaded. */
+    /** Starts replying: rejects all pending and future writes on the open connections with a storage failure. */
     public void rejectWrites() {
         for (RawConnection connection : connections) {
             Thread.ofPlatform().daemon().name("silent-peer").start(() -> rejectWrites(connection));
@@ -70,7 +70,7 @@ public final class SilentPeer implements AutoCloseable {
         try {
             for (Message message = connection.receive(); message != null; message = connection.receive()) {
                 if (message instanceof PeerRequest.Write write) {
-                    connection.send(new PeerReply.Refused(write.id(), write.epoch(), new Failure.Overloaded("test")));
+                    connection.send(new PeerReply.Refused(write.id(), write.epoch(), new Failure.StorageFailed("test", Failure.Effect.NONE)));
                 }
             }
         } catch (IOException e) {

@@ -55,8 +55,6 @@ public final class MemoryReservation {
     public boolean tryReserve(long bytes) {
         if (grantedBytes > 0) {
             grantedBytes = 0;
-            receivingBytes += bytes;
-            startReceiveTimer();
             return true;
         }
         if (waiter != null) {
@@ -110,7 +108,10 @@ public final class MemoryReservation {
             return;
         }
         reservedBytes += bytes;
+        receivingBytes += bytes;
         grantedBytes = bytes;
+        // The connection may never resume, for example if its client does not read its replies.
+        startReceiveTimer();
         listener.onGranted();
     }
 

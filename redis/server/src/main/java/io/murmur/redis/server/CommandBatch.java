@@ -1,5 +1,6 @@
 package io.murmur.redis.server;
 
+import io.murmur.cluster.Requester;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.StagedKeyspace;
 import io.murmur.redis.resp.ClusterErrors;
@@ -46,12 +47,16 @@ final class CommandBatch {
     /** The commands that write at the connection's write level, if they have no condition. */
     private static final Set<String> PLAIN_WRITES = Set.of("set", "setex", "psetex", "mset", "del", "unlink");
 
+    private static final Reply ABANDONED =
+            Reply.error("TIMEOUT the client disconnected while the command was waiting; the command had no effect");
+
     private record Member(ResolvedCommand command, PendingCommand pending, CommandCall call) {}
 
     private final Keyspace keyspace;
     private final ClientSession session;
     private final CommandPipeline pipeline;
     private final LongSupplier nanoTime;
+    private final long createdNanos;
 
     /** The commands that have no reply yet. */
     private final Deque<Member> members = new ArrayDeque<>(2);
@@ -65,6 +70,7 @@ final class CommandBatch {
 
     CommandBatch(Keyspace keyspace, ClientSession session, CommandPipeline pipeline, LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
+        this.createdNanos = nanoTime.getAsLong();
         this.keyspace = keyspace;
         this.session = session;
         this.pipeline = pipeline;
@@ -123,6 +129,12 @@ final class CommandBatch {
     private void runNext() {
         if (!session.connection().isOpen()) {
             complete(Collections.nCopies(members.size(), Reply.NO_REPLY));
+            return;
+        }
+        // The cluster would treat the commands as new, although their client may have written newer data since.
+        if (nanoTime.getAsLong() - createdNanos > Requester.MIN_CLIENT_TIMEOUT_NANOS
+                && !session.connection().isClientConnected()) {
+            complete(Collections.nCopies(members.size(), ABANDONED));
             return;
         }
         long nowNanos = System.nanoTime();

@@ -337,13 +337,17 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
                     break;
                 }
                 waiting = null;
-                if (isAbandoned(commandTimer.lastNanos()) || hasGivenUpDuringBackpressure()) {
+                if (isAbandoned(commandTimer.lastNanos())) {
                     isClosing = true;
                     break;
                 }
                 CommandBatcher.Action action = batcher.actionFor(next, requests.hasMore());
                 if (action == CommandBatcher.Action.WAIT) {
                     waiting = next;
+                    break;
+                }
+                if (hasGivenUpDuringWait()) {
+                    isClosing = true;
                     break;
                 }
                 run(next, action == CommandBatcher.Action.BATCH);
@@ -367,7 +371,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
             isClosing = true;
         }
         boolean isBusy = requests.isWaitingForMemory() || (requests.hasMore() && (waiting != null || !hasCapacity()));
-        if (isBusy && busySinceNanos == null) {
+        if ((isBusy || waiting != null) && busySinceNanos == null) {
             busySinceNanos = nanoTime.getAsLong();
         }
         boolean shouldStopReading = isDraining || isClosing || (stall.isStalled() ? isBacklogFull() : isBusy);
@@ -381,8 +385,8 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         closeIfDone();
     }
 
-    /** Returns whether the client has disconnected during a long wait, in which its socket was not read. */
-    private boolean hasGivenUpDuringBackpressure() {
+    /** Returns whether the client has disconnected during a long wait of the command that is about to start. */
+    private boolean hasGivenUpDuringWait() {
         Long sinceNanos = busySinceNanos;
         if (sinceNanos == null) {
             return false;

@@ -46,9 +46,6 @@ final class SocketKeeperProcess {
 
     private static final int CHECK_INTERVAL_MILLIS = 100;
 
-    /** Number of checks after which a heartbeat is late, and the node's CPU time is sampled. */
-    private static final int LATE_CHECKS = 3;
-
     /** Number of checks (1.3 s) after which other nodes are disconnected. A pause of a second stays below it. */
     private static final int PEER_DISCONNECT_CHECKS = 13;
 
@@ -71,14 +68,8 @@ final class SocketKeeperProcess {
     /** The numbers of sockets that the node released before their descriptors arrived. */
     private final Set<Long> releasedEarly = new HashSet<>();
 
-    /**
-     * Checks since the last line from the node, except those while it used CPU time. Counting checks instead of time
-     * ignores pauses of this process.
-     */
-    private int checksSinceHeartbeat;
-
+    private final StallCounter stall = new StallCounter(SocketKeeperProcess::nodeCpuTime);
     private final AtomicInteger newConnections = new AtomicInteger();
-    private Duration nodeCpuTime = Duration.ZERO;
     private long nextNumber;
     private @Nullable Channel node;
 
@@ -149,7 +140,7 @@ final class SocketKeeperProcess {
     }
 
     private synchronized void onLine(String line) throws IOException {
-        checksSinceHeartbeat = 0;
+        stall.onHeartbeat();
         if (!line.isEmpty()) {
             release(Long.parseLong(line));
         }
@@ -169,36 +160,32 @@ final class SocketKeeperProcess {
      * for disconnects before running commands.
      */
     private synchronized void checkHeartbeat() {
-        // A node that collects garbage under a CPU limit is silent for seconds, but only slow.
-        if (checksSinceHeartbeat >= LATE_CHECKS && hasNodeUsedCpu()) {
-            checksSinceHeartbeat = LATE_CHECKS;
-        }
         List<Socket> listening = listening();
-        if (listening.isEmpty() || ++checksSinceHeartbeat < PEER_DISCONNECT_CHECKS) {
+        int stalledChecks = listening.isEmpty() ? 0 : stall.check();
+        if (stalledChecks < PEER_DISCONNECT_CHECKS) {
             return;
         }
-        if (checksSinceHeartbeat == PEER_DISCONNECT_CHECKS || checksSinceHeartbeat == CLIENT_DISCONNECT_CHECKS) {
+        if (stalledChecks == PEER_DISCONNECT_CHECKS || stalledChecks == CLIENT_DISCONNECT_CHECKS) {
             List<Integer> redisPorts =
                     listening.stream().map(port -> port.localAddress().getPort()).toList();
             held.forEach((number, socket) -> {
                 boolean isRedisClient = redisPorts.contains(
                         new Socket(socket.intValue()).localAddress().getPort());
-                if (number >= listeningCount && isRedisClient == (checksSinceHeartbeat == CLIENT_DISCONNECT_CHECKS)) {
+                if (number >= listeningCount && isRedisClient == (stalledChecks == CLIENT_DISCONNECT_CHECKS)) {
                     shutdownOutput(socket);
                 }
             });
         }
-        if (checksSinceHeartbeat < CLIENT_DISCONNECT_CHECKS) {
+        if (stalledChecks < CLIENT_DISCONNECT_CHECKS) {
             return;
         }
         // Also disconnect clients that reconnect.
         rejectNewConnections(MAX_NEW_CONNECTIONS);
     }
 
-    private boolean hasNodeUsedCpu() {
-        Duration before = nodeCpuTime;
-        nodeCpuTime = ProcessHandle.current().parent().flatMap(parent -> parent.info().totalCpuDuration()).orElse(before);
-        return !nodeCpuTime.equals(before);
+    /** Returns the node's CPU time, or zero if it is unknown. */
+    private static Duration nodeCpuTime() {
+        return ProcessHandle.current().parent().flatMap(parent -> parent.info().totalCpuDuration()).orElse(Duration.ZERO);
     }
 
     /** Returns the listening sockets that this process holds. */

@@ -34,6 +34,7 @@ import io.murmur.transport.ClientBuffers;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.time.Duration;
@@ -343,6 +344,19 @@ class CommandBatcherTest {
         channel.close();
 
         assertThat(commitAll()).containsExactly("transact");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void repeatsFailedBatchAfterHalfCloseOnlyIfTheClientCannotHaveGivenUp(int seconds) {
+        send("incr a", "incr a");
+        channel.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
+        channel.advanceTimeBy(seconds, TimeUnit.SECONDS);
+
+        failFirst(Failure.Timeout.notStarted(2));
+
+        assertThat(commitAll()).hasSize(seconds == 1 ? 2 : 0);
+        assertThat(replies()).startsWith(seconds == 1 ? numbers(1, 2) : "-TIMEOUT");
     }
 
     @Test

@@ -1107,6 +1107,20 @@ class RespConnectionTest {
     }
 
     @Test
+    void dropsCommandThatHasWaitedLongForOthersAfterHalfClose() {
+        send("set a 1", "set b 1", "del a b");
+        hasClientDisconnected = true;
+        halfClose(channel);
+        channel.advanceTimeBy(1, TimeUnit.SECONDS);
+        complete("set a 1");
+        channel.advanceTimeBy(1, TimeUnit.SECONDS);
+        complete("set b 1");
+
+        assertThat(started).isEmpty();
+        assertThat(channel.isOpen()).isFalse();
+    }
+
+    @Test
     void dropsQueuedCommandsAfterLateHalfClose() {
         EmbeddedChannel client = new EmbeddedChannel();
         client.pipeline().addLast(server(10, null, pauseDetector(Duration.ZERO)).connection(client));
