@@ -38,6 +38,7 @@ import io.murmur.cluster.message.VersionMessage;
 import io.murmur.cluster.message.WritesStored;
 import io.murmur.datatypes.page.Fallback;
 import io.murmur.datatypes.page.OwnerRecord;
+import io.murmur.datatypes.page.PageDeletion;
 import io.murmur.datatypes.page.PageKeys;
 import io.murmur.datatypes.page.PageSettings;
 import io.murmur.datatypes.page.RootSteps;
@@ -1699,6 +1700,16 @@ enum Mutant {
         @Override
         Consistency mutatePageStepLevel(UpdateFunction<?> step, Consistency level) {
             return step instanceof OwnerRecord.Exists ? Consistency.LOCAL_SERIAL : level;
+        }
+    },
+
+    /** After a recovery, the sweeper deletes an ownerless page although a flush has written it again. */
+    DELETE_REWRITTEN_PAGE("RegionalPagesTest#deletionOfOwnerlessPagesDoesNotOvertakeAFlush") {
+        @Override
+        UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
+            return step instanceof PageDeletion
+                    ? (UpdateFunction<Boolean>) (current, now) -> new UpdateFunction.Update.Remove<>(true)
+                    : step;
         }
     },
 

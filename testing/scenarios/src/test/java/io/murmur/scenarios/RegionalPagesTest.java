@@ -8,12 +8,14 @@ import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
 import io.murmur.datatypes.page.Fallback;
+import io.murmur.datatypes.page.PageDeletion;
 import io.murmur.datatypes.page.PageKeys;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.SystemCache;
+import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Message;
 import io.murmur.simulation.ClusterScenario;
 import java.time.Duration;
@@ -105,6 +107,12 @@ class RegionalPagesTest {
         return message instanceof StoreWrites
                 || (message instanceof PeerRequest request
                         && SystemCache.is(request.key().cache()));
+    }
+
+    private static boolean carriesOwnerRecord(Message message) {
+        return message instanceof PeerRequest request
+                && PageKeys.collectionOf(request.key()) != null
+                && PageKeys.nameOf(request.key()) == null;
     }
 
     @ParameterizedTest
@@ -213,13 +221,42 @@ class RegionalPagesTest {
     @EnumSource(names = {"NONE", "OWNER_IN_ONE_REGION"})
     void pagesWithoutTheirOwnerRecordDoNotCount(Mutant mutant) {
         start(1, mutant, true);
-        cluster.dropBetweenRegions(message -> message instanceof PeerRequest request
-                && PageKeys.collectionOf(request.key()) != null
-                && PageKeys.nameOf(request.key()) == null);
+        cluster.dropBetweenRegions(RegionalPagesTest::carriesOwnerRecord);
         growInWest();
         loseWest();
 
         assertSizeUnlessMutant(mutant, cluster.readPlainly(east, A), 20);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "DELETE_REWRITTEN_PAGE"})
+    void deletionOfOwnerlessPagesDoesNotOvertakeAFlush(Mutant mutant) {
+        start(1, mutant, true);
+        cluster.dropBetweenRegions(RegionalPagesTest::carriesOwnerRecord);
+        cluster.append(west, A, 20);
+        cluster.run(5);
+        cluster.hold(request -> request instanceof PageDeletion || request instanceof ClientRequest.DeleteAll);
+        cluster.recoverWithout(westNodes);
+        cluster.awaitHeld();
+        cluster.append(east, A, 1);
+        cluster.run(2);
+        cluster.release();
+
+        assertOnlyMutantLosesPages(mutant);
+    }
+
+    @Test
+    void deletesOwnerlessPagesAfterARecovery() {
+        start(1, Mutant.NONE, true);
+        cluster.dropBetweenRegions(RegionalPagesTest::carriesOwnerRecord);
+        cluster.append(west, A, 20);
+        cluster.run(5);
+        assertThat(cluster.snapshot(east).keySet()).anyMatch(key -> PageKeys.nameOf(key) != null);
+        loseWest();
+
+        assertThat(cluster.audit()).isEmpty();
+        assertThat(cluster.pages()).isEmpty();
+        assertThat(resultOf(cluster.read(east, A))).isEqualTo(20);
     }
 
     @ParameterizedTest

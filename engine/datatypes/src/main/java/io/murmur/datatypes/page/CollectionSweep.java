@@ -114,7 +114,8 @@ final class CollectionSweep {
                 .thenCompose(cell -> cell.isPresent()
                         ? sweepOwned(cell.get())
                         : read(ownerKey, true)
-                                .thenCompose(fenced -> fenced.isEmpty() ? deleteAll() : completedFuture(null)));
+                                .thenCompose(fenced ->
+                                        fenced.isEmpty() ? deleteAll(this::deleteOwnerlessPages) : completedFuture(null)));
     }
 
     private CompletableFuture<Void> sweepOwned(Cell.Live ownerCell) {
@@ -139,21 +140,38 @@ final class CollectionSweep {
             return wasAbsent
                     ? requests()
                             .step(ownerKey, LEVEL, retirement)
-                            .thenCompose(isRetired -> isRetired ? deleteAll() : completedFuture(null))
+                            .thenCompose(
+                                    isRetired -> isRetired ? deleteAll(this::deleteGarbagePages) : completedFuture(null))
                     : completedFuture(null);
         });
     }
 
     /** Checks the owner record after each scan, because a new collection may have created it since the last check. */
-    private CompletableFuture<Void> deleteAll() {
-        return scan(
-                        0,
-                        Long.MAX_VALUE,
-                        names -> read(ownerKey, false).thenCompose(owner -> {
-                            isWrittenDuringRound |= owner.isPresent();
-                            return owner.isEmpty() ? requests().delete(cache, names) : completedFuture(null);
-                        }))
+    private CompletableFuture<Void> deleteAll(Function<List<Storage.KeyedCell>, CompletableFuture<Void>> delete) {
+        return scanCells(0, Long.MAX_VALUE, pages -> read(ownerKey, false).thenCompose(owner -> {
+                    isWrittenDuringRound |= owner.isPresent();
+                    return owner.isEmpty() ? delete.apply(pages) : completedFuture(null);
+                }))
                 .thenRun(() -> isDeleted = true);
+    }
+
+    private CompletableFuture<Void> deleteGarbagePages(List<Storage.KeyedCell> pages) {
+        return requests().delete(cache, namesOf(pages));
+    }
+
+    /**
+     * Deletes pages whose owner record this round has not deleted itself. If the record was lost in a recovery, a root
+     * may still have the pages inline, and a plain deletion could overtake its next flush.
+     */
+    private CompletableFuture<Void> deleteOwnerlessPages(List<Storage.KeyedCell> pages) {
+        if (store.cluster().ring().fenced().isEmpty()) {
+            return deleteGarbagePages(pages);
+        }
+        return CompletableFuture.allOf(pages.stream()
+                .map(page -> requests()
+                        .step(page.key(), LEVEL, new PageDeletion(((Cell.Live) page.cell()).lastChange()))
+                        .thenAccept(isGone -> isWrittenDuringRound |= !isGone))
+                .toArray(CompletableFuture<?>[]::new));
     }
 
     private CompletableFuture<Void> sweepLive(Key key, Cell.Live cell, StoredRoot root) {
@@ -209,13 +227,24 @@ final class CollectionSweep {
 
     /** Runs an action on batches of the local replica's pages whose numbers are in {@code [from, to)}. */
     private CompletableFuture<Void> scan(long from, long to, Function<List<PageName>, CompletableFuture<Void>> action) {
-        return from == to
-                ? completedFuture(null)
-                : scan(PageKeys.before(cache, id, from), PageKeys.before(cache, id, to), 8, action);
+        return scanCells(from, to, pages -> action.apply(namesOf(pages)));
     }
 
-    private CompletableFuture<Void> scan(
-            Key after, Key end, int limit, Function<List<PageName>, CompletableFuture<Void>> action) {
+    private static List<PageName> namesOf(List<Storage.KeyedCell> pages) {
+        return pages.stream()
+                .map(page -> Objects.requireNonNull(PageKeys.nameOf(page.key())))
+                .toList();
+    }
+
+    private CompletableFuture<Void> scanCells(
+            long from, long to, Function<List<Storage.KeyedCell>, CompletableFuture<Void>> action) {
+        return from == to
+                ? completedFuture(null)
+                : scanCells(PageKeys.before(cache, id, from), PageKeys.before(cache, id, to), 8, action);
+    }
+
+    private CompletableFuture<Void> scanCells(
+            Key after, Key end, int limit, Function<List<Storage.KeyedCell>, CompletableFuture<Void>> action) {
         CompletableFuture<Storage.ScanOutcome> scanned = new CompletableFuture<>();
         storage.scan(id.slot(), id.slot(), after, limit, outcome -> loop.execute(() -> scanned.complete(outcome)));
         return scanned.thenCompose(outcome -> {
@@ -223,17 +252,16 @@ final class CollectionSweep {
                 throw new PageException(new Failure.StorageFailed(refused.detail(), Failure.Effect.NONE));
             }
             Storage.ScanOutcome.CellPage page = (Storage.ScanOutcome.CellPage) outcome;
-            List<PageName> names = page.entries().stream()
+            List<Storage.KeyedCell> pages = page.entries().stream()
                     .filter(entry ->
                             entry.cell() instanceof Cell.Live && entry.key().compareTo(end) < 0)
-                    .map(entry -> Objects.requireNonNull(PageKeys.nameOf(entry.key())))
                     .toList();
-            CompletableFuture<Void> handled = names.isEmpty() ? completedFuture(null) : action.apply(names);
+            CompletableFuture<Void> handled = pages.isEmpty() ? completedFuture(null) : action.apply(pages);
             Key last = page.more() && !page.entries().isEmpty()
                     ? page.entries().getLast().key()
                     : end;
             return last.compareTo(end) < 0
-                    ? handled.thenCompose(done -> scan(last, end, PageRequests.MAX_BATCH, action))
+                    ? handled.thenCompose(done -> scanCells(last, end, PageRequests.MAX_BATCH, action))
                     : handled;
         });
     }
