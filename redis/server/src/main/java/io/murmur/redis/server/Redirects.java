@@ -39,6 +39,12 @@ public final class Redirects {
      */
     private static final long STALE_MAP_NANOS = 3_000_000_000L;
 
+    /**
+     * How long further commands on a redirected slot are redirected too. The client may have sent them already, and
+     * they would overtake the redirected command if they ran here.
+     */
+    private static final long SAME_SLOT_NANOS = 1_000_000_000L;
+
     /** After this many consecutive keys of this node's slots, a client is assumed to have the current slot map. */
     private static final int KEYS_OF_CURRENT_MAP = 64;
 
@@ -142,6 +148,11 @@ public final class Redirects {
         private long misroutedSinceNanos;
         private int keysSinceMisrouted;
 
+        /** The slot of the last redirect for a stale map, or -1. */
+        private int movedSlot = -1;
+
+        private long movedNanos;
+
         /**
          * Creates the state of one connection.
          *
@@ -200,14 +211,19 @@ public final class Redirects {
                 return null;
             }
             keysSinceMisrouted = 0;
-            if (!masters.equals(contradictedMap)) {
-                contradictedMap = masters;
-                misroutedSinceNanos = nanoTime.getAsLong();
+            long nowNanos = nanoTime.getAsLong();
+            if (slot != movedSlot || nowNanos - movedNanos >= SAME_SLOT_NANOS) {
+                if (!masters.equals(contradictedMap)) {
+                    contradictedMap = masters;
+                    misroutedSinceNanos = nowNanos;
+                }
+                if (nowNanos - misroutedSinceNanos < STALE_MAP_NANOS) {
+                    return null;
+                }
+                contradictedMap = null;
+                movedSlot = slot;
+                movedNanos = nowNanos;
             }
-            if (nanoTime.getAsLong() - misroutedSinceNanos < STALE_MAP_NANOS) {
-                return null;
-            }
-            contradictedMap = null;
             String address = masters.masterAddress(slot, isExternal);
             return address == null ? null : "MOVED " + slot + " " + address;
         }

@@ -159,14 +159,25 @@ class RedirectsTest {
     }
 
     @Test
-    void redirectsOnceAfterClientHasUsedStaleMapForSomeTime() {
+    void redirectsBrieflyAfterClientHasUsedStaleMapForSomeTime() {
         MasterSlots.Assignment map = currentMap();
 
         assertThat(sendAt(0, map, false)).isNull();
         assertThat(sendAt(2, map, false)).isNull();
         assertThat(sendAt(3, map, true)).isNull();
         assertThat(sendAt(3, map, false)).matches("MOVED \\d+ 10\\.1\\.0\\.[01]:6379");
-        assertThat(sendAt(3, map, false)).isNull();
+        assertThat(sendAt(4, map, false)).isNull();
+    }
+
+    @Test
+    void pipelinedCommandDoesNotOvertakeRedirectedCommandOnItsKey() {
+        MasterSlots.Assignment map = currentMap();
+        sendAt(0, map, false);
+
+        String moved = sendAt(3, map, false);
+
+        assertThat(sendAt(3, map, true)).isNull();
+        assertThat(sendAt(3, map, false)).isNotNull().isEqualTo(moved);
     }
 
     /** The client may have noticed a failure before this node, and must not be sent to the failed node. */
