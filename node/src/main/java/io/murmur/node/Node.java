@@ -59,6 +59,8 @@ import io.murmur.transport.ConnectionSettings;
 import io.murmur.transport.SystemClock;
 import io.murmur.transport.Transport;
 import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -67,7 +69,6 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.OptionalInt;
 import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -349,7 +350,6 @@ public final class Node implements NodeView, AutoCloseable {
     }
 
     private void listenForRedisClients(RespPort redis, RespSettings settings) throws IOException {
-        OptionalInt clusterModePort = settings.clusterModePort();
         shards().forEach(shard ->
                 shard.loop().execute(() -> {
                     shard.cache().expiries().setListener(redis::expired);
@@ -359,12 +359,24 @@ public final class Node implements NodeView, AutoCloseable {
                 acceptor,
                 loops,
                 bootstrap -> Server.bind(bootstrap, configuration.host(), settings.port(), "resp.port"),
-                clusterModePort.isEmpty()
-                        ? null
-                        : bootstrap -> Server.bind(
-                                bootstrap, configuration.host(), clusterModePort.getAsInt(), "resp.cluster-mode-port"),
+                settings.clusterModePort().isEmpty() ? null : bootstrap -> bindClusterModePort(bootstrap, settings),
                 httpLoop(),
                 httpWorker);
+    }
+
+    /** Binds the cluster-mode port. A port that the operator has not chosen must not prevent the start. */
+    private Channel bindClusterModePort(ServerBootstrap bootstrap, RespSettings settings) throws IOException {
+        String setting = "resp.cluster-mode-port";
+        try {
+            return Server.bind(bootstrap, configuration.host(), settings.clusterModePort().orElseThrow(), setting);
+        } catch (IOException e) {
+            if (!settings.isClusterModePortDefault()) {
+                throw e;
+            }
+            Channel free = Server.bind(bootstrap, configuration.host(), 0, setting);
+            LOG.warn("{}; until then, Redis cluster clients use {}", e.getMessage(), free.localAddress());
+            return free;
+        }
     }
 
     /** Returns the ports to advertise to Redis cluster clients, or null if they use the Redis port. */

@@ -1,13 +1,18 @@
 package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RespClient;
 import io.murmur.model.Slots;
+import io.murmur.node.net.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Verifies that the cluster-mode ports together report each key once, and that each Redis port reports all keys. */
 @Timeout(120)
@@ -138,6 +144,22 @@ class RespClusterModeTest {
         cluster.start("b");
         awaitSlotMap();
         assertEachKeyIsSeenOnce();
+    }
+
+    @Test
+    void takenPortPreventsStartOnlyIfItIsConfigured(@TempDir Path folder) throws IOException {
+        int respPort = FreePorts.reserve();
+        int taken = respPort + 10_000;
+        // The derived port is not reserved, so avoid the address of other tests.
+        String host = "127.0.0.67";
+        Map<String, String> settings = Map.of("host", host, "resp.port", "" + respPort);
+        try (ServerSocket other = new ServerSocket(taken, 1, InetAddress.getByName(host));
+                TestCluster single = new TestCluster(folder, List.of("a"), settings)) {
+            assertThatThrownBy(() -> single.start("a", "resp.cluster-mode-port", "" + taken))
+                    .hasMessageContaining("choose another with 'resp.cluster-mode-port'");
+
+            assertThat(single.start("a").clusterModePort()).isNotIn(0, other.getLocalPort());
+        }
     }
 
     @Test

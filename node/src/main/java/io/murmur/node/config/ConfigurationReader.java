@@ -321,6 +321,7 @@ public final class ConfigurationReader {
         return new RespSettings(
                 port,
                 clusterModePort(port),
+                raw(Setting.RESP_CLUSTER_MODE_PORT).isBlank(),
                 // Where ports are mapped one by one, only the mapped Redis port is known to be reachable.
                 externalClusterModePort == 0 ? number(Setting.EXTERNAL_RESP_PORT, 0, 65535) : externalClusterModePort,
                 cache,

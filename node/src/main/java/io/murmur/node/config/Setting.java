@@ -35,8 +35,8 @@ public enum Setting {
             "resp.cluster-mode-port",
             "",
             "the port to which Redis cluster clients are directed, on 'host'; 0 picks a free port, and 'off' leaves"
-                    + " them on 'resp.port'; by default 'resp.port' + 10000 if that is below 32768, or else a free"
-                    + " port"),
+                    + " them on 'resp.port'; by default 'resp.port' + 10000 if that is below 32768 and not in use,"
+                    + " or else a free port"),
     RESP_CACHE("resp.cache", "default", "the cache that Redis clients use unless they select another"),
     RESP_SERIAL_LEVEL(
             "resp.serial-level",

@@ -9,6 +9,7 @@ import java.util.OptionalInt;
  *
  * @param port the TCP port, or 0 to pick a free port
  * @param clusterModePort the port for cluster clients, 0 to pick a free port, or empty if they use {@code port}
+ * @param isClusterModePortDefault whether that port was not configured, so that a free port may replace it
  * @param externalClusterModePort the port that external cluster clients are given, or 0 for {@code clusterModePort}
  * @param cache the default cache of a new connection
  * @param maxConnections the maximum number of concurrent connections
@@ -19,6 +20,7 @@ import java.util.OptionalInt;
 public record RespSettings(
         int port,
         OptionalInt clusterModePort,
+        boolean isClusterModePortDefault,
         int externalClusterModePort,
         CacheSettings cache,
         int maxConnections,
