@@ -141,13 +141,13 @@ final class CommandResolver {
 
     /**
      * Returns the reply to send. A retryable failure may become {@code MOVED}, and a read reply becomes an error if
-     * there is no memory to buffer it.
+     * there is no memory to buffer it. A blocking read has reserved that memory itself.
      */
     Reply finalReply(PendingCommand command, Reply reply) {
         if (reply instanceof Reply.Failed failed && failed.isRetryableElsewhere()) {
             return redirectIfStalled(command, failed);
         }
-        return command.isWrite() ? reply : server.admit(reply);
+        return command.isWrite() || command.isBlocking() ? reply : server.admit(reply);
     }
 
     /**

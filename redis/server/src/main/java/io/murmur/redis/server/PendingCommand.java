@@ -1,6 +1,7 @@
 package io.murmur.redis.server;
 
 import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.Command;
 import io.murmur.redis.session.ResolvedCommand;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -150,6 +151,10 @@ final class PendingCommand implements Consumer<Reply> {
      */
     boolean isRepeatable() {
         return resolved != null && !isBatched && !resolved.command().name().equals("exec");
+    }
+
+    boolean isBlocking() {
+        return resolved != null && resolved.command().flags().contains(Command.Flag.BLOCKING);
     }
 
     boolean isExclusive() {

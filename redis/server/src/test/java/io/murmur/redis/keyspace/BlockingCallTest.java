@@ -11,6 +11,7 @@ import io.murmur.redis.command.data.CommandLine;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -72,6 +73,20 @@ class BlockingCallTest {
         reader.waiters.wake(Key.of("test", "s"));
 
         assertThat(read).succeedsWithin(PATIENCE).asString().contains("job");
+    }
+
+    @Test
+    void keepsItsPositionWhileThereIsNoMemoryForTheReply() {
+        CommandLine reader = new CommandLine();
+        AtomicInteger attempts = new AtomicInteger();
+        reader.hasReplyMemory = bytes -> attempts.incrementAndGet() > 1;
+        CompletableFuture<String> read = reader.block("XREAD BLOCK 0 STREAMS s $");
+
+        new CommandLine(reader.keyspace).execute("XADD s 1 f " + "x".repeat(100_000));
+        reader.waiters.wake(Key.of("test", "s"));
+
+        assertThat(read).succeedsWithin(PATIENCE).asString().contains("1-0");
+        assertThat(attempts).hasValue(2);
     }
 
     @Test

@@ -84,6 +84,8 @@ class RespConnectionTest {
             Command.writing("del", -2, KeyPositions.ALL, "", "", this::start).with(UNBATCHED),
             Command.keyless("all", 1, "", "", this::start),
             Command.reading("long", 2, KeyPositions.ONE, "", "", call -> call.reply(new Reply.Bulk(LARGE_VALUE))),
+            Command.reading("xread", 2, KeyPositions.ONE, "", "", call -> call.reply(new Reply.Bulk(LARGE_VALUE)))
+                    .with(Command.Flag.BLOCKING),
             Command.reading("short", 2, KeyPositions.ONE, "", "", call -> call.reply(new Reply.Bulk(SMALL_VALUE))),
             Command.keyless("fail", 1, "", "", call -> {
                 throw new IllegalStateException("on purpose");
@@ -837,6 +839,19 @@ class RespConnectionTest {
 
         assertThat(started).containsOnlyKeys("get a");
         assertThat(replies()).startsWith("-TRYAGAIN");
+    }
+
+    @Test
+    void keepsTheReplyOfABlockingReadInsteadOfRepeatingIt() {
+        List<EmbeddedChannel> clients =
+                IntStream.range(0, 21).mapToObj(i -> stalledClient()).toList();
+        clients.forEach(client -> write(client, "long a\n"));
+        assertThat(server.replyBudget().hasCapacity()).isFalse();
+
+        send("xread a");
+
+        assertThat(replies()).startsWith("$100000|");
+        clients.forEach(EmbeddedChannel::close);
     }
 
     @Test

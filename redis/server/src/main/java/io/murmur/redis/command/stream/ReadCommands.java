@@ -12,6 +12,9 @@ import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.Selection;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.Reply;
+import io.murmur.redis.resp.ReplyWriter;
+import io.murmur.redis.resp.RequestDecoder;
+import io.murmur.redis.resp.SessionErrors;
 import io.murmur.redis.session.CommandCall;
 import java.util.List;
 import java.util.Objects;
@@ -62,7 +65,21 @@ final class ReadCommands {
 
         @Override
         protected void poll(CommandCall attempt) {
-            keyspace.readAll(attempt, arguments.keys(), cells -> collect(attempt, cells), attempt::reply);
+            keyspace.readAll(
+                    attempt,
+                    arguments.keys(),
+                    cells -> collect(attempt, cells),
+                    reply -> attempt.reply(withMemory(attempt, reply)));
+        }
+
+        /** Fails only this attempt if the reply does not fit, because a repeated command would lose its positions. */
+        private static Reply withMemory(CommandCall attempt, Reply reply) {
+            long bytes = ReplyWriter.bytesOf(reply);
+            return attempt.isStaged()
+                            || bytes <= RequestDecoder.LARGE_VALUE_BYTES
+                            || attempt.session().connection().tryReserveReply(bytes)
+                    ? reply
+                    : Reply.error(SessionErrors.REPLY_BUDGET_EXCEEDED);
         }
 
         /** Resolving {@code $} or {@code +} in a later attempt would skip the entries added in between. */
