@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.AccessCounters;
 import io.murmur.cluster.Hints;
+import io.murmur.cluster.Liveness;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
+import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.PeerReply;
@@ -240,6 +242,10 @@ public class ShardTestBench {
     public final List<Sent> batches = new ArrayList<>();
     public final List<ClientReply> replies = new ArrayList<>();
     public final Set<NodeId> dead = new HashSet<>();
+
+    /** The dead nodes whose connections still work. */
+    public final Set<NodeId> reachable = new HashSet<>();
+
     /** The nodes from which the shard has requested a newer ring. */
     public final Set<NodeId> askedForRing = new HashSet<>();
 
@@ -287,7 +293,17 @@ public class ShardTestBench {
                 this::send,
                 calls,
                 storage,
-                node -> !dead.contains(node),
+                new Liveness() {
+                    @Override
+                    public boolean isAlive(NodeId node) {
+                        return !dead.contains(node);
+                    }
+
+                    @Override
+                    public boolean isReachable(NodeId node) {
+                        return isAlive(node) || reachable.contains(node);
+                    }
+                },
                 new Random(seed),
                 rings,
                 hints);

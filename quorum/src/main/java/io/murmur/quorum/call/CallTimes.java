@@ -60,7 +60,7 @@ public final class CallTimes {
     public boolean mayStart(long startedNanos, long nowNanos, Requester requester) {
         long earliestTimeoutNanos = startedNanos + Requester.MIN_CLIENT_TIMEOUT_NANOS;
         return nowNanos - earliestTimeoutNanos <= 0
-                || (!plans.hasLostQuorumSince(earliestTimeoutNanos) && requester.isClientWaiting());
+                || (!plans.wasIsolatedSince(earliestTimeoutNanos) && requester.isClientWaiting());
     }
 
     /** Records how long a majority of replicas took to reply to a request. */

@@ -171,6 +171,10 @@ public final class CasCoordinator {
             CasProposer first = new CasProposer(context, shared, trace.key(), level, plan, call);
             proposers.computeIfAbsent(trace.key(), key -> new ArrayList<>(1)).add(first);
             first.start();
+        } else if (origin != null && existing.isFull()) {
+            context.counters().increment(QuorumCounter.OVERLOADED);
+            call.fail(new Failure.Overloaded(
+                    CasQueue.MAX_OPERATIONS + " atomic operations are already queued for this key"));
         } else {
             context.counters().increment(QuorumCounter.CHANGES_COMBINED);
             existing.add(call);

@@ -178,6 +178,10 @@ final class CasProposer implements PendingOperation {
         return level;
     }
 
+    boolean isFull() {
+        return queue.isFull();
+    }
+
     /** Returns the most recently queued operation, or null if the queue is empty. */
     @Nullable
     CasCall<?> last() {

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 /** Queues the atomic operations of one key in arrival order. */
 final class CasQueue {
 
+    /** Number of queued operations at which further ones of Java clients are rejected, to protect other keys. */
+    static final int MAX_OPERATIONS = 1024;
+
     private final CallContext context;
     private final Deque<CasCall<?>> waiting = new ArrayDeque<>(1);
     /** Operations that arrived after the current prepare request was sent. */
@@ -31,6 +34,10 @@ final class CasQueue {
 
     CasQueue(CallContext context) {
         this.context = context;
+    }
+
+    boolean isFull() {
+        return waiting.size() >= MAX_OPERATIONS;
     }
 
     /** Returns the most recently queued operation, or null if the queue is empty. */

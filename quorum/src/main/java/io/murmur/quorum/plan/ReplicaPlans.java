@@ -32,7 +32,8 @@ public final class ReplicaPlans {
     private final OutageTracker outages = new OutageTracker();
     private final Map<NodeId, LatencyWindow> latencies = new HashMap<>();
     private int rankings;
-    private @Nullable Long lastQuorumLossNanos;
+    private @Nullable Long lastIsolationNanos;
+    private long nextIsolationCheckNanos;
 
     /** The ring for which plans are cached, by current factor, next factor and partition. */
     private @Nullable Ring cachedRing;
@@ -51,6 +52,7 @@ public final class ReplicaPlans {
 
     public ReplicaPlans(QuorumEnvironment environment) {
         this.environment = environment;
+        this.nextIsolationCheckNanos = environment.clock().monotonicNanos();
     }
 
     /**
@@ -116,8 +118,7 @@ public final class ReplicaPlans {
                 alive |= 1 << index;
             }
         }
-        if (alive != plan.all()
-                && !(plan.rule(Consistency.QUORUM).isMetBy(alive, plan) && plan.rule(Consistency.LOCAL_QUORUM).isMetBy(alive, plan))) {
+        if (alive != plan.all() && !hasQuorums(plan, alive)) {
             for (int index = 0; index < plan.size(); index++) {
                 alive |= environment.liveness().isReachable(plan.node(index)) ? 1 << index : 0;
             }
@@ -155,14 +156,32 @@ public final class ReplicaPlans {
         for (int index = 0; index < plan.size(); index++) {
             outages.observe(plan.node(index), (alive & (1 << index)) == 0, now);
         }
-        if (!plan.rule(Consistency.QUORUM).isMetBy(alive, plan)) {
-            lastQuorumLossNanos = now;
+        // Throttled, because a region that is down makes every request come here.
+        if (now - nextIsolationCheckNanos >= 0 && !hasQuorums(plan, alive)) {
+            nextIsolationCheckNanos = now + LIVENESS_POLL_INTERVAL.toNanos();
+            lastIsolationNanos = isInMinority() ? Long.valueOf(now) : lastIsolationNanos;
         }
     }
 
-    /** Returns whether a request has found most of its replicas unreachable after a time on the monotonic clock. */
-    public boolean hasLostQuorumSince(long nanos) {
-        return lastQuorumLossNanos != null && lastQuorumLossNanos - nanos > 0;
+    private static boolean hasQuorums(ReplicaPlan plan, int alive) {
+        return plan.rule(Consistency.QUORUM).isMetBy(alive, plan) && plan.rule(Consistency.LOCAL_QUORUM).isMetBy(alive, plan);
+    }
+
+    /** Returns whether this node reaches at most half of its region, or of the cluster if it is alone in its region. */
+    private boolean isInMinority() {
+        List<Member> all = environment.ring().current().members();
+        String region = localRegion();
+        List<Member> neighbours = all.stream().filter(member -> member.region().equals(region)).toList();
+        List<Member> members = neighbours.size() > 1 ? neighbours : all;
+        long reachable = members.stream()
+                .filter(member -> member.id().equals(environment.self()) || environment.liveness().isReachable(member.id()))
+                .count();
+        return reachable <= members.size() / 2;
+    }
+
+    /** Returns whether a request has found this node cut off from most peers after a time on the monotonic clock. */
+    public boolean wasIsolatedSince(long nanos) {
+        return lastIsolationNanos != null && lastIsolationNanos - nanos > 0;
     }
 
     /**

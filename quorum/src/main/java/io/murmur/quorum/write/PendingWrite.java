@@ -112,6 +112,10 @@ final class PendingWrite implements PendingOperation {
     private WriteRound round;
     private int rounds;
     private long sentNanos;
+
+    /** After a resend, the time to a reply may include an outage, and is no round-trip time (Karn's algorithm). */
+    private boolean isResent;
+
     private boolean hasEnded;
     private @Nullable Timer deadline;
     private @Nullable Timer nextRoundTimer;
@@ -297,7 +301,9 @@ final class PendingWrite implements PendingOperation {
         int required = round.responses.required();
         Invariants.check(
                 acknowledged >= required, "a write succeeded with %s of %s acknowledgements", acknowledged, required);
-        context.times().recordRoundTrip(context.now() - sentNanos);
+        if (!isResent) {
+            context.times().recordRoundTrip(context.now() - sentNanos);
+        }
         context.counters().increment(QuorumCounter.WRITES);
         context.counters().add(QuorumCounter.HINTED_ACKS, hintedAcks);
         end(new Written(round.cell.version(), acknowledged, required, hintedAcks));
@@ -436,6 +442,7 @@ final class PendingWrite implements PendingOperation {
             return;
         }
         scheduleResendOrExpiry();
+        isResent = true;
         if (!round.isSent() || nextRoundTimer != null) {
             return;
         }

@@ -9,6 +9,7 @@ import static io.murmur.quorum.ShardTestBench.live;
 import static io.murmur.quorum.ShardTestBench.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerReply;
@@ -33,6 +34,7 @@ import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ShardTestBench;
 import io.murmur.quorum.common.QuorumCounter;
@@ -452,12 +454,18 @@ class CasProposerTest {
     }
 
     @Test
-    void queuesThousandsOfOperationsForOneKey() {
+    void limitsTheQueueOfAKeyOnlyForClientsThatCanRetry() {
         for (int i = 0; i < 5000; i++) {
             readAtomically();
         }
 
         assertThat(bench.shard.pendingCalls()).isEqualTo(5000);
+
+        IdempotencyKey origin = new IdempotencyKey(version(WALL_MILLIS, THIRD), bench.nanos(), false);
+        UpdateFunction<String> read = (current, now) -> new UpdateFunction.Update.Keep<>(text(current));
+        bench.shard.submit(new AtomicRequest.OneKey<>(KEY, Consistency.SERIAL, bench.nanos(), bench.inFiveSeconds(), origin, read), outcomes::add);
+
+        assertThat(failure()).isInstanceOf(Failure.Overloaded.class);
     }
 
     @Test

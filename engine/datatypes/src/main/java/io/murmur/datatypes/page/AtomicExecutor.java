@@ -59,6 +59,9 @@ public final class AtomicExecutor implements PageSource {
     /** Minimum timeout for the page requests of a request that may outlive its deadline. */
     private static final long MIN_PAGE_TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
 
+    /** Timeout for one step of a long task, such as copying a batch of pages. Equals the default write timeout. */
+    private static final long STEP_TIMEOUT_NANOS = Duration.ofSeconds(20).toNanos();
+
     private final PageStore store;
     private final Executor loop;
     private @Nullable Caller caller;
@@ -365,7 +368,7 @@ public final class AtomicExecutor implements PageSource {
 
     /** Returns the requests for one step of a task that may outlive the deadline. */
     PageRequests newRequests() {
-        return requests(nowNanos() + MIN_PAGE_TIMEOUT_NANOS);
+        return requests(nowNanos() + STEP_TIMEOUT_NANOS);
     }
 
     PageRequests requests(long deadlineNanos) {
