@@ -73,11 +73,10 @@ final class CasBatch {
      *
      * @param unknown the failure for operations whose outcome can no longer be determined
      */
-    void findAlreadyApplied(InDoubtProposals doubts, PrepareResponses promised, Failure unknown) {
-        switch (doubts.resolve(current, promised)) {
+    void findAlreadyApplied(InDoubtProposals.Resolution doubts, PrepareResponses promised, Failure unknown) {
+        switch (doubts) {
             case InDoubtProposals.Resolution.NotDone ignored -> {}
             case InDoubtProposals.Resolution.Done done -> alreadyApplied.addAll(done.applied());
-            // A plain write replaced the cell, or its ancestry has been discarded.
             case InDoubtProposals.Resolution.Unknown forgotten ->
                 forgotten.calls().forEach(call -> queue.fail(call, unknown));
         }

@@ -150,6 +150,9 @@ final class CasProposer implements PendingOperation {
     /** The read-only batch that is being confirmed. */
     private @Nullable CasBatch unconfirmed;
 
+    /** Releases the key on the local replica; null unless the current round holds it. */
+    private @Nullable Runnable releaseKey;
+
     /** Creates a proposer for {@code key}, and queues its first operation. */
     CasProposer(CallContext context, Shared shared, Key key, Consistency level, ReplicaPlan plan, CasCall<?> first) {
         this.context = context;
@@ -205,6 +208,7 @@ final class CasProposer implements PendingOperation {
     void start() {
         timer.stop();
         blockingLock = null;
+        releaseKey();
         if (expireOverdue()) {
             return;
         }
@@ -405,6 +409,8 @@ final class CasProposer implements PendingOperation {
                     context.times().recordRoundTrip(context.now() - round.startedNanos());
                     if (phase == Phase.ACCEPTING) {
                         accepted();
+                    } else if (doubts.needsMorePromises(round)) {
+                        awaitMorePromises();
                     } else if (round.responses().acknowledged() == round.plan().localMask()) {
                         // A sole replica promises synchronously, so a chain of operations could overflow the stack.
                         timer.after(0, this::validateTags);
@@ -432,6 +438,15 @@ final class CasProposer implements PendingOperation {
                 }
             }
             case PAUSED, ENDED -> {}
+        }
+    }
+
+    /** Waits for the other replicas' evidence on an in-doubt proposal, unless all live replicas have promised. */
+    private void awaitMorePromises() {
+        if (round.preemptingVersion() != null) {
+            onPreempted(round.preemptingVersion());
+        } else if (!round.awaitsReplies()) {
+            validateTags();
         }
     }
 
@@ -485,11 +500,16 @@ final class CasProposer implements PendingOperation {
         phase = Phase.PAUSED;
         context.calls().close(id);
         timer.set(resume);
+        releaseKey();
     }
 
     /** Abandons a phase whose replies take too long, and retries. */
     private void onRoundTimeout() {
-        if (round.preemptingVersion() == null) {
+        boolean isPastHalfTime = context.now() - trace.startedNanos() > trace.deadlineNanos() - context.now();
+        if (phase == Phase.PREPARING && round.responses().isMet() && isPastHalfTime) {
+            // Stop waiting for further promises, so that a stalled replica does not fail the key's other operations.
+            validateTags();
+        } else if (round.preemptingVersion() == null) {
             trace.timedOut(Action.PREPARE, Action.ACCEPT, Action.DIGEST);
             timer.doubleRoundTimeout();
             restart(Reason.REPLACEMENT);
@@ -507,7 +527,7 @@ final class CasProposer implements PendingOperation {
     /** Records an abandoned proposal as in doubt, unless every replica has rejected it permanently. */
     private void recordInDoubt() {
         if (phase == Phase.ACCEPTING && proposal != null && round.mayBeAccepted()) {
-            doubts.add(proposal.cell().version(), proposal.operations());
+            doubts.add(proposal.cell().version(), round.plan().epoch(), proposal.operations());
         }
         proposal = null;
     }
@@ -558,7 +578,7 @@ final class CasProposer implements PendingOperation {
         }
         CasBatch batch = new CasBatch(context, queue, current, ballot);
         batch.setTagsValid(areTagsValid);
-        batch.findAlreadyApplied(doubts, round.promised(), round.timeout(Effect.UNKNOWN));
+        batch.findAlreadyApplied(doubts.resolve(round), round.promised(), round.timeout(Effect.UNKNOWN));
         batch.applyAll();
         if (phase != Phase.PREPARING) {
             // Failing the last operation may have ended this proposer.
@@ -621,11 +641,40 @@ final class CasProposer implements PendingOperation {
         if (nextRound(Phase.ACCEPTING, plan)) {
             PeerRequest request =
                     new PeerRequest.Accept(id, plan.epoch(), deadlineNanos, key, cell, ancestry, next, basis);
-            if (basis == null) {
+            if (round.isLastPair()) {
+                sendToPeerFirst(request);
+            } else if (basis == null) {
                 send(request);
             } else {
                 round.sendToPeers(trace, request);
             }
+        }
+    }
+
+    /**
+     * Makes the two live replicas agree on a proposal: the local one holds the key, and accepts after the peer. If only
+     * one of them accepted and a plain write followed, only the replica that is down could tell the outcome.
+     */
+    private void sendToPeerFirst(PeerRequest request) {
+        CasRound holding = round;
+        releaseKey = context.replica().hold(key, ballot);
+        context.replica().findConflict(key, ballot, conflicting -> {
+            if (round != holding || phase != Phase.ACCEPTING) {
+                return;
+            }
+            if (conflicting == null) {
+                round.sendToPeers(trace, request);
+            } else {
+                onPreempted(conflicting);
+            }
+        });
+    }
+
+    private void releaseKey() {
+        Runnable release = releaseKey;
+        if (release != null) {
+            releaseKey = null;
+            release.run();
         }
     }
 
@@ -723,6 +772,7 @@ final class CasProposer implements PendingOperation {
         shared.onEnd().accept(key, this);
         queue.clear();
         timer.stop();
+        releaseKey();
     }
 
     @Override

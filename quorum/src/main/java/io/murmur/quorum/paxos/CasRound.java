@@ -96,6 +96,24 @@ final class CasRound {
         return plan.self() >= 0 && !plan.isJoint() && plan.rule(level).requiredInCurrentList() == 2;
     }
 
+    /** Returns whether a set of replicas is a majority at this round's level. */
+    boolean isMajority(int replicas) {
+        return rule.isMetBy(replicas, plan);
+    }
+
+    /** Returns whether a replica is down, and the local replica and one peer are the only majority that is left. */
+    boolean isLastPair() {
+        return unreachable() != 0
+                && Integer.bitCount(alive) == 2
+                && (alive & plan.localMask()) != 0
+                && isMajority(alive);
+    }
+
+    /** Returns whether a replica has not replied to this round's request yet. */
+    boolean awaitsReplies() {
+        return (contacted & ~replied) != 0;
+    }
+
     /** Sends this round's request to the other live acceptors. */
     void sendToPeers(TraceRecorder trace, PeerRequest sent) {
         request = sent;
@@ -117,8 +135,8 @@ final class CasRound {
     }
 
     /**
-     * Returns whether a peer has accepted a conditional proposal that the local replica has not received yet. Until a
-     * peer does, the proposal may be based on a stale cell, and must not be stored.
+     * Returns whether a peer has accepted a proposal that the local replica has not received yet. Until a peer does, a
+     * conditional proposal may be based on a stale cell, and must not be stored.
      */
     boolean canAcceptLocally() {
         return request instanceof PeerRequest.Accept
@@ -232,7 +250,7 @@ final class CasRound {
     boolean mayAllReject() {
         return request instanceof PeerRequest.Accept
                 && preemptingVersion != null
-                && (contacted & ~replied) != 0
+                && awaitsReplies()
                 && (replied & ~preempted) == 0
                 && !context.plans().isOutdated(plan);
     }

@@ -1,11 +1,17 @@
 package io.murmur.quorum.paxos;
 
+import io.murmur.cluster.message.CellId;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerReply.ProposalRecord;
 import io.murmur.model.Cell;
 import io.murmur.model.Version;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +24,15 @@ final class PrepareResponses {
     private final List<PeerReply.Promised> promises = new ArrayList<>();
     private int settled;
 
+    /** The replicas that have reported their {@link PeerReply.AcknowledgedCells}. */
+    private int reporting;
+    /** For each reported cell, the replicas that may have counted towards a majority for it. */
+    private final Map<CellId, Integer> countedOn = new HashMap<>();
+    /** For each reported cell, the replicas on which it was settled. */
+    private final Map<CellId, Integer> settledOn = new HashMap<>();
+
+    private final Set<CellId> plainWrites = new HashSet<>();
+
     /** Creates an empty collector for the promises of {@code size} replicas. */
     PrepareResponses(int size) {
         this.cells = new Cell[size];
@@ -27,6 +42,38 @@ final class PrepareResponses {
         cells[index] = promise.cell();
         settled |= promise.settled() ? 1 << index : 0;
         promises.add(promise);
+        PeerReply.AcknowledgedCells acknowledged = promise.history().acknowledged();
+        if (acknowledged != null) {
+            reporting |= 1 << index;
+            addReplica(index, acknowledged.settled(), settledOn);
+            addReplica(index, acknowledged.settled(), countedOn);
+            addReplica(index, acknowledged.uncertain(), countedOn);
+            plainWrites.addAll(acknowledged.plainWrites());
+        }
+    }
+
+    private static void addReplica(int index, List<CellId> cells, Map<CellId, Integer> replicas) {
+        cells.forEach(cell -> replicas.merge(cell, 1 << index, (one, other) -> one | other));
+    }
+
+    /** Returns the replicas that have reported every cell since the in-doubt proposals that they acknowledged. */
+    int reporting() {
+        return reporting;
+    }
+
+    /** Returns the reported cells, each with the replicas that may have counted towards a majority for it. */
+    Map<CellId, Integer> countedOn() {
+        return countedOn;
+    }
+
+    /** Returns the replicas that report having stored a cell before they promised a higher ballot. */
+    int settledOn(CellId cell) {
+        return settledOn.getOrDefault(cell, 0);
+    }
+
+    /** Returns whether a cell is known to be a plain write or a clear, and thus has no parent. */
+    boolean isPlainWrite(CellId cell) {
+        return plainWrites.contains(cell);
     }
 
     /** Returns the newest reported cell, or null if no replica has one. */
@@ -58,9 +105,19 @@ final class PrepareResponses {
     /** Returns the link from a cell to its parent, or null if no replica reported it. */
     @Nullable
     ProposalRecord linkOf(Version version) {
+        return findLink(link -> link.version().equals(version));
+    }
+
+    /** Returns the link from a cell to its parent, or null if no replica reported it. */
+    @Nullable
+    ProposalRecord linkOf(CellId cell) {
+        return findLink(link -> CellId.of(link.version()).equals(cell));
+    }
+
+    private @Nullable ProposalRecord findLink(Predicate<ProposalRecord> isWanted) {
         for (PeerReply.Promised promised : promises) {
             for (ProposalRecord link : promised.links()) {
-                if (link.version().equals(version)) {
+                if (isWanted.test(link)) {
                     return link;
                 }
             }

@@ -1,10 +1,10 @@
 package io.murmur.quorum.replica;
 
+import io.murmur.cluster.message.CellId;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerReply.ProposalRecord;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
-import io.murmur.quorum.replica.RecentWrites.CellId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -87,15 +87,17 @@ final class KeyHistory {
      *
      * @param operations the ids of operations for which the arrivals and the ancestry reach back far enough
      * @param ballot the ballot that is being promised
+     * @param acknowledged the evidence on in-doubt proposals, which is included unchanged
      */
-    PeerReply.History report(List<Version> operations, Version ballot) {
+    PeerReply.History report(
+            List<Version> operations, Version ballot, PeerReply.@Nullable AcknowledgedCells acknowledged) {
         List<PeerReply.NotApplied> notApplied = new ArrayList<>();
         for (Version operationId : operations) {
             Version firstUntraced = untraced.ceiling(lowestVersion(CasAcceptor.lowestBallot(operationId)));
             notApplied.add(new PeerReply.NotApplied(
                     operationId, lower(lower(ballot, firstResults.get(operationId)), firstUntraced)));
         }
-        return new PeerReply.History(lastPlainWrite, notApplied);
+        return new PeerReply.History(lastPlainWrite, notApplied, acknowledged);
     }
 
     private static Version lowestVersion(long timestamp) {

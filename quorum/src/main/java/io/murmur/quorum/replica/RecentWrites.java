@@ -1,17 +1,24 @@
 package io.murmur.quorum.replica;
 
+import io.murmur.cluster.Storage.StorageFault;
+import io.murmur.cluster.Storage.WriteOutcome;
+import io.murmur.cluster.message.CellId;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.protocol.IdempotencyKey;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,20 +56,15 @@ final class RecentWrites {
 
     private static final int FLAGS = STORED | PLAIN | UNSETTLED | RETRY | OUTDATED;
 
-    /** The part of a version that this class stores. */
-    record CellId(long timestamp, int nodeHash) {
-        static CellId of(Version version) {
-            return new CellId(version.timestamp(), version.node().hashCode());
-        }
-    }
-
     /**
      * The cells that have arrived for a key. A cell that arrived twice can be in both sets.
      *
      * @param plainWrites puts, deletes and clears, which do not depend on the previous value
      * @param others results of atomic operations, and copies from read repair, hints and anti-entropy
+     * @param counted those of {@code others} for which this replica may have counted towards a majority
+     * @param settled those of {@code counted} that were stored before any higher ballot was promised
      */
-    record Arrivals(Set<CellId> plainWrites, Set<CellId> others) {}
+    record Arrivals(Set<CellId> plainWrites, Set<CellId> others, Set<CellId> counted, Set<CellId> settled) {}
 
     /** The history of a write that meets a newer cell. */
     sealed interface WriteStatus {
@@ -113,6 +115,9 @@ final class RecentWrites {
     /** Overtaken writes that were retries; see {@link #RETRY}. */
     private final Set<WriteId> overtakenRetries = new LinkedHashSet<>();
 
+    /** The {@linkplain #track tracked} writes whose outcome the storage has not reported yet. */
+    private final Set<WriteId> unfinished = Collections.newSetFromMap(new IdentityHashMap<>());
+
     private long forgottenTimestamp;
 
     /**
@@ -157,9 +162,32 @@ final class RecentWrites {
      * may be an ancestor of the stored cell.
      *
      * @param isPlain whether the cell is a plain write, rather than a copy from another replica
+     * @param mayCount false if neither the reply nor a read can have counted the cell towards a majority
      */
-    void recordSuperseded(Key key, Version version, boolean isPlain, long arrivedNanos) {
-        add(key, version, OUTDATED | (isPlain ? PLAIN : 0), arrivedNanos);
+    void recordSuperseded(Key key, Version version, boolean isPlain, boolean mayCount, long arrivedNanos) {
+        add(key, version, OUTDATED | (isPlain ? PLAIN : 0) | (mayCount ? 0 : UNSETTLED), arrivedNanos);
+    }
+
+    /**
+     * Tracks the write of a proposal or a copy, which reads may see before the storage reports its outcome.
+     *
+     * @return the callback to pass to the storage instead of {@code callback}
+     */
+    Consumer<WriteOutcome> track(Key key, Version version, Consumer<WriteOutcome> callback) {
+        WriteId write = new WriteId(key, version);
+        unfinished.add(write);
+        return outcome -> {
+            unfinished.remove(write);
+            boolean mayHaveBeenRead =
+                    switch (outcome) {
+                        case WriteOutcome.Stored stored -> stored.mayHaveBeenVisible();
+                        case WriteOutcome.Refused refused -> refused.fault() != StorageFault.OVERLOADED;
+                    };
+            if (mayHaveBeenRead) {
+                recordSuperseded(key, version, false, true, clock.monotonicNanos());
+            }
+            callback.accept(outcome);
+        };
     }
 
     /** Returns the highest timestamp of any cell that may be missing from this history. */
@@ -173,20 +201,34 @@ final class RecentWrites {
      * @param rangeTombstone the key under which clears of the key's partition are written
      */
     Arrivals arrivals(Key key, Key rangeTombstone, long timestamp) {
-        Arrivals arrivals = new Arrivals(new HashSet<>(), new HashSet<>());
-        collect(key, timestamp, arrivals.plainWrites(), arrivals.others());
-        collect(rangeTombstone, timestamp, arrivals.plainWrites(), arrivals.plainWrites());
+        Arrivals arrivals = new Arrivals(new HashSet<>(), new HashSet<>(), new TreeSet<>(), new HashSet<>());
+        collect(key, timestamp, 0, arrivals);
+        collect(rangeTombstone, timestamp, PLAIN, arrivals);
+        for (WriteId write : unfinished) {
+            if (write.origin().timestamp() >= timestamp && write.key().equals(key)) {
+                arrivals.others().add(CellId.of(write.origin()));
+                arrivals.counted().add(CellId.of(write.origin()));
+            }
+        }
         return arrivals;
     }
 
-    private void collect(Key key, long timestamp, Set<CellId> plainWrites, Set<CellId> others) {
+    private void collect(Key key, long timestamp, int impliedFlags, Arrivals arrivals) {
         long fingerprint = fingerprint(key);
         for (int sequence = latestOf(fingerprint);
                 isRetained(sequence);
                 sequence = previous[sequence & (keys.length - 1)]) {
             int at = sequence & (keys.length - 1);
             if (keys[at] == fingerprint && timestamps[at] >= timestamp) {
-                ((times[at] & PLAIN) != 0 ? plainWrites : others).add(new CellId(timestamps[at], nodes[at]));
+                CellId cell = new CellId(timestamps[at], nodes[at]);
+                long flags = times[at] | impliedFlags;
+                ((flags & PLAIN) != 0 ? arrivals.plainWrites() : arrivals.others()).add(cell);
+                if ((flags & (PLAIN | UNSETTLED)) == 0) {
+                    arrivals.counted().add(cell);
+                    if ((flags & STORED) != 0) {
+                        arrivals.settled().add(cell);
+                    }
+                }
             }
         }
     }

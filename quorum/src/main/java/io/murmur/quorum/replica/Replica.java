@@ -1,5 +1,6 @@
 package io.murmur.quorum.replica;
 
+import com.google.common.collect.Sets;
 import io.murmur.cluster.AccessCounters;
 import io.murmur.cluster.Hints;
 import io.murmur.cluster.PaxosPromises;
@@ -9,6 +10,7 @@ import io.murmur.cluster.Storage.PromiseOutcome;
 import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.cluster.Storage.WriteOutcome;
+import io.murmur.cluster.message.CellId;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage;
@@ -24,6 +26,7 @@ import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Caches;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.Transition;
 import io.murmur.protocol.Failure;
@@ -36,7 +39,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +70,7 @@ public final class Replica {
     private final ParkedRequests parked;
     private final CasAcceptor acceptor;
     private final KeyLocks locks;
+    private final HeldKeys heldKeys = new HeldKeys();
     private final PromiseBound promiseBound;
     private final RecentWrites recentWrites;
     private final QuorumSettings settings;
@@ -111,7 +117,31 @@ public final class Replica {
 
     /** Serves a request with a given arrival time, so that a batch reads the clock only once. */
     void handle(NodeId from, PeerRequest request, long arrivedNanos, Consumer<PeerReply> reply) {
-        locks.handle(from, request, arrivedNanos, reply);
+        if (heldKeys.mustWait(request)) {
+            heldKeys.await(request.key(), () -> handle(from, request, reply));
+        } else {
+            locks.handle(from, request, arrivedNanos, reply);
+        }
+    }
+
+    /**
+     * Keeps this replica able to accept its own node's proposal; see {@link HeldKeys}.
+     *
+     * @return the task that releases the key
+     */
+    public Runnable hold(Key key, Version ballot) {
+        return heldKeys.hold(key, ballot);
+    }
+
+    /** Passes to the callback the promise or cell version that already preempts a ballot here, or else null. */
+    public void findConflict(Key key, Version ballot, Consumer<@Nullable Version> callback) {
+        read(key, false, outcome -> {
+            Cell held = outcome instanceof ReadOutcome.Found found ? found.cell() : null;
+            callback.accept(
+                    held != null && held.version().isAfter(ballot)
+                            ? held.version()
+                            : acceptor.preemptingBallot(key, ballot));
+        });
     }
 
     /** Serves the requests of a transaction, whose keys must belong to this shard, and replies over the network. */
@@ -187,7 +217,7 @@ public final class Replica {
                     acceptor.beforeWrite(write.key(), version);
                 }
                 acceptor.recordArrival(write.key(), version);
-                storage.write(write.key(), write.cell(), isClear ? Durability.FSYNC : cache.durability(), outcome -> {
+                Consumer<WriteOutcome> callback = outcome -> {
                     if (outcome instanceof WriteOutcome.Refused refused && refused.fault() == StorageFault.DISK_FULL) {
                         succeedIfAlreadyStored(
                                 write,
@@ -196,7 +226,12 @@ public final class Replica {
                     } else {
                         reply.accept(written(epoch, write, outcome, promised, mayBeMissed, arrivedNanos));
                     }
-                });
+                };
+                storage.write(
+                        write.key(),
+                        write.cell(),
+                        isClear ? Durability.FSYNC : cache.durability(),
+                        write.origin() == null ? recentWrites.track(write.key(), version, callback) : callback);
             }
             case PeerRequest.Hint hint -> {
                 hybridClock.observe(hint.cell().version());
@@ -253,7 +288,7 @@ public final class Replica {
 
     /** Reads a key without disk I/O, or returns null if that is not possible; see {@link Storage#readFromMemory}. */
     public ReadOutcome.@Nullable Found readFromMemory(Key key, boolean countsAsAccess) {
-        if (locks.hasWaitingWrite(key)) {
+        if (locks.hasWaitingWrite(key) || heldKeys.hasWaiting(key)) {
             return null;
         }
         AccessCounters.AccessCount before =
@@ -331,15 +366,16 @@ public final class Replica {
                     acceptor.findOperations(
                             prepare.key(), found.cell().version(), prepare.operations(), done, forgotten);
                 }
+                List<PeerReply.ProposalRecord> links = acceptor.links(prepare.key(), prepare.since());
                 yield new PeerReply.Promised(
                         prepare.id(),
                         epoch,
                         found.cell(),
                         acceptor.settledState(prepare.key(), found.cell()) == PeerReply.SettledState.SETTLED,
-                        acceptor.links(prepare.key(), prepare.since()),
+                        links,
                         PeerReply.AppliedOperation.fitInMessage(done.iterator(), found.cell()),
                         forgotten,
-                        history(prepare, found.cell()));
+                        history(prepare, found.cell(), links));
             }
             case ReadOutcome.Refused refused ->
                 new PeerReply.Refused(
@@ -347,9 +383,18 @@ public final class Replica {
         };
     }
 
-    private PeerReply.History history(PeerRequest.Prepare prepare, @Nullable Cell held) {
+    private PeerReply.History history(
+            PeerRequest.Prepare prepare, @Nullable Cell held, List<PeerReply.ProposalRecord> links) {
         Key key = prepare.key();
         long forgotten = Math.max(recentWrites.forgottenTimestamp(), acceptor.floor(key.slot()));
+        Version since = prepare.since();
+        PeerReply.AcknowledgedCells acknowledged = null;
+        if (since != null
+                && prepare.ballot().isAfter(since)
+                && since.timestamp() > forgotten
+                && ring.current().version() >= ClusterVersion.V5) {
+            acknowledged = acknowledgedCells(key, since, held, links);
+        }
         List<Version> retried = new ArrayList<>();
         for (IdempotencyKey operation : prepare.operations()) {
             if (operation.isRetry() && CasAcceptor.lowestBallot(operation.version()) > forgotten) {
@@ -357,13 +402,33 @@ public final class Replica {
             }
         }
         if (retried.isEmpty()) {
-            return PeerReply.History.NONE;
+            return acknowledged == null ? PeerReply.History.NONE : new PeerReply.History(null, List.of(), acknowledged);
         }
         long sinceTimestamp = CasAcceptor.lowestBallot(Collections.min(retried));
         RecentWrites.Arrivals arrivals = recentWrites.arrivals(key, rangeTombstoneOf(key), sinceTimestamp);
         KeyHistory history = new KeyHistory(
                 held == null ? null : held.version(), arrivals, acceptor.linksSince(key, sinceTimestamp));
-        return history.report(retried, prepare.ballot());
+        return history.report(retried, prepare.ballot(), acknowledged);
+    }
+
+    /** Returns the evidence on the proposals from {@code since} on, or null if it does not fit in a message. */
+    private PeerReply.@Nullable AcknowledgedCells acknowledgedCells(
+            Key key, Version since, @Nullable Cell held, List<PeerReply.ProposalRecord> links) {
+        RecentWrites.Arrivals arrivals = recentWrites.arrivals(key, rangeTombstoneOf(key), since.timestamp());
+        Set<CellId> counted = Sets.difference(arrivals.counted(), arrivals.plainWrites());
+        List<CellId> plainWrites = Stream.concat(
+                        Stream.ofNullable(held).map(Cell::version), links.stream().map(PeerReply.ProposalRecord::basis))
+                .filter(Objects::nonNull)
+                .map(CellId::of)
+                .filter(arrivals.plainWrites()::contains)
+                .toList();
+        if (Math.max(counted.size(), plainWrites.size()) > PeerReply.MAX_LINKS) {
+            return null;
+        }
+        return new PeerReply.AcknowledgedCells(
+                List.copyOf(Sets.intersection(counted, arrivals.settled())),
+                List.copyOf(Sets.difference(counted, arrivals.settled())),
+                plainWrites);
     }
 
     /** Returns whether every atomic operation with a higher ballot is certain to see a stored cell here. */
@@ -472,7 +537,7 @@ public final class Replica {
                 new PendingAccept(accept, epoch, arrivedNanos, acceptor.wasAccepted(key, version), reply);
         acceptor.link(key, accept.links(), version);
         promiseBound.whenCovered(highest, acceptance::promised);
-        storage.write(accept.key(), accept.cell(), Durability.FSYNC, acceptance::written);
+        storage.write(key, accept.cell(), Durability.FSYNC, recentWrites.track(key, version, acceptance::written));
     }
 
     /** Retries all parked requests after a ring change or the end of a pause. A request may be parked again. */
@@ -572,10 +637,10 @@ public final class Replica {
                     recentWrites.recordStored(write.key(), version, write.origin(), false, arrivedNanos);
                     yield new PeerReply.BallotRejected(id, epoch, promised);
                 }
-                recentWrites.recordSuperseded(
-                        write.key(), write.cell().version(), write.origin() != null, arrivedNanos);
                 // The tombstone that represents a purge boundary is synthetic: no replica stores it.
                 boolean mayBeUnsettled = promised != null || mayBeMissed || version.isSynthetic();
+                recentWrites.recordSuperseded(
+                        write.key(), write.cell().version(), write.origin() != null, !mayBeUnsettled, arrivedNanos);
                 // Two clients chose the same version, so the recorded history belongs to the other write.
                 boolean isVersionCollision = version.equals(write.cell().version());
                 PeerReply replyFromHistory = isVersionCollision ? null : replyFromHistory(write, epoch, mayBeUnsettled);

@@ -12,9 +12,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.message.CellId;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerReply.ReadReply;
 import io.murmur.cluster.message.PeerReply.SettledState;
+import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.PeerRequest.Accept;
 import io.murmur.cluster.message.PeerRequest.Prepare;
 import io.murmur.cluster.message.PeerRequest.Read;
@@ -568,15 +570,15 @@ class CasProposerTest {
         assertThat(done(2).result()).isEqualTo("a");
     }
 
-    /** Checks an in-doubt proposal: both live replicas reject it, but node 2 turns out to hold the cell. */
+    /** Checks an in-doubt proposal: all replicas reject it, but node 2 turns out to hold the cell. */
     private void assertInDoubtProposalAppliesOnce(Consumer<Accept> rejection) {
-        bench.dead.add(THIRD);
         Version others = version(WALL_MILLIS + 2, THIRD);
         append("a");
         bench.receive(THIRD, new Prepare(7, 1, bench.inFiveSeconds(), KEY, others, null));
         promise(SECOND, null);
         Cell first = accept(SECOND).cell();
         assertThat(bench.storage.held).isEmpty();
+        preempt(THIRD, accept(THIRD).id(), others);
         rejection.accept(accept(SECOND));
 
         bench.advance(Duration.ofMillis(100));
@@ -596,6 +598,131 @@ class CasProposerTest {
     @Test
     void staleRingRejectionLeavesProposalInDoubt() {
         assertInDoubtProposalAppliesOnce(accept -> bench.reject(SECOND, accept, new Failure.StaleRing(1, Effect.NONE)));
+    }
+
+    // ---- proposals that a plain write replaces
+
+    private static final Cell PLAIN = live(WALL_MILLIS + 3, "plain");
+
+    private void receivePlainWrite(@Nullable IdempotencyKey origin) {
+        bench.receive(SECOND, new PeerRequest.Write(7, 1, bench.inFiveSeconds(), KEY, PLAIN, origin));
+    }
+
+    /** Lets only the local replica accept an append, overwrites it, and returns the proposed cell's id. */
+    private CellId overwriteProposal(@Nullable IdempotencyKey origin) {
+        append("a");
+        promise(SECOND, null);
+        CellId proposed = CellId.of(accept(SECOND).cell().version());
+        receivePlainWrite(origin);
+        preempt(SECOND, accept(SECOND).id(), PLAIN.version());
+        preempt(THIRD, accept(THIRD).id(), PLAIN.version());
+        bench.advance(Duration.ofMillis(100));
+        return proposed;
+    }
+
+    private CellId overwriteProposal() {
+        return overwriteProposal(new IdempotencyKey(PLAIN.version(), 0, false));
+    }
+
+    private void report(NodeId replica, List<CellId> settled, List<CellId> uncertain) {
+        PeerReply.History history =
+                new PeerReply.History(null, List.of(), new PeerReply.AcknowledgedCells(settled, uncertain, List.of()));
+        bench.receive(
+                replica,
+                new PeerReply.Promised(
+                        prepare(replica).id(), 1, PLAIN, true, List.of(), List.of(), List.of(), history));
+    }
+
+    @Test
+    void overwrittenProposalIsAppliedAgainIfNoMajorityAcknowledgedIt() {
+        overwriteProposal();
+        report(SECOND, List.of(), List.of());
+        report(THIRD, List.of(), List.of());
+        accepts(SECOND);
+
+        assertThat(done(0).result()).isEqualTo("plain");
+    }
+
+    @Test
+    void overwrittenProposalKeepsItsResultIfAMajorityStoredIt() {
+        CellId proposed = overwriteProposal();
+        report(SECOND, List.of(), List.of());
+        report(THIRD, List.of(proposed), List.of());
+        accepts(SECOND);
+
+        assertThat(done(0).result()).isEmpty();
+        assertThat(text((Cell.Live) bench.storage.held.get(KEY))).isEqualTo("plain");
+    }
+
+    @Test
+    void overwrittenProposalIsUnknownIfAReadMayHaveReturnedIt() {
+        CellId proposed = overwriteProposal();
+        report(SECOND, List.of(), List.of());
+        report(THIRD, List.of(), List.of(proposed));
+
+        assertThat(failure().effect()).isEqualTo(Effect.UNKNOWN);
+    }
+
+    @Test
+    void overwrittenProposalIsUnknownIfTheNewerCellMayDeriveFromIt() {
+        overwriteProposal(null);
+        report(SECOND, List.of(), List.of());
+        report(THIRD, List.of(), List.of());
+
+        assertThat(failure().effect()).isEqualTo(Effect.UNKNOWN);
+    }
+
+    @Test
+    void waitsForAPausedReplicaToDecide() {
+        overwriteProposal();
+        reportWithoutThird(Duration.ofMillis(300));
+        report(THIRD, List.of(), List.of());
+        accepts(SECOND);
+
+        assertThat(done(0).result()).isEqualTo("plain");
+    }
+
+    @Test
+    void stopsWaitingForAStalledReplicaBeforeTheDeadline() {
+        overwriteProposal();
+        reportWithoutThird(Duration.ofMillis(800));
+
+        assertThat(failure().effect()).isEqualTo(Effect.UNKNOWN);
+    }
+
+    private void reportWithoutThird(Duration duration) {
+        for (int millis = 0; millis < duration.toMillis(); millis += 50) {
+            bench.advance(Duration.ofMillis(50));
+            report(SECOND, List.of(), List.of());
+        }
+    }
+
+    @Test
+    void lastPairOfReplicasAcceptsProposalBeforePlainWrite() {
+        bench.dead.add(THIRD);
+        append("a");
+        promise(SECOND, null);
+        receivePlainWrite(null);
+        assertThat(bench.storage.held).isEmpty();
+
+        accepts(SECOND);
+
+        assertThat(done(0).result()).isEmpty();
+        assertThat(bench.storage.held.get(KEY)).isEqualTo(PLAIN);
+    }
+
+    @Test
+    void lastPairOfReplicasSendsNoProposalThatTheLocalOneWouldReject() {
+        bench.dead.add(THIRD);
+        append("a");
+        receivePlainWrite(null);
+        promise(SECOND, null);
+
+        assertThat(bench.sentTo(SECOND, Accept.class)).isEmpty();
+        bench.advance(Duration.ofMillis(100));
+        promise(SECOND, PLAIN);
+        accepts(SECOND);
+        assertThat(done(0).result()).isEqualTo("plain");
     }
 
     // ---- the level SERIAL

@@ -10,8 +10,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Storage.StorageFault;
+import io.murmur.cluster.message.CellId;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerReply.Accepted;
+import io.murmur.cluster.message.PeerReply.AcknowledgedCells;
 import io.murmur.cluster.message.PeerReply.BallotRejected;
 import io.murmur.cluster.message.PeerReply.Promised;
 import io.murmur.cluster.message.PeerReply.ProposalRecord;
@@ -351,6 +353,40 @@ class AcceptorTest {
         accept(EARLIER, null);
 
         assertThat(bench.sent).hasSize(answers);
+    }
+
+    private @Nullable AcknowledgedCells acknowledgedSince(Version since) {
+        prepare(version(WALL_MILLIS + 9, SECOND), since);
+        return ((Promised) reply()).history().acknowledged();
+    }
+
+    @Test
+    void promiseReportsSettledCellsButNotPreemptedOnes() {
+        accept(EARLIER, LATER);
+        write(cell(BALLOT));
+
+        assertThat(acknowledgedSince(EARLIER))
+                .isEqualTo(new AcknowledgedCells(List.of(CellId.of(EARLIER)), List.of(), List.of()));
+    }
+
+    @Test
+    void promiseReportsAcknowledgedRepairThatMetNewerCell() {
+        write(cell(LATER));
+        write(cell(BALLOT));
+
+        assertThat(acknowledgedSince(EARLIER))
+                .isEqualTo(new AcknowledgedCells(List.of(CellId.of(LATER)), List.of(CellId.of(BALLOT)), List.of()));
+    }
+
+    @Test
+    void promiseReportsProposalThatMayHaveBeenVisible() {
+        write(cell(LATER));
+        accept(EARLIER, null);
+        bench.storage.isLate = true;
+        accept(BALLOT, null);
+
+        assertThat(acknowledgedSince(EARLIER))
+                .isEqualTo(new AcknowledgedCells(List.of(CellId.of(LATER)), List.of(CellId.of(BALLOT)), List.of()));
     }
 
     @Test

@@ -651,7 +651,7 @@ class IdempotentRetryTest {
         Version put = version(NOW - 10, THIRD);
         write(cell(put), origin(put, false));
         increment(operationId, true);
-        History history = new History(put, List.of(new NotApplied(operationId, version(NOW - 20, SECOND))));
+        History history = new History(put, List.of(new NotApplied(operationId, version(NOW - 20, SECOND))), null);
 
         long id = bench.lastTo(SECOND, Prepare.class).id();
         bench.receive(

@@ -13,6 +13,7 @@ import io.murmur.cluster.Timers;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.TransactionView;
 import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.message.CellId;
 import io.murmur.cluster.message.ClockMessage.Reading;
 import io.murmur.cluster.message.DigestsCompared;
 import io.murmur.cluster.message.PeerCalls;
@@ -110,6 +111,7 @@ import java.util.function.BiPredicate;
 import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntToLongFunction;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -2478,6 +2480,37 @@ enum Mutant {
         }
     },
 
+    /** Replicas do not report the cells that they acknowledged, so a plain write hides the outcome of a proposal. */
+    OMIT_ACKNOWLEDGED_CELLS("OverwrittenProposalTest#mutantWithoutReportsCannotDetermineOutcomes") {
+        @Override
+        void mutatePeerReply(PeerRequest request, PeerReply reply, Storage storage, Consumer<PeerReply> callback) {
+            callback.accept(withAcknowledged(reply, cells -> null));
+        }
+    },
+
+    /** Replicas deny having acknowledged any cell, so a proposal that has taken effect is applied again. */
+    DENY_ACKNOWLEDGED_CELLS("OverwrittenProposalTest#mutantIsNotLinearizable") {
+        @Override
+        void mutatePeerReply(PeerRequest request, PeerReply reply, Storage storage, Consumer<PeerReply> callback) {
+            callback.accept(withAcknowledged(
+                    reply, cells -> new PeerReply.AcknowledgedCells(List.of(), List.of(), cells.plainWrites())));
+        }
+    },
+
+    /** Replicas report an in-doubt proposal as settled, even if they rejected it. */
+    ACKNOWLEDGE_REJECTED_PROPOSAL("OverwrittenProposalTest#mutantIsNotLinearizable") {
+        @Override
+        void mutatePeerReply(PeerRequest request, PeerReply reply, Storage storage, Consumer<PeerReply> callback) {
+            if (request instanceof PeerRequest.Prepare prepare && prepare.since() != null) {
+                List<CellId> proposal = List.of(CellId.of(prepare.since()));
+                callback.accept(withAcknowledged(
+                        reply, cells -> new PeerReply.AcknowledgedCells(proposal, List.of(), cells.plainWrites())));
+            } else {
+                callback.accept(reply);
+            }
+        }
+    },
+
     /** Every attempt of an operation on a collection view is applied. */
     REPEAT_RETRIED_VIEW_OPERATION("ViewRulesTest#retryThatStopsForMissingPagesIsAppliedOnce") {
         @Override
@@ -3182,6 +3215,21 @@ enum Mutant {
     }
 
     private static PeerReply withEvidence(PeerReply.Promised promised, List<PeerReply.NotApplied> evidence) {
+        PeerReply.History history = promised.history();
+        return withHistory(promised, new PeerReply.History(history.lastPlainWrite(), evidence, history.acknowledged()));
+    }
+
+    private static PeerReply withAcknowledged(
+            PeerReply reply, Function<PeerReply.AcknowledgedCells, PeerReply.@Nullable AcknowledgedCells> change) {
+        if (!(reply instanceof PeerReply.Promised promised) || promised.history().acknowledged() == null) {
+            return reply;
+        }
+        PeerReply.History history = promised.history();
+        PeerReply.AcknowledgedCells changed = change.apply(promised.history().acknowledged());
+        return withHistory(promised, new PeerReply.History(history.lastPlainWrite(), history.notApplied(), changed));
+    }
+
+    private static PeerReply withHistory(PeerReply.Promised promised, PeerReply.History history) {
         return new PeerReply.Promised(
                 promised.id(),
                 promised.epoch(),
@@ -3190,7 +3238,7 @@ enum Mutant {
                 promised.links(),
                 promised.applied(),
                 promised.forgotten(),
-                new PeerReply.History(promised.history().lastPlainWrite(), evidence));
+                history);
     }
 
     private static @Nullable Consistency oneLess(

@@ -3,6 +3,7 @@ package io.murmur.cluster.message;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
 import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
@@ -83,7 +84,7 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
      * @param links the known ancestry of cells, newest first; at most {@link #MAX_LINKS} entries
      * @param applied the queried operations that were applied in the cell or one of its ancestors
      * @param forgotten the queried operations whose outcome the replica no longer knows
-     * @param history evidence about the retried operations from before the last plain write
+     * @param history evidence about retried operations and in-doubt proposals from before the last plain write
      */
     record Promised(
             long id,
@@ -100,21 +101,41 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
         public Promised(long id, long epoch, @Nullable Cell cell, boolean settled, List<ProposalRecord> links) {
             this(id, epoch, cell, settled, links, List.of(), List.of(), History.NONE);
         }
+
+        @Override
+        public int sinceVersion() {
+            return history.acknowledged() == null ? ClusterVersion.V4 : ClusterVersion.V5;
+        }
     }
 
     /**
-     * A replica's evidence that retried operations were not applied before a plain write replaced the value.
+     * A replica's evidence on what was applied before a plain write replaced the value.
      *
      * @param lastPlainWrite the version of the plain write, clear or eviction at which the ancestry of the replica's
      *     cell ends, or null if unknown
      * @param notApplied at most {@link PeerRequest#MAX_OPERATIONS} entries; the replica has no evidence about other
      *     operations
+     * @param acknowledged null unless the proposer has an in-doubt proposal, and the replica's records reach back to it
      */
-    record History(@Nullable Version lastPlainWrite, List<NotApplied> notApplied) {
+    record History(
+            @Nullable Version lastPlainWrite,
+            List<NotApplied> notApplied,
+            @Nullable AcknowledgedCells acknowledged) {
 
         /** The history of a replica that has no evidence about any operation. */
-        public static final History NONE = new History(null, List.of());
+        public static final History NONE = new History(null, List.of(), null);
     }
+
+    /**
+     * All cells from {@link PeerRequest.Prepare#since} on, except plain writes, for which a replica may have counted
+     * towards a majority. Each list has at most {@link #MAX_LINKS} entries.
+     *
+     * @param settled the cells that the replica stored before it promised a higher ballot
+     * @param uncertain the other cells that may have counted, such as a read repair that met a newer cell
+     * @param plainWrites the known plain writes and clears among the replica's cell and the parents in {@link
+     *     Promised#links}
+     */
+    record AcknowledgedCells(List<CellId> settled, List<CellId> uncertain, List<CellId> plainWrites) {}
 
     /**
      * States that a replica has received no cell with a version lower than {@code below} that may contain the operation

@@ -72,7 +72,8 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
      * CASPaxos phase 1: asks the replica to promise durably to reject lower ballots, and to return its current cell.
      * The ballot is the version of the cell to be written.
      *
-     * @param since also requests the ancestry of cells newer than this version; null for no ancestry
+     * @param since also requests the ancestry of cells newer than this version, and the {@link
+     *     PeerReply.AcknowledgedCells} if it is below the ballot; null for neither
      * @param operations retried operations for which the replica reports whether they were applied; at most
      *     {@link #MAX_OPERATIONS}
      */

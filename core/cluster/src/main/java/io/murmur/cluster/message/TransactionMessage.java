@@ -5,6 +5,7 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Message;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,11 @@ public sealed interface TransactionMessage extends PeerMessage {
 
         public Replies(long id, long epoch, List<PeerReply> replies, Contention contention) {
             this(id, epoch, replies, contention, List.of());
+        }
+
+        @Override
+        public int sinceVersion() {
+            return replies.stream().mapToInt(PeerReply::sinceVersion).max().orElse(ClusterVersion.V4);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.murmur.cluster.wire;
 
+import io.murmur.cluster.message.CellId;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
@@ -34,6 +35,10 @@ final class PeerCodec {
     private static final int ACCEPTED = 46;
     private static final int BALLOT_REJECTED = 47;
     private static final int DUPLICATE_WRITE = 48;
+
+    // The flags of a promise.
+    private static final int IS_SETTLED = 1;
+    private static final int HAS_ACKNOWLEDGED_CELLS = 2;
 
     /** The list index is the wire code, so only append entries. */
     private static final List<PeerReply.SettledState> SETTLED_STATES =
@@ -114,7 +119,8 @@ final class PeerCodec {
         } else if (reply instanceof PeerReply.Promised m) {
             HeaderCodec.writeReply(out, PROMISED, m);
             CellCodec.writeCell(out, m.cell());
-            FieldCodec.writeBoolean(out, m.settled());
+            out.writeByte(
+                    (m.settled() ? IS_SETTLED : 0) | (m.history().acknowledged() == null ? 0 : HAS_ACKNOWLEDGED_CELLS));
             writeLinks(out, m.links());
             writeOperations(out, m.applied());
             out.writeCount(m.forgotten().size(), PeerRequest.MAX_OPERATIONS);
@@ -190,16 +196,7 @@ final class PeerCodec {
             case DIGEST_REPLY ->
                 new PeerReply.DigestReply(
                         id, epoch, in.readBoolean() ? CellCodec.readDigest(in) : null, readSettledState(in));
-            case PROMISED ->
-                new PeerReply.Promised(
-                        id,
-                        epoch,
-                        CellCodec.readOptionalCell(in),
-                        in.readBoolean(),
-                        readLinks(in),
-                        FieldCodec.readList(in, PeerRequest.MAX_OPERATIONS, PeerCodec::readAppliedOperation),
-                        FieldCodec.readList(in, PeerRequest.MAX_OPERATIONS, CellCodec::readVersion),
-                        readHistory(in));
+            case PROMISED -> readPromised(id, epoch, in);
             case ACCEPTED -> new PeerReply.Accepted(id, epoch);
             case BALLOT_REJECTED ->
                 new PeerReply.BallotRejected(id, epoch, CellCodec.readVersion(in), in.readBoolean());
@@ -208,6 +205,23 @@ final class PeerCodec {
             case REFUSED -> new PeerReply.Refused(id, epoch, FailureCodec.read(in));
             default -> throw new MalformedException("unknown reply type: " + type);
         };
+    }
+
+    private static PeerReply.Promised readPromised(long id, long epoch, WireReader in) {
+        Cell cell = CellCodec.readOptionalCell(in);
+        int flags = in.readByte();
+        if ((flags & ~(IS_SETTLED | HAS_ACKNOWLEDGED_CELLS)) != 0) {
+            throw new MalformedException("unknown flags in a promise: " + flags);
+        }
+        return new PeerReply.Promised(
+                id,
+                epoch,
+                cell,
+                (flags & IS_SETTLED) != 0,
+                readLinks(in),
+                FieldCodec.readList(in, PeerRequest.MAX_OPERATIONS, PeerCodec::readAppliedOperation),
+                FieldCodec.readList(in, PeerRequest.MAX_OPERATIONS, CellCodec::readVersion),
+                readHistory(in, (flags & HAS_ACKNOWLEDGED_CELLS) != 0));
     }
 
     private static void writeSettledState(WireWriter out, PeerReply.SettledState state) {
@@ -229,15 +243,36 @@ final class PeerCodec {
             CellCodec.writeVersion(out, evidence.name());
             CellCodec.writeVersion(out, evidence.below());
         }
+        PeerReply.AcknowledgedCells acknowledged = history.acknowledged();
+        if (acknowledged != null) {
+            writeCellIds(out, acknowledged.settled());
+            writeCellIds(out, acknowledged.uncertain());
+            writeCellIds(out, acknowledged.plainWrites());
+        }
     }
 
-    private static PeerReply.History readHistory(WireReader in) {
+    private static PeerReply.History readHistory(WireReader in, boolean hasAcknowledgedCells) {
         return new PeerReply.History(
                 FieldCodec.readOptionalVersion(in),
                 FieldCodec.readList(
                         in,
                         PeerRequest.MAX_OPERATIONS,
-                        from -> new PeerReply.NotApplied(CellCodec.readVersion(from), CellCodec.readVersion(from))));
+                        from -> new PeerReply.NotApplied(CellCodec.readVersion(from), CellCodec.readVersion(from))),
+                hasAcknowledgedCells
+                        ? new PeerReply.AcknowledgedCells(readCellIds(in), readCellIds(in), readCellIds(in))
+                        : null);
+    }
+
+    private static void writeCellIds(WireWriter out, List<CellId> cells) {
+        out.writeCount(cells.size(), PeerReply.MAX_LINKS);
+        for (CellId cell : cells) {
+            out.writeLong(cell.timestamp());
+            out.writeInt(cell.nodeHash());
+        }
+    }
+
+    private static List<CellId> readCellIds(WireReader in) {
+        return FieldCodec.readList(in, PeerReply.MAX_LINKS, from -> new CellId(from.readLong(), from.readInt()));
     }
 
     private static void writeLinks(WireWriter out, List<PeerReply.ProposalRecord> links) {

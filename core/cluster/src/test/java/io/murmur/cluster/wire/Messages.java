@@ -2,6 +2,7 @@ package io.murmur.cluster.wire;
 
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.message.Ballot;
+import io.murmur.cluster.message.CellId;
 import io.murmur.cluster.message.ClockMessage;
 import io.murmur.cluster.message.ClusterModePorts;
 import io.murmur.cluster.message.CompareDigests;
@@ -1345,7 +1346,11 @@ final class Messages {
     private static Arbitrary<PeerReply.History> histories() {
         Arbitrary<PeerReply.NotApplied> evidence =
                 Combinators.combine(versions(), versions()).as(PeerReply.NotApplied::new);
-        return Combinators.combine(versions().injectNull(0.3), evidence.list().ofMaxSize(3))
+        Arbitrary<List<CellId>> cells = versions().map(CellId::of).list().ofMaxSize(3);
+        Arbitrary<PeerReply.AcknowledgedCells> acknowledged =
+                Combinators.combine(cells, cells, cells).as(PeerReply.AcknowledgedCells::new);
+        return Combinators.combine(
+                        versions().injectNull(0.3), evidence.list().ofMaxSize(3), acknowledged.injectNull(0.5))
                 .as(PeerReply.History::new);
     }
 }
