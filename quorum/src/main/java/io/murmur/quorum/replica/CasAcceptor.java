@@ -386,6 +386,11 @@ public final class CasAcceptor implements PaxosPromises {
         }
     }
 
+    /** Retains more ancestry after a rejected ballot, because its coordinator may need it. */
+    void recordConflict() {
+        proposalHistory.recordConflict();
+    }
+
     /** Returns the link from a cell to its parent, or null if it is unknown. */
     @Nullable
     ProposalRecord linkOf(Key key, Version version) {

@@ -26,11 +26,14 @@ final class ProposalHistory {
     /** The capacity while no proposal has operation ids. Only their own coordinators then ask about proposals. */
     static final int CAPACITY_WITHOUT_IDS = 1 << 13;
 
-    /** The capacity for proposals whose operations a client may retry. */
+    /** The capacity for proposals whose operations a client may retry, or that may be in doubt after a conflict. */
     static final int MAX_CAPACITY = 1 << 16;
 
     /** Maximum estimated heap usage of the recorded operations, in bytes. */
     static final int MAX_BYTES = 24 << 20;
+
+    /** Age beyond which a proposal is unlikely to be in doubt, because its operations have timed out. */
+    static final long MAX_DOUBT_MILLIS = 10_000;
 
     private static final int MIN_CAPACITY = 1 << 6;
     private static final int OPERATION_OVERHEAD_BYTES = 128;
@@ -60,6 +63,14 @@ final class ProposalHistory {
     private long oldest = NONE + 1;
     private long next = oldest;
     private long bytes;
+
+    /** The value of {@link #next} at the latest conflict. */
+    private long lastConflict = NONE;
+
+    /** Records that coordinators compete for a key, so that some of the retained proposals may be in doubt. */
+    void recordConflict() {
+        lastConflict = next;
+    }
 
     /** Returns the proposal with this version, or null if it is unknown. */
     @Nullable
@@ -124,7 +135,9 @@ final class ProposalHistory {
 
     private long append(long hash, ProposalRecord link) {
         if (next - oldest == latest.length) {
-            if (latest.length < (bytes == 0 ? CAPACITY_WITHOUT_IDS : MAX_CAPACITY)) {
+            boolean mayBeInDoubt = lastConflict >= oldest
+                    && link.version().wallMillis() - version(oldest, VERSION).wallMillis() < MAX_DOUBT_MILLIS;
+            if (latest.length < (bytes > 0 || mayBeInDoubt ? MAX_CAPACITY : CAPACITY_WITHOUT_IDS)) {
                 grow();
             } else {
                 discardOldest();

@@ -340,6 +340,7 @@ public final class Replica {
         Version conflicting = acceptor.prepare(key, prepare.ballot(), prepare.id());
         if (conflicting != null) {
             counters.increment(QuorumCounter.BALLOTS_REJECTED);
+            acceptor.recordConflict();
             reply.accept(new PeerReply.BallotRejected(prepare.id(), epoch, conflicting));
             return;
         }
@@ -509,6 +510,7 @@ public final class Replica {
         boolean isDuplicate = acceptor.wasAccepted(accept.key(), accept.cell().version());
         acceptor.link(accept.key(), accept.links(), null);
         counters.increment(QuorumCounter.BALLOTS_REJECTED);
+        acceptor.recordConflict();
         if (!isDuplicate || toleratesDoubt(reply)) {
             reply.accept(new PeerReply.BallotRejected(accept.id(), epoch, conflicting));
         }

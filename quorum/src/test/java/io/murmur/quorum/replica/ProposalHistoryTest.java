@@ -44,6 +44,29 @@ class ProposalHistoryTest {
     }
 
     @Test
+    void retainsRecentProposalsAfterAConflict() {
+        assertThat(retainedAfterConflict(0)).isEqualTo(ProposalHistory.CAPACITY_WITHOUT_IDS + 1);
+    }
+
+    @Test
+    void discardsOldProposalsAfterAConflict() {
+        assertThat(retainedAfterConflict(ProposalHistory.MAX_DOUBT_MILLIS))
+                .isEqualTo(ProposalHistory.CAPACITY_WITHOUT_IDS);
+    }
+
+    /** Fills the history after a conflict, adds a later proposal, and returns how many proposals remain. */
+    private int retainedAfterConflict(long laterMillis) {
+        proposalHistory.recordConflict();
+        for (int i = 0; i < ProposalHistory.CAPACITY_WITHOUT_IDS; i++) {
+            proposalHistory.add(key(i), new ProposalRecord(link(0).version(), null), true);
+        }
+        proposalHistory.add(key(-1), new ProposalRecord(link(0).version().later(laterMillis), null), true);
+        return (int) IntStream.range(-1, ProposalHistory.CAPACITY_WITHOUT_IDS)
+                .filter(i -> !proposalHistory.since(key(i), 0, 1).isEmpty())
+                .count();
+    }
+
+    @Test
     void findsProposalsThatArrivedInAnyOrder() {
         List<Integer> numbers = new ArrayList<>(IntStream.range(0, 1000).boxed().toList());
         Collections.shuffle(numbers, new Random(1));
