@@ -33,8 +33,11 @@ public final class Connection {
     private static final long MAX_BACKOFF_MILLIS = 500;
     private static final long HANDSHAKE_TIMEOUT_MILLIS = 2_000;
 
-    /** The handshake timeout with credentials, which is longer because password hashing is deliberately slow. */
-    private static final long AUTH_TIMEOUT_MILLIS = 10_000;
+    /**
+     * The handshake timeout with credentials, because password hashing is deliberately slow. Also used between nodes,
+     * which cannot choose another peer, and whose repeated attempts would make a slow one still slower.
+     */
+    private static final long SLOW_HANDSHAKE_TIMEOUT_MILLIS = 10_000;
 
     /** The backoff after an authentication failure, which an early retry is unlikely to fix. */
     private static final long AUTH_FAILURE_BACKOFF_MILLIS = 5_000;
@@ -331,8 +334,9 @@ public final class Connection {
                 hello = new Handshake.Hello(hello.versions(), hello.cluster(), hello.node(), hello.name(), credentials);
             }
             fresh.send(hello);
-            scheduleWhileOpen(ctx, () -> checkTlsTimeout(ctx), HANDSHAKE_TIMEOUT_MILLIS);
-            long millis = hello.credentials() == null ? HANDSHAKE_TIMEOUT_MILLIS : AUTH_TIMEOUT_MILLIS;
+            long tlsMillis = hello.node() == null ? HANDSHAKE_TIMEOUT_MILLIS : SLOW_HANDSHAKE_TIMEOUT_MILLIS;
+            scheduleWhileOpen(ctx, () -> checkTlsTimeout(ctx, tlsMillis), tlsMillis);
+            long millis = hello.credentials() == null ? tlsMillis : SLOW_HANDSHAKE_TIMEOUT_MILLIS;
             scheduleWhileOpen(ctx, () -> checkHandshakeTimeout(ctx, millis), millis);
         }
 
@@ -341,9 +345,9 @@ public final class Connection {
             ctx.channel().closeFuture().addListener(ignored -> timer.cancel(false));
         }
 
-        private void checkTlsTimeout(ChannelHandlerContext ctx) {
+        private void checkTlsTimeout(ChannelHandlerContext ctx, long millis) {
             if (!secured) {
-                String detail = "it did not answer the TLS handshake within " + HANDSHAKE_TIMEOUT_MILLIS + " ms";
+                String detail = "it did not answer the TLS handshake within " + millis + " ms";
                 closeWithReason(ctx, detail + "; check that TLS is enabled on that port", FailureKind.TRANSIENT);
             }
         }
