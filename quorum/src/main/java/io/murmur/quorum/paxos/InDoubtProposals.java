@@ -92,7 +92,7 @@ final class InDoubtProposals {
     boolean needsMorePromises(CasRound round) {
         return !isEmpty()
                 && lastEffective(round) == UNKNOWN
-                && calls().stream().anyMatch(call -> call.origin() == null && !call.isCompleted());
+                && calls().stream().anyMatch(call -> needsOutcome(call) && !call.isCompleted());
     }
 
     /** Decides the outcome from the promises of a prepare phase. */
@@ -103,9 +103,13 @@ final class InDoubtProposals {
         }
         Set<CasCall<?>> inDoubt = calls();
         clear();
-        // For operations with an id, the replicas report directly whether they were applied.
-        inDoubt.removeIf(call -> call.origin() != null);
+        inDoubt.removeIf(call -> !needsOutcome(call));
         return new Resolution.Unknown(inDoubt);
+    }
+
+    /** Replicas report directly whether an operation with an id was applied, and a transaction step can be repeated. */
+    private static boolean needsOutcome(CasCall<?> call) {
+        return call.origin() == null && !call.isTransactionStep();
     }
 
     /** Returns the index of the last proposal that has taken effect, {@link #NONE} or {@link #UNKNOWN}. */

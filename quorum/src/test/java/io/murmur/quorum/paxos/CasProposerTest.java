@@ -611,6 +611,10 @@ class CasProposerTest {
     /** Lets only the local replica accept an append, overwrites it, and returns the proposed cell's id. */
     private CellId overwriteProposal(@Nullable IdempotencyKey origin) {
         append("a");
+        return overwriteQueuedProposal(origin);
+    }
+
+    private CellId overwriteQueuedProposal(@Nullable IdempotencyKey origin) {
         promise(SECOND, null);
         CellId proposed = CellId.of(accept(SECOND).cell().version());
         receivePlainWrite(origin);
@@ -661,6 +665,18 @@ class CasProposerTest {
         report(THIRD, List.of(), List.of(proposed));
 
         assertThat(failure().effect()).isEqualTo(Effect.UNKNOWN);
+    }
+
+    @Test
+    void transactionStepWithAnUnknownOutcomeIsAppliedAgain() {
+        TransactionStep<String> step = (current, now) ->
+                new UpdateFunction.Update.Put<>(TypedValue.string(bytes("decided")), Cell.NEVER, text(current));
+        change(step);
+        overwriteQueuedProposal(null);
+        report(SECOND, List.of(), List.of());
+        accepts(SECOND);
+
+        assertThat(done(0).result()).isEqualTo("plain");
     }
 
     @Test
