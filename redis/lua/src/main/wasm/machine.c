@@ -1,4 +1,4 @@
-/* Glue between Lua and the Java host in the WebAssembly module: host function calls and the timeout hook. */
+/* Glue between Lua and the Java host in the WebAssembly module: host function calls and the libraries. */
 #include "lua.h"
 #include "lauxlib.h"
 #include "lualib.h"
@@ -8,9 +8,6 @@
 
 /* Calls a host function. Returns the number of results, or a negative value if the top of the stack is an error. */
 IMPORT("function") int host_function(lua_State *L, int number);
-
-/* Called at a fixed interval of Lua instructions. Does not return if the script has timed out. */
-IMPORT("tick") void host_tick(void);
 
 typedef void (*Protected)(lua_State *L, void *data);
 
@@ -25,12 +22,6 @@ static int call_host(lua_State *L) {
 EXPORT("push_function") void murmur_push_function(lua_State *L, int number) {
   lua_pushinteger(L, number);
   lua_pushcclosure(L, call_host, 1);
-}
-
-static void tick(lua_State *L, lua_Debug *debug) {
-  (void)L;
-  (void)debug;
-  host_tick();
 }
 
 int luaopen_cjson(lua_State *L);
@@ -56,14 +47,8 @@ static int open_all(lua_State *L) {
   return 0;
 }
 
-/* Creates a Lua state with its libraries and a hook at the given instruction interval. Returns null if out of memory. */
-EXPORT("open") lua_State *murmur_open(int instructions) {
+/* Creates a Lua state with its libraries. Returns null if out of memory. */
+EXPORT("open") lua_State *murmur_open(void) {
   lua_State *L = luaL_newstate();
-  if (L != 0) {
-    if (lua_cpcall(L, (lua_CFunction)open_all, 0) != 0) {
-      return 0;
-    }
-    lua_sethook(L, tick, LUA_MASKCOUNT, instructions);
-  }
-  return L;
+  return L != 0 && lua_cpcall(L, (lua_CFunction)open_all, 0) == 0 ? L : 0;
 }

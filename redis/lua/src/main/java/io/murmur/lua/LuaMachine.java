@@ -21,7 +21,8 @@ import run.endive.wasm.types.MemoryLimits;
 /**
  * A sandboxed Lua 5.1 interpreter with Valkey's {@code string}, {@code table}, {@code math}, {@code cjson},
  * {@code cmsgpack}, {@code struct} and {@code bit} libraries. Scripts can reach the host only through registered
- * functions, may use at most {@value #MAX_PAGES} memory pages of 64 KiB, and are aborted on timeout.
+ * functions, and may use at most {@value #MAX_PAGES} memory pages of 64 KiB. Interrupting the thread aborts any running
+ * method with an unchecked exception, after which the interpreter must be discarded.
  *
  * <p>The API mirrors Lua's C API (Lua 5.1 Reference Manual, section 3): values are exchanged on a stack, where index 1
  * is the bottom and -1 the top. Not thread-safe.
@@ -64,9 +65,6 @@ public final class LuaMachine {
     private static final int MAX_PAGES = 1024;
     private static final int BUFFER_BYTES = 1024;
     private static final Type[] TYPES = Type.values();
-
-    /** Number of Lua instructions between timeout checks. */
-    private static final int INSTRUCTIONS_PER_CHECK = 10_000;
 
     /** The WASI error code for a bad file descriptor. The sandbox has no open files. */
     private static final long WASI_EBADF = 8;
@@ -120,8 +118,6 @@ public final class LuaMachine {
     /** The address of the running {@code lua_State}. Each coroutine has a separate state. */
     private int state;
 
-    private long startNanos;
-    private long timeoutNanos;
     private boolean isUsable = true;
 
     /** Creates an interpreter, which takes a few milliseconds. */
@@ -164,8 +160,7 @@ public final class LuaMachine {
         instance.export("_initialize").apply();
         this.length = (int) allocate.apply(Integer.BYTES)[0];
         this.buffer = (int) allocate.apply(BUFFER_BYTES)[0];
-        this.timeoutNanos = Long.MAX_VALUE;
-        this.state = (int) instance.export("open").apply(INSTRUCTIONS_PER_CHECK)[0];
+        this.state = (int) instance.export("open").apply()[0];
         if (state == 0) {
             throw new IllegalStateException("cannot create the Lua state: out of memory");
         }
@@ -193,7 +188,6 @@ public final class LuaMachine {
                 };
             case "try" -> this::protect;
             case "function" -> this::callHost;
-            case "tick" -> this::tick;
             default -> (lua, arguments) -> type.returns().isEmpty() ? new long[0] : new long[] {WASI_EBADF};
         };
     }
@@ -219,14 +213,6 @@ public final class LuaMachine {
         } finally {
             state = caller;
         }
-    }
-
-    private long[] tick(Instance lua, long... arguments) {
-        if (System.nanoTime() - startNanos > timeoutNanos) {
-            isUsable = false;
-            throw new ScriptTimeoutException();
-        }
-        return new long[0];
     }
 
     // ---- the stack
@@ -402,34 +388,25 @@ public final class LuaMachine {
     /**
      * Pops a function and its arguments, calls the function, and pushes its results.
      *
-     * @param nanos the timeout
      * @throws LuaException if the function raises an error; see {@link #isUsable}
-     * @throws ScriptTimeoutException on timeout, after which this interpreter must be discarded
      */
-    public void call(int arguments, int results, long nanos) {
-        call(arguments, results, 0, nanos);
+    public void call(int arguments, int results) {
+        call(arguments, results, 0);
     }
 
     /**
-     * Calls a function as {@link #call(int, int, long)} does, with an error handler as in {@code lua_pcall}.
+     * Calls a function as {@link #call(int, int)} does, with an error handler as in {@code lua_pcall}.
      *
      * @param handler the stack index of the handler, or 0 for none
      */
-    public void call(int arguments, int results, int handler, long nanos) {
-        startNanos = System.nanoTime();
-        timeoutNanos = nanos;
+    public void call(int arguments, int results, int handler) {
         run(pcall, state, arguments, results, handler);
     }
 
-    /** Gives the running call more time. */
-    public void extendTimeout(long nanos) {
-        startNanos += nanos;
-    }
-
     /**
-     * Returns whether this interpreter can be reused. It cannot after a timeout or a Java stack overflow, which abort
-     * Lua at an arbitrary point. Lua allows 200 nested C calls, and whether they fit on the thread's stack depends on
-     * JIT compilation.
+     * Returns whether this interpreter can be reused. It cannot after an interrupt or a Java stack overflow, which
+     * abort Lua at an arbitrary point. Lua allows 200 nested C calls, and whether they fit on the thread's stack
+     * depends on JIT compilation.
      */
     public boolean isUsable() {
         return isUsable;

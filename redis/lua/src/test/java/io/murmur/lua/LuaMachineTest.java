@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
@@ -15,19 +14,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class LuaMachineTest {
 
-    private static final long SECOND = Duration.ofSeconds(1).toNanos();
-
     private static final String NESTED_THROUGH_C = "local function f() return select(2, pcall(f)) .. '' end error(f())";
 
     private final LuaMachine lua = new LuaMachine();
 
     private String run(String script) {
-        return run(script, 60 * SECOND);
-    }
-
-    private String run(String script, long nanos) {
         lua.load(script.getBytes(StandardCharsets.UTF_8), "=script");
-        lua.call(0, 1, nanos);
+        lua.call(0, 1);
         String text = new String(Objects.requireNonNullElse(lua.text(-1), new byte[0]), StandardCharsets.UTF_8);
         lua.pop(1);
         return text;
@@ -89,9 +82,17 @@ class LuaMachineTest {
     }
 
     @Test
-    void infiniteLoopTimesOut() {
-        assertThatThrownBy(() -> run("while true do pcall(error) end", SECOND / 10))
-                .isInstanceOf(ScriptTimeoutException.class);
+    void interruptAbortsScriptDespitePcall() {
+        lua.push(machine -> {
+            Thread.currentThread().interrupt();
+            return 0;
+        });
+        lua.set(LuaMachine.GLOBALS, "interrupt");
+
+        Throwable thrown = catchThrowable(() -> run("pcall(interrupt) return 1"));
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(thrown).isInstanceOf(LuaException.class);
         assertThat(lua.isUsable()).isFalse();
     }
 

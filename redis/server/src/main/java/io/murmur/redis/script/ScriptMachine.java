@@ -35,9 +35,6 @@ final class ScriptMachine {
 
     private static final Logger LOG = LoggerFactory.getLogger(ScriptMachine.class);
 
-    /** Disables the interpreter's own timeout, in favour of {@link ScriptWatchdog}. */
-    private static final long NO_TIMEOUT = Long.MAX_VALUE;
-
     /** The limit for running a library's code when it is loaded, as in Redis. */
     private static final long LOAD_LIMIT_NANOS = 500_000_000L;
 
@@ -177,7 +174,7 @@ final class ScriptMachine {
             failedLine = (int) machine.number(1);
             return 0;
         });
-        lua.call(8, 2, NO_TIMEOUT);
+        lua.call(8, 2);
         lua.push("KEYS");
         lua.push("ARGV");
         lua.pushTable(0);
@@ -270,7 +267,7 @@ final class ScriptMachine {
         try {
             lua.get(PRELUDE, SEED);
             lua.push((double) commandExecutor.seed());
-            lua.call(1, 0, NO_TIMEOUT);
+            lua.call(1, 0);
             String function = script.function();
             lua.protect(LuaMachine.GLOBALS, false);
             setGlobal(KEYS_NAME, function == null ? keys : null);
@@ -282,11 +279,11 @@ final class ScriptMachine {
                 lua.push(function);
                 push(keys);
                 push(arguments);
-                lua.call(4, 1, ERROR_HANDLER, NO_TIMEOUT);
+                lua.call(4, 1, ERROR_HANDLER);
             } else {
                 pushCompiled(script);
                 isCompiled = true;
-                lua.call(0, 1, ERROR_HANDLER, NO_TIMEOUT);
+                lua.call(0, 1, ERROR_HANDLER);
             }
             Reply reply = LuaReplies.pop(lua, protocol);
             cleanUp();
@@ -395,7 +392,7 @@ final class ScriptMachine {
 
     private List<LuaFunction> registerFunctions() {
         try {
-            lua.call(1, 1, NO_TIMEOUT);
+            lua.call(1, 1);
             List<LuaFunction> functions = new ArrayList<>();
             for (int index = 1; index <= lua.length(-1); index++) {
                 lua.get(-1, index);
