@@ -81,7 +81,9 @@ class HealthTest {
             CompletableFuture<Boolean> resumed = new CompletableFuture<>();
             try {
                 b.httpWorker().execute(resumed::join);
-                assertThat(runStatus(a, "--safe-to-stop c")).startsWith("0 Safe to stop c").contains("Not confirmed by b");
+                assertThat(runStatus(a, "--safe-to-stop c"))
+                        .startsWith("0 Safe to stop c")
+                        .contains("Not confirmed by b");
 
                 CompletableFuture<Boolean> paused = b.engine().queryCluster(view -> resumed.join());
                 assertThat(Http.get(a, "/health/safe-to-stop").body()).contains("first restore b (b does not answer)");
@@ -111,7 +113,9 @@ class HealthTest {
                 Await.until("b is not ready", () -> status(b, "ready") == 503);
                 assertThat(Http.get(b, "/health/ready").body()).contains("the disk has not completed a write");
                 Await.until("a is needed", () -> status(a, "safe-to-stop") == 503);
-                assertThat(runStatus(a, "--safe-to-stop c")).startsWith("4 Not safe to stop c").contains("b is not ready");
+                assertThat(runStatus(a, "--safe-to-stop c"))
+                        .startsWith("4 Not safe to stop c")
+                        .contains("b is not ready");
                 assertThat(runStatus(a, "--safe-to-stop b")).startsWith("0 Safe to stop b");
                 // The disk may be merely slow, so b still gets requests.
                 assertThat(a.engine().isDown(b.self())).isFalse();

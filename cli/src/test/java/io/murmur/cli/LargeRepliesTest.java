@@ -115,8 +115,8 @@ class LargeRepliesTest {
     private static double deletedPages() {
         String name = "murmur_pages_deleted_total ";
         try {
-            HttpsURLConnection metrics = (HttpsURLConnection)
-                    URI.create("https://127.0.0.1:" + cluster.httpPort(0) + "/metrics")
+            HttpsURLConnection metrics =
+                    (HttpsURLConnection) URI.create("https://127.0.0.1:" + cluster.httpPort(0) + "/metrics")
                             .toURL()
                             .openConnection();
             metrics.setSSLSocketFactory(tls.getSocketFactory());

@@ -48,8 +48,8 @@ public record ClusterView(
     /** Returns whether a node announces a fault: its status is LEAVING, although no ring change removes it. */
     public boolean isFaulty(NodeId node) {
         Transition transition = ring == null ? null : ring.transition();
-        boolean isStaying =
-                transition == null || transition.members().stream().anyMatch(member -> member.id().equals(node));
+        boolean isStaying = transition == null
+                || transition.members().stream().anyMatch(member -> member.id().equals(node));
         return isStaying
                 && endpoint(node)
                         .filter(endpoint -> endpoint.state().attributes().status() == EndpointStatus.LEAVING)

@@ -616,7 +616,12 @@ public final class Engine implements Receiver {
     }
 
     /** Runs a request that waits for slow or overloaded nodes as long as its client does, up to its deadline. */
-    public void call(ClientRequest request, long sinceNanos, Requester requester, Executor callerLoop, Consumer<ClientReply> reply) {
+    public void call(
+            ClientRequest request,
+            long sinceNanos,
+            Requester requester,
+            Executor callerLoop,
+            Consumer<ClientReply> reply) {
         if (request instanceof ClientRequest.GetChanges getChanges) {
             control.run(() -> journals.poll(getChanges, replyTo(request, callerLoop, reply)));
         } else if (request instanceof ClientRequest.GetInvalidations getInvalidations) {

@@ -183,7 +183,13 @@ public final class EngineShard {
                         environment.clock(), timers, network, calls, shardEnvironment.liveness(), rings),
                 settings.inspectionTimeout());
         this.isAntiEntropyEnabled = testHooks.isAntiEntropyEnabled();
-        this.views = new ViewCoordinator(loop, clock, quorumSettings, pages, waiters, (get, sinceNanos, reply) -> coordinate(get, sinceNanos, Requester.UNKNOWN, reply));
+        this.views = new ViewCoordinator(
+                loop,
+                clock,
+                quorumSettings,
+                pages,
+                waiters,
+                (get, sinceNanos, reply) -> coordinate(get, sinceNanos, Requester.UNKNOWN, reply));
         this.isSweepingEnabled = testHooks.isSweepingEnabled();
     }
 

@@ -39,7 +39,8 @@ final class KeyCountEstimator {
     private volatile @Nullable CachedEstimate lastOfAllSlots;
     private volatile @Nullable CachedEstimate lastOfSomeSlots;
 
-    private record CachedEstimate(long nanos, @Nullable BitSet slots, CompletableFuture<Map<String, KeyCount>> counts) {}
+    private record CachedEstimate(
+            long nanos, @Nullable BitSet slots, CompletableFuture<Map<String, KeyCount>> counts) {}
 
     /**
      * Creates an estimator for the given shards.

@@ -384,7 +384,8 @@ public final class Membership {
             gossiper().update(attributes -> attributes.withClusterMode(ports));
             ring.participants().stream()
                     .map(Member::id)
-                    .filter(node -> !node.equals(settings.self().id()) && gossiper().isAlive(node))
+                    .filter(node ->
+                            !node.equals(settings.self().id()) && gossiper().isAlive(node))
                     .forEach(gossiper()::contact);
         }
     }

@@ -25,6 +25,7 @@ record ShardAtomicBackend(ShardRouter router, List<EngineShard> shards, RingSour
     public Ring ring() {
         return rings.current();
     }
+
     @Override
     public Loop loopOf(Key key) {
         return router.shardOf(key).loop();
@@ -37,14 +38,17 @@ record ShardAtomicBackend(ShardRouter router, List<EngineShard> shards, RingSour
 
     @Override
     public void call(Key key, ClientRequest request, Consumer<ClientReply> callback) {
-        loopOf(key).run(() -> router.shardOf(key).quorum().coordinate(request, clock.monotonicNanos(), Requester.INTERNAL, callback));
+        loopOf(key)
+                .run(() -> router.shardOf(key)
+                        .quorum()
+                        .coordinate(request, clock.monotonicNanos(), Requester.INTERNAL, callback));
     }
 
     @Override
     public <R> void step(
             Key key, Consistency level, long deadlineNanos, UpdateFunction<R> step, Consumer<CasOutcome<R>> callback) {
-        AtomicRequest<R> request =
-                new AtomicRequest.OneKey<>(key, level, clock.monotonicNanos(), deadlineNanos, null, Requester.INTERNAL, step);
+        AtomicRequest<R> request = new AtomicRequest.OneKey<>(
+                key, level, clock.monotonicNanos(), deadlineNanos, null, Requester.INTERNAL, step);
         loopOf(key).run(() -> router.shardOf(key).quorum().submit(request, callback));
     }
 

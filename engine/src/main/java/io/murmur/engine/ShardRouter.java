@@ -64,14 +64,21 @@ final class ShardRouter {
     }
 
     /** Routes a client request; see {@link Receiver#call}. */
-    void call(ClientRequest request, long sinceNanos, Requester requester, Executor callerLoop, Consumer<ClientReply> reply) {
+    void call(
+            ClientRequest request,
+            long sinceNanos,
+            Requester requester,
+            Executor callerLoop,
+            Consumer<ClientReply> reply) {
         switch (request) {
             case ClientRequest.Get get -> toShard(shardOf(get.key()), get, sinceNanos, requester, callerLoop, reply);
             case ClientRequest.Put put -> toShard(shardOf(put.key()), put, sinceNanos, requester, callerLoop, reply);
-            case ClientRequest.Delete delete -> toShard(shardOf(delete.key()), delete, sinceNanos, requester, callerLoop, reply);
+            case ClientRequest.Delete delete ->
+                toShard(shardOf(delete.key()), delete, sinceNanos, requester, callerLoop, reply);
             case ClientRequest.AtomicUpdate change ->
                 toShard(shardOf(change.key()), change, sinceNanos, requester, callerLoop, reply);
-            case ClientRequest.AcquireTag tag -> toShard(shardOf(tag.key()), tag, sinceNanos, requester, callerLoop, reply);
+            case ClientRequest.AcquireTag tag ->
+                toShard(shardOf(tag.key()), tag, sinceNanos, requester, callerLoop, reply);
             case ClientRequest.Clear clear -> clear(clear, sinceNanos, requester, callerLoop, reply);
             case ClientRequest.ManageCache manage ->
                 throw new IllegalStateException("request cannot be routed to a shard: " + manage);
@@ -84,10 +91,14 @@ final class ShardRouter {
                 throw new IllegalStateException("request cannot be routed to a shard: " + poll);
             case ClientRequest.View view ->
                 throw new IllegalStateException("request needs a view coordinator: " + view);
-            case ClientRequest.GetRing getRing -> toShard(shards.get(0), getRing, sinceNanos, requester, callerLoop, reply);
-            case ClientRequest.GetAll all -> split(all, all.keys(), sinceNanos, requester, callerLoop, reply, all::subset);
-            case ClientRequest.DeleteAll all -> split(all, all.keys(), sinceNanos, requester, callerLoop, reply, all::subset);
-            case ClientRequest.PutAll all -> split(all, all.keys(), sinceNanos, requester, callerLoop, reply, all::subset);
+            case ClientRequest.GetRing getRing ->
+                toShard(shards.get(0), getRing, sinceNanos, requester, callerLoop, reply);
+            case ClientRequest.GetAll all ->
+                split(all, all.keys(), sinceNanos, requester, callerLoop, reply, all::subset);
+            case ClientRequest.DeleteAll all ->
+                split(all, all.keys(), sinceNanos, requester, callerLoop, reply, all::subset);
+            case ClientRequest.PutAll all ->
+                split(all, all.keys(), sinceNanos, requester, callerLoop, reply, all::subset);
         }
     }
 
@@ -160,7 +171,12 @@ final class ShardRouter {
     }
 
     /** Sends a clear request to every shard that has partitions, and combines the results. */
-    private void clear(ClientRequest.Clear clear, long sinceNanos, Requester requester, Executor callerLoop, Consumer<ClientReply> reply) {
+    private void clear(
+            ClientRequest.Clear clear,
+            long sinceNanos,
+            Requester requester,
+            Executor callerLoop,
+            Consumer<ClientReply> reply) {
         Ring currentRing = ring.get();
         // If there are more shards than partitions, the last shards have no partitions.
         List<EngineShard> clearing =
@@ -266,7 +282,8 @@ final class ShardRouter {
     private static void toShard(
             EngineShard shard,
             ClientRequest request,
-            long sinceNanos, Requester requester,
+            long sinceNanos,
+            Requester requester,
             Executor callerLoop,
             Consumer<ClientReply> reply) {
         if (shard.loop().isCurrent()) {
@@ -274,7 +291,10 @@ final class ShardRouter {
         } else {
             shard.loop()
                     .execute(() -> shard.coordinate(
-                            request, sinceNanos, requester, response -> callerLoop.execute(() -> reply.accept(response))));
+                            request,
+                            sinceNanos,
+                            requester,
+                            response -> callerLoop.execute(() -> reply.accept(response))));
         }
     }
 
@@ -286,7 +306,8 @@ final class ShardRouter {
     private void split(
             ClientRequest whole,
             List<Key> keys,
-            long sinceNanos, Requester requester,
+            long sinceNanos,
+            Requester requester,
             Executor callerLoop,
             Consumer<ClientReply> reply,
             SubrequestFactory part) {
@@ -312,7 +333,8 @@ final class ShardRouter {
                 toShard(
                         shards.get(index),
                         part.of(positions),
-                        sinceNanos, requester,
+                        sinceNanos,
+                        requester,
                         callerLoop,
                         response -> merge.add(positions, response));
             }

@@ -309,7 +309,9 @@ public final class Gossiper implements Liveness {
             detector.onReply(endpoint, id);
         }
         PendingPings pings = pendingPings.get(id);
-        if (pings != null && pings.unanswered().remove(from) && pings.unanswered().isEmpty()) {
+        if (pings != null
+                && pings.unanswered().remove(from)
+                && pings.unanswered().isEmpty()) {
             notifications.add(() -> endPings(id));
         }
     }

@@ -350,11 +350,10 @@ public final class Node implements NodeView, AutoCloseable {
     }
 
     private void listenForRedisClients(RespPort redis, RespSettings settings) throws IOException {
-        shards().forEach(shard ->
-                shard.loop().execute(() -> {
-                    shard.cache().expiries().setListener(redis::expired);
-                    shard.sweeper().setListener(redis::elementsExpired);
-                }));
+        shards().forEach(shard -> shard.loop().execute(() -> {
+            shard.cache().expiries().setListener(redis::expired);
+            shard.sweeper().setListener(redis::elementsExpired);
+        }));
         redis.listen(
                 acceptor,
                 loops,
@@ -368,7 +367,8 @@ public final class Node implements NodeView, AutoCloseable {
     private Channel bindClusterModePort(ServerBootstrap bootstrap, RespSettings settings) throws IOException {
         String setting = "resp.cluster-mode-port";
         try {
-            return Server.bind(bootstrap, configuration.host(), settings.clusterModePort().orElseThrow(), setting);
+            return Server.bind(
+                    bootstrap, configuration.host(), settings.clusterModePort().orElseThrow(), setting);
         } catch (IOException e) {
             if (!settings.isClusterModePortDefault()) {
                 throw e;

@@ -353,7 +353,8 @@ class RespCrossNodeTest {
     @Test
     void scriptFlushRemovesScriptsOfAllNodes() throws Exception {
         String loaded = clientA.run("SCRIPT LOAD return(1)").replace("\"", "");
-        String evaluated = clientA.run("EVAL return(redis.sha1hex('return(2)')) 0").replace("\"", "");
+        String evaluated =
+                clientA.run("EVAL return(redis.sha1hex('return(2)')) 0").replace("\"", "");
         assertThat(clientA.run("EVAL return(2) 0")).isEqualTo("2");
         String exists = "SCRIPT EXISTS " + loaded + " " + evaluated;
         Await.until("b finds both scripts", () -> execute(clientB, exists).equals("[1, 1]"));

@@ -23,8 +23,6 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  */
 public final class SharedCluster implements BeforeEachCallback, AfterEachCallback, AfterAllCallback {
 
-    
-
     private final Map<String, String> settings;
     private final String[] names;
     private @Nullable Running running;
@@ -51,7 +49,7 @@ public final class SharedCluster implements BeforeEachCallback, AfterEachCallbac
     /** Returns the cluster, and starts it if necessary. The caller does not close it. */
     public TestCluster get() throws IOException, InterruptedException {
         if (running == null) {
-            
+
             Path folder = Files.createTempDirectory("murmur-cluster");
             TestCluster cluster = TestCluster.started(folder, settings, names);
             running = new Running(

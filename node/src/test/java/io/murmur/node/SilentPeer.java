@@ -70,7 +70,8 @@ public final class SilentPeer implements AutoCloseable {
         try {
             for (Message message = connection.receive(); message != null; message = connection.receive()) {
                 if (message instanceof PeerRequest.Write write) {
-                    connection.send(new PeerReply.Refused(write.id(), write.epoch(), new Failure.StorageFailed("test", Failure.Effect.NONE)));
+                    connection.send(new PeerReply.Refused(
+                            write.id(), write.epoch(), new Failure.StorageFailed("test", Failure.Effect.NONE)));
                 }
             }
         } catch (IOException e) {

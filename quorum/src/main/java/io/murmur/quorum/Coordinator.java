@@ -47,7 +47,9 @@ final class Coordinator {
             case ClientRequest.Get get -> reads.get(get, get.key(), get.level(), caller(id, get.traced(), reply));
             case ClientRequest.Put put ->
                 writes.put(
-                        put, sinceNanos, requester,
+                        put,
+                        sinceNanos,
+                        requester,
                         put.key(),
                         put.value(),
                         put.tags(),
@@ -56,7 +58,8 @@ final class Coordinator {
                         put.sloppy(),
                         put.origin(),
                         caller(id, put.traced(), reply));
-            case ClientRequest.Delete delete -> writes.delete(delete, sinceNanos, requester, caller(id, delete.traced(), reply));
+            case ClientRequest.Delete delete ->
+                writes.delete(delete, sinceNanos, requester, caller(id, delete.traced(), reply));
             case ClientRequest.GetAll all -> getAll(all, reply);
             case ClientRequest.PutAll all -> putAll(all, sinceNanos, requester, reply);
             case ClientRequest.DeleteAll all -> deleteAll(all, sinceNanos, requester, reply);
@@ -67,7 +70,9 @@ final class Coordinator {
             case ClientRequest.AcquireTag acquire -> tags.acquire(acquire, caller(id, false, reply));
             case ClientRequest.Clear clear ->
                 writes.clear(
-                        clear, sinceNanos, requester,
+                        clear,
+                        sinceNanos,
+                        requester,
                         result -> reply.accept(new ClientReply.One(
                                 id, context.environment().ring().current().epoch(), result)));
             case ClientRequest.ManageCache manage ->
@@ -107,7 +112,10 @@ final class Coordinator {
         MultiKeyReply batch = multiKeyReply(all.id(), entries.size(), reply);
         for (int i = 0; i < entries.size(); i++) {
             ClientRequest.PutEntry entry = entries.get(i);
-            writes.put(all, sinceNanos, requester,
+            writes.put(
+                    all,
+                    sinceNanos,
+                    requester,
                     entry.key(),
                     entry.value(),
                     all.tags(),
@@ -119,7 +127,8 @@ final class Coordinator {
         }
     }
 
-    private void deleteAll(ClientRequest.DeleteAll all, long sinceNanos, Requester requester, Consumer<ClientReply> reply) {
+    private void deleteAll(
+            ClientRequest.DeleteAll all, long sinceNanos, Requester requester, Consumer<ClientReply> reply) {
         MultiKeyReply batch = multiKeyReply(all.id(), all.keys().size(), reply);
         for (int i = 0; i < all.keys().size(); i++) {
             writes.delete(all.single(i), sinceNanos, requester, batch.entry(i));

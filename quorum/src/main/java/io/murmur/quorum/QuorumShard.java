@@ -199,7 +199,8 @@ public final class QuorumShard {
         if (clockGate.mustDelay()) {
             clockGate.delay(() -> coordinate(request, sinceNanos, requester, reply));
         } else if (context.admission().mustWait(requester)) {
-            context.admission().add(onEnd -> coordinator.coordinate(request, sinceNanos, requester, runFirst(onEnd, reply)));
+            context.admission()
+                    .add(onEnd -> coordinator.coordinate(request, sinceNanos, requester, runFirst(onEnd, reply)));
         } else {
             coordinator.coordinate(request, sinceNanos, requester, reply);
         }
@@ -221,7 +222,8 @@ public final class QuorumShard {
 
     /** Like {@link #submit}, but keeps a transaction on this shard. */
     public <R> void run(AtomicRequest<R> request, Consumer<CasOutcome<R>> callback) {
-        AdmissionQueue admission = request instanceof AtomicRequest.Transaction<R> ? context.transactionAdmission() : context.admission();
+        AdmissionQueue admission =
+                request instanceof AtomicRequest.Transaction<R> ? context.transactionAdmission() : context.admission();
         if (clockGate.mustDelay()) {
             clockGate.delay(() -> run(request, callback));
         } else if (admission.mustWait(request.requester())) {
@@ -246,7 +248,15 @@ public final class QuorumShard {
                 long sinceNanos = origin == null ? it.sinceNanos() : context.now();
                 long deadlineNanos =
                         origin == null ? it.deadlineNanos() : context.times().deadline(it.deadlineNanos(), origin);
-                atomics.update(it.key(), it.level(), sinceNanos, deadlineNanos, it.function(), origin, it.requester(), callback);
+                atomics.update(
+                        it.key(),
+                        it.level(),
+                        sinceNanos,
+                        deadlineNanos,
+                        it.function(),
+                        origin,
+                        it.requester(),
+                        callback);
             }
             case AtomicRequest.Transaction<R> it -> transactions.submit(it, callback);
         }
@@ -321,7 +331,9 @@ public final class QuorumShard {
      * drained.
      */
     public int pendingCalls() {
-        int queued = clockGate.delayedRequests() + context.admission().size() + context.transactionAdmission().size();
+        int queued = clockGate.delayedRequests()
+                + context.admission().size()
+                + context.transactionAdmission().size();
         return context.pendingCalls() + queued - backgroundChanges;
     }
 
@@ -413,9 +425,10 @@ public final class QuorumShard {
                 context.now(),
                 context.now() + settings.writeTimeout().toNanos(),
                 change,
- null, Requester.UNKNOWN,
- outcome -> {
- backgroundChanges--;
+                null,
+                Requester.UNKNOWN,
+                outcome -> {
+                    backgroundChanges--;
                     callback.accept(outcome);
                 });
     }

@@ -73,8 +73,8 @@ final class TagCoordinator {
                         request.deadlineNanos(),
                         (record, now) ->
                                 createOrExtend(isSameGeneration(record, discarded) ? null : record, minExpiry, now),
- null,
- Requester.INTERNAL,
+                        null,
+                        Requester.INTERNAL,
                         outcome -> caller.complete(result(outcome), null));
             }
         });

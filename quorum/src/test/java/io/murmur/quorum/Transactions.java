@@ -26,8 +26,8 @@ public final class Transactions {
                 Consistency.SERIAL,
                 sinceNanos,
                 deadlineNanos,
- Requester.UNKNOWN,
- view -> CompletableFuture.completedFuture(function.apply(view)));
+                Requester.UNKNOWN,
+                view -> CompletableFuture.completedFuture(function.apply(view)));
     }
 
     /** Stores a string in a key, and returns the previous value, or null if the key was absent. */

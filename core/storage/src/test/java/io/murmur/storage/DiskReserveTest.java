@@ -72,7 +72,8 @@ class DiskReserveTest {
 
     @Test
     void floodOfWritesDoesNotCrowdOutRemovals() {
-        bench.store.setGrowthRule((key, stored, written) -> stored == null || written.weightBytes() >= stored.weightBytes());
+        bench.store.setGrowthRule(
+                (key, stored, written) -> stored == null || written.weightBytes() >= stored.weightBytes());
         bench.fill(3, 10);
         bench.disk.fillUpTo(floorBytes / 2);
         bench.store.checkDiskSpace();

@@ -29,7 +29,7 @@ public final class ByteBudget {
     private static final long SLOW_NANOS = Duration.ofMillis(250).toNanos();
 
     private final long maxBytes;
-    
+
     private final BooleanSupplier isPaused;
     private final Deque<Waiter> waiting = new ArrayDeque<>();
     private long limitBytes;
@@ -65,9 +65,9 @@ public final class ByteBudget {
      * @param isPaused returns whether all reservations are paused; must be thread-safe and non-blocking. Call
      *     {@link #grantWaiters} when the pause ends
      */
-    public ByteBudget(long bytes,  BooleanSupplier isPaused) {
+    public ByteBudget(long bytes, BooleanSupplier isPaused) {
         this.maxBytes = bytes;
-        
+
         this.isPaused = isPaused;
         this.limitBytes = bytes / MIN_LIMIT_DIVISOR;
     }
@@ -76,8 +76,6 @@ public final class ByteBudget {
     public long maxBytes() {
         return maxBytes;
     }
-
-    
 
     public synchronized long reservedBytes() {
         return reservedBytes;
@@ -129,9 +127,9 @@ public final class ByteBudget {
     boolean cancel(Waiter waiter) {
         synchronized (this) {
             if (!waiting.remove(waiter)) {
- return false;
- }
- blockedBytes -= waiter.receivingBytes;
+                return false;
+            }
+            blockedBytes -= waiter.receivingBytes;
         }
         // The cancelled waiter may have been blocking the queue.
         grantWaiters();

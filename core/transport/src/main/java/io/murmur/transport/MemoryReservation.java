@@ -19,8 +19,6 @@ public final class MemoryReservation {
         /** Called when the memory is available. The next {@link #tryReserve} succeeds. */
         void onGranted();
 
-        
-
         /**
          * Called when other connections are waiting for memory and this one has not started its request within
          * {@value #RECEIVE_TIMEOUT_SECONDS} s.
@@ -32,11 +30,11 @@ public final class MemoryReservation {
 
     private final ByteBudget budget;
     private final EventLoop loop;
-    
+
     private final Listener listener;
     private long reservedBytes;
     private ByteBudget.@Nullable Waiter waiter;
-    
+
     /** The part of {@link #reservedBytes} that belongs to requests that have not started. */
     private long receivingBytes;
 
@@ -44,10 +42,10 @@ public final class MemoryReservation {
     private @Nullable ScheduledFuture<?> receiveTimer;
     private boolean isClosed;
 
-    public MemoryReservation(ByteBudget budget, EventLoop loop,  Listener listener) {
+    public MemoryReservation(ByteBudget budget, EventLoop loop, Listener listener) {
         this.budget = budget;
         this.loop = loop;
-        
+
         this.listener = listener;
     }
 
@@ -145,7 +143,7 @@ public final class MemoryReservation {
     public void close(long usedBytes) {
         isClosed = true;
         stopReceiveTimer();
-        
+
         if (waiter != null && budget.cancel(waiter)) {
             waiter = null;
         }

@@ -29,7 +29,9 @@ public record Health(
 
     /** Returns why this node cannot serve every key at its cache's default consistency levels, or null if it can. */
     public @Nullable String unavailableReason() {
-        return problem != null || availability == null ? problem : explain(availability, Availability::unavailableReason);
+        return problem != null || availability == null
+                ? problem
+                : explain(availability, Availability::unavailableReason);
     }
 
     /** Returns the health without counting on the peers that have not answered a ping. */

@@ -93,7 +93,9 @@ public final class Readiness {
 
     /** Returns whether this node's disk, clock or data has a problem, so that peers must not count on it. */
     public boolean hasFault() {
-        return diskMonitor.problem() != null || engine.store().diskSpaceProblem() != null || clockOrDataProblem() != null;
+        return diskMonitor.problem() != null
+                || engine.store().diskSpaceProblem() != null
+                || clockOrDataProblem() != null;
     }
 
     private @Nullable String clockOrDataProblem() {

@@ -183,7 +183,7 @@ public final class Server implements PeerLinks.InboundConnections {
 
     /** Creates a client's share of the memory limit for large requests. */
     MemoryReservation memoryShare(EventLoop loop, MemoryReservation.Listener listener) {
-        return new MemoryReservation(requestBytes, loop,  listener);
+        return new MemoryReservation(requestBytes, loop, listener);
     }
 
     /** Returns the tracker that limits the memory buffered for slow clients, on both this port and the Redis port. */

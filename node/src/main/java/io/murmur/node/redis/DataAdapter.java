@@ -55,7 +55,12 @@ public final class DataAdapter implements DataBackend {
     }
 
     @Override
-    public void call(ClientRequest request, long sinceNanos, Requester requester, Executor callerLoop, Consumer<ClientReply> callback) {
+    public void call(
+            ClientRequest request,
+            long sinceNanos,
+            Requester requester,
+            Executor callerLoop,
+            Consumer<ClientReply> callback) {
         engine.call(request, sinceNanos, requester, callerLoop, callback);
     }
 

@@ -45,8 +45,6 @@ class ClientCallsTest {
                     @Override
                     public void onGranted() {}
 
-                    
-
                     @Override
                     public void onReceiveTimeout() {}
                 });

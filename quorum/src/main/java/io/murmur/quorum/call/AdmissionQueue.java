@@ -118,7 +118,8 @@ public final class AdmissionQueue {
     }
 
     private void admit() {
-        while (!waiting.isEmpty() && (inFlight.getAsInt() < limit || admitted < Math.ceilDiv(minLimit, GUARANTEE_DIVISOR))) {
+        while (!waiting.isEmpty()
+                && (inFlight.getAsInt() < limit || admitted < Math.ceilDiv(minLimit, GUARANTEE_DIVISOR))) {
             waiting.remove().start();
         }
     }

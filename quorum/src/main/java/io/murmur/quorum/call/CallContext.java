@@ -82,7 +82,12 @@ public final class CallContext {
     /** Creates a queue that leaves most of {@code max-pending} to other clients and to internal requests. */
     private AdmissionQueue newAdmissionQueue(int minLimitDivisor, IntSupplier inFlight) {
         int maxPending = settings.maxPending();
-        return new AdmissionQueue(environment.timers(), times::smoothedRoundTripNanos, Math.ceilDiv(maxPending, minLimitDivisor), Math.ceilDiv(maxPending, 4), inFlight);
+        return new AdmissionQueue(
+                environment.timers(),
+                times::smoothedRoundTripNanos,
+                Math.ceilDiv(maxPending, minLimitDivisor),
+                Math.ceilDiv(maxPending, 4),
+                inFlight);
     }
 
     public QuorumEnvironment environment() {

@@ -28,7 +28,8 @@ public final class CallTimes {
     private static final long RESEND_DELAY_NANOS = Duration.ofSeconds(1).toNanos();
 
     private static final long MIN_OVERLOAD_BACKOFF_NANOS = Duration.ofMillis(5).toNanos();
-    private static final long MAX_OVERLOAD_BACKOFF_NANOS = Duration.ofMillis(500).toNanos();
+    private static final long MAX_OVERLOAD_BACKOFF_NANOS =
+            Duration.ofMillis(500).toNanos();
 
     /**
      * Minimum time before a client retries a write. The coordinator restamps a retryable write only within this time.

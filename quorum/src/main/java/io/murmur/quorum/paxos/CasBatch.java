@@ -164,7 +164,8 @@ final class CasBatch {
     /** Applies or fails an operation. Returns false if it must wait for a later batch instead. */
     private boolean apply(CasCall<?> call, long nowNanos) {
         Cell.Live held = Cell.visible(state, wallMillis);
-        Applied<?> operation = call.apply(Cell.valueOrTombstone(state, wallMillis), wallMillis, nowNanos, context.times());
+        Applied<?> operation =
+                call.apply(Cell.valueOrTombstone(state, wallMillis), wallMillis, nowNanos, context.times());
         Failure rejection = !call.isTransactionStep() && operation.step() instanceof UpdateFunction.Update.Put<?> put
                 ? context.limits().replacementRejection(call.trace().key(), put.value(), held)
                 : null;

@@ -69,7 +69,9 @@ public final class CasCoordinator {
             long sinceNanos,
             long deadlineNanos,
             UpdateFunction<R> change,
-            @Nullable IdempotencyKey origin, Requester requester, Consumer<CasOutcome<R>> callback) {
+            @Nullable IdempotencyKey origin,
+            Requester requester,
+            Consumer<CasOutcome<R>> callback) {
         CacheSettings cache = context.settings().caches().get(key.cache());
         // Transaction steps bypass the overload limit, because other operations wait for them.
         Failure rejection =

@@ -17,8 +17,6 @@ final class CasFairness {
     /** Maximum number of tracked keys. The least recently updated key is evicted. */
     private static final int MAX_KEYS = 1 << 10;
 
-    
-
     /** A key is no longer tracked once its yield time falls below this. */
     private static final long MIN_YIELD_NANOS = 500_000;
 

@@ -94,7 +94,9 @@ final class CasTimer {
 
     private long timeoutNanos(long deadlineNanos, int divisor) {
         long remainingNanos = deadlineNanos - now();
-        return context.times().allowForRoundTrips(Math.max(MIN_ROUND_TIMEOUT_NANOS, CallTimes.fractionOfRemaining(remainingNanos, divisor)));
+        return context.times()
+                .allowForRoundTrips(
+                        Math.max(MIN_ROUND_TIMEOUT_NANOS, CallTimes.fractionOfRemaining(remainingNanos, divisor)));
     }
 
     /**
@@ -104,9 +106,7 @@ final class CasTimer {
     long yieldNanos(long deadlineNanos) {
         long now = now();
         long remainingNanos = fairness.remainingNanos(key, now);
-        return conflicts > 0 || remainingNanos > (deadlineNanos - now) / BACKOFF_DIVISOR
-                ? 0
-                : remainingNanos;
+        return conflicts > 0 || remainingNanos > (deadlineNanos - now) / BACKOFF_DIVISOR ? 0 : remainingNanos;
     }
 
     /**
@@ -120,7 +120,8 @@ final class CasTimer {
         fairness.recordConflict(key, elapsedNanos, allowForCompetitor(MAX_YIELD_NANOS), now);
         int maxJitterFactor = 1 << Math.min(conflicts++, MAX_BACKOFF_DOUBLINGS);
         long nanos = (long) (elapsedNanos * (1 + context.environment().random().nextDouble() * maxJitterFactor));
-        long maxNanos = Math.max(MIN_BACKOFF_NANOS, CallTimes.fractionOfRemaining(deadlineNanos - now, BACKOFF_DIVISOR));
+        long maxNanos =
+                Math.max(MIN_BACKOFF_NANOS, CallTimes.fractionOfRemaining(deadlineNanos - now, BACKOFF_DIVISOR));
         return Math.min(nanos, allowForCompetitor(maxNanos));
     }
 

@@ -99,7 +99,9 @@ final class InDoubtProposals {
     Resolution resolve(CasRound round) {
         int last = isEmpty() ? NONE : lastEffective(round);
         if (last != UNKNOWN) {
-            return last == NONE ? new Resolution.NotDone() : new Resolution.Done(proposals.get(last).applied());
+            return last == NONE
+                    ? new Resolution.NotDone()
+                    : new Resolution.Done(proposals.get(last).applied());
         }
         Set<CasCall<?>> inDoubt = calls();
         clear();
@@ -124,7 +126,8 @@ final class InDoubtProposals {
         PrepareResponses promised = round.promised();
         int silent = round.plan().all() & ~promised.reporting();
         // In another epoch, a majority consisted of other replicas.
-        if (round.isMajority(silent) || proposals.getFirst().epoch() != round.plan().epoch()) {
+        if (round.isMajority(silent)
+                || proposals.getFirst().epoch() != round.plan().epoch()) {
             return UNKNOWN;
         }
         int atLeast = NONE;
@@ -142,7 +145,8 @@ final class InDoubtProposals {
     }
 
     private int lastAncestor(CellId cell, PrepareResponses promised) {
-        int own = Iterables.indexOf(proposals, proposal -> CellId.of(proposal.version()).equals(cell));
+        int own = Iterables.indexOf(
+                proposals, proposal -> CellId.of(proposal.version()).equals(cell));
         if (own >= 0) {
             return own;
         }

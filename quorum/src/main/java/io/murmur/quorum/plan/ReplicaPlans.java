@@ -164,17 +164,20 @@ public final class ReplicaPlans {
     }
 
     private static boolean hasQuorums(ReplicaPlan plan, int alive) {
-        return plan.rule(Consistency.QUORUM).isMetBy(alive, plan) && plan.rule(Consistency.LOCAL_QUORUM).isMetBy(alive, plan);
+        return plan.rule(Consistency.QUORUM).isMetBy(alive, plan)
+                && plan.rule(Consistency.LOCAL_QUORUM).isMetBy(alive, plan);
     }
 
     /** Returns whether this node reaches at most half of its region, or of the cluster if it is alone in its region. */
     private boolean isInMinority() {
         List<Member> all = environment.ring().current().members();
         String region = localRegion();
-        List<Member> neighbours = all.stream().filter(member -> member.region().equals(region)).toList();
+        List<Member> neighbours =
+                all.stream().filter(member -> member.region().equals(region)).toList();
         List<Member> members = neighbours.size() > 1 ? neighbours : all;
         long reachable = members.stream()
-                .filter(member -> member.id().equals(environment.self()) || environment.liveness().isReachable(member.id()))
+                .filter(member -> member.id().equals(environment.self())
+                        || environment.liveness().isReachable(member.id()))
                 .count();
         return reachable <= members.size() / 2;
     }

@@ -178,11 +178,10 @@ final class RecentWrites {
         unfinished.add(write);
         return outcome -> {
             unfinished.remove(write);
-            boolean mayHaveBeenRead =
-                    switch (outcome) {
-                        case WriteOutcome.Stored stored -> stored.mayHaveBeenVisible();
-                        case WriteOutcome.Refused refused -> refused.fault() != StorageFault.OVERLOADED;
-                    };
+            boolean mayHaveBeenRead = switch (outcome) {
+                case WriteOutcome.Stored stored -> stored.mayHaveBeenVisible();
+                case WriteOutcome.Refused refused -> refused.fault() != StorageFault.OVERLOADED;
+            };
             if (mayHaveBeenRead) {
                 recordSuperseded(key, version, false, true, clock.monotonicNanos());
             }

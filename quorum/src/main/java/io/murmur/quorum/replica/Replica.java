@@ -418,7 +418,8 @@ public final class Replica {
         RecentWrites.Arrivals arrivals = recentWrites.arrivals(key, rangeTombstoneOf(key), since.timestamp());
         Set<CellId> counted = Sets.difference(arrivals.counted(), arrivals.plainWrites());
         List<CellId> plainWrites = Stream.concat(
-                        Stream.ofNullable(held).map(Cell::version), links.stream().map(PeerReply.ProposalRecord::basis))
+                        Stream.ofNullable(held).map(Cell::version),
+                        links.stream().map(PeerReply.ProposalRecord::basis))
                 .filter(Objects::nonNull)
                 .map(CellId::of)
                 .filter(arrivals.plainWrites()::contains)

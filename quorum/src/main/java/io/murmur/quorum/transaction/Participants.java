@@ -154,7 +154,8 @@ final class Participants {
         int responsive = 0;
         for (int index = 0; index < plan.size(); index++) {
             Participant participant = byNode.get(plan.node(index));
-            responsive |= participant != null && participant.silentTicks < MAX_SILENT_TICKS * slowdown() ? 1 << index : 0;
+            responsive |=
+                    participant != null && participant.silentTicks < MAX_SILENT_TICKS * slowdown() ? 1 << index : 0;
         }
         return responsive;
     }

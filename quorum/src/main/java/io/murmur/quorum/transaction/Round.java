@@ -65,7 +65,7 @@ final class Round {
         private int bytes;
         private int succeeded;
         private int failed;
-        
+
         private @Nullable Failure failure;
 
         Votes(KeyState key, long id) {
@@ -82,7 +82,7 @@ final class Round {
     private final List<Votes> sent = new ArrayList<>();
     private final Set<Votes> inFlight = new LinkedHashSet<>();
     private long bytesInFlight;
-    
+
     private long ticks;
     private int idleTicks;
     private boolean isOver;
@@ -112,7 +112,7 @@ final class Round {
             if (votes.key.isMajority(alive)) {
                 votes.bytes = send(votes, alive, deadlineNanos);
                 bytesInFlight += votes.bytes;
-                
+
             } else {
                 giveUp(votes, votes.key.unavailable(alive));
             }

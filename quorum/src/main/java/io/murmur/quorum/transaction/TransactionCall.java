@@ -60,7 +60,7 @@ final class TransactionCall<R> {
     private final Set<Key> declaredKeys;
     private Set<Key> discoveredKeys = Set.of();
     private @Nullable Transaction transaction;
-    
+
     private Timer deadline;
 
     /** The request's age when it was last seen to make progress. */
@@ -70,7 +70,7 @@ final class TransactionCall<R> {
     private @Nullable Failure rejection;
     private int wrongRuns;
     private int failedAttempts;
-    
+
     private boolean isGrouped;
     private boolean isInDoubt;
     private boolean isAwaitingPartition;
@@ -94,7 +94,8 @@ final class TransactionCall<R> {
         this.callback = callback;
         this.declaredKeys = new LinkedHashSet<>(request.keys());
         long timeoutNanos = request.deadlineNanos() - request.sinceNanos();
-        this.deadline = scheduleCheck(request.sinceNanos() + Math.min(timeoutNanos, Requester.MIN_CLIENT_TIMEOUT_NANOS) - context.now());
+        this.deadline = scheduleCheck(
+                request.sinceNanos() + Math.min(timeoutNanos, Requester.MIN_CLIENT_TIMEOUT_NANOS) - context.now());
         context.transactionStarted();
     }
 
@@ -250,9 +251,7 @@ final class TransactionCall<R> {
         if (transaction.isStalled()) {
             return Cause.MAJORITY;
         }
-        return transaction.isWaitingForLocks() || failedAttempts > 0
-                ? Cause.LOCKS
-                : Cause.EXECUTION;
+        return transaction.isWaitingForLocks() || failedAttempts > 0 ? Cause.LOCKS : Cause.EXECUTION;
     }
 
     /** Lets a committed request wait for its reply. */

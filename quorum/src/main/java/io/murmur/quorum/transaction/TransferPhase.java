@@ -114,7 +114,8 @@ final class TransferPhase {
      * changes must not commit after the leases of their pages. Call it at regular intervals.
      */
     void tick() {
-        boolean isSilent = ++silentTicks >= Participants.MAX_SILENT_TICKS * transaction.participants().slowdown();
+        boolean isSilent = ++silentTicks
+                >= Participants.MAX_SILENT_TICKS * transaction.participants().slowdown();
         if (isClosed
                 || (!isSilent && (transaction.isOver() || transaction.batch().arePending()))) {
             return;

@@ -98,8 +98,6 @@ final class PendingWrite implements PendingOperation {
      */
     static final long MAX_CLEAR_DELAY_NANOS = 5_000_000_000L;
 
-    
-
     /** A clear is restamped for at most a quarter of its timeout, because the Java client retries after a third. */
     private static final int CLEAR_RESTAMP_DIVISOR = 4;
 
@@ -267,7 +265,8 @@ final class PendingWrite implements PendingOperation {
             } else if (round.restamped() != null && hasRoundsLeft()) {
                 adoptVersion(round.restamped(), round.plan);
             } else if (round.superseding() != null
-                    && hasRoundsLeft() && round.canQuorumReply()
+                    && hasRoundsLeft()
+                    && round.canQuorumReply()
                     && !round.mayHaveSucceeded()) {
                 // An outstanding reply may show that the write already succeeded. Restamping would then overwrite later
                 // writes.

@@ -30,7 +30,9 @@ record WriteCall(
         long startedNanos,
         long deadlineNanos,
         Content content,
-        @Nullable IdempotencyKey clientOrigin, Requester requester, Caller caller) {
+        @Nullable IdempotencyKey clientOrigin,
+        Requester requester,
+        Caller caller) {
 
     /**
      * Creates the cell for a given version. All other fields, such as the expiry, stay the same when a write is

@@ -68,7 +68,8 @@ public final class WriteCoordinator {
      */
     public void put(
             ClientRequest request,
-            long sinceNanos, Requester requester,
+            long sinceNanos,
+            Requester requester,
             Key key,
             TypedValue value,
             List<TagGeneration> tags,
@@ -169,7 +170,8 @@ public final class WriteCoordinator {
                     false,
                     cache,
                     RangeTombstone::cell,
-                    clear.origin(), Math.max(writeTimeoutNanos, PendingWrite.MAX_CLEAR_DELAY_NANOS),
+                    clear.origin(),
+                    Math.max(writeTimeoutNanos, PendingWrite.MAX_CLEAR_DELAY_NANOS),
                     (part, trace) -> {
                         context.slowCalls().addIfSlow(trace);
                         if (part instanceof Written written) {
@@ -183,7 +185,8 @@ public final class WriteCoordinator {
     private void write(
             Trace.Kind kind,
             ClientRequest request,
-            long sinceNanos, Requester requester,
+            long sinceNanos,
+            Requester requester,
             Key key,
             @Nullable Consistency requestedLevel,
             boolean sloppy,
@@ -218,7 +221,9 @@ public final class WriteCoordinator {
                 startedNanos,
                 startedNanos + remainingNanos,
                 content,
-                context.times().markRetryIfDelayed(clientOrigin), requester, caller);
+                context.times().markRetryIfDelayed(clientOrigin),
+                requester,
+                caller);
         if (level.isSerial() || (kind == Trace.Kind.DELETE && TagRecord.isKey(key))) {
             Cell cell = content.of(call.origin(context.hybridClock()).version());
             TraceRecorder trace = call.startTrace(context);

@@ -465,7 +465,9 @@ class CasProposerTest {
 
         IdempotencyKey origin = new IdempotencyKey(version(WALL_MILLIS, THIRD), bench.nanos(), false);
         UpdateFunction<String> read = (current, now) -> new UpdateFunction.Update.Keep<>(text(current));
-        bench.shard.submit(new AtomicRequest.OneKey<>(KEY, Consistency.SERIAL, bench.nanos(), bench.inFiveSeconds(), origin, read), outcomes::add);
+        bench.shard.submit(
+                new AtomicRequest.OneKey<>(KEY, Consistency.SERIAL, bench.nanos(), bench.inFiveSeconds(), origin, read),
+                outcomes::add);
 
         assertThat(failure()).isInstanceOf(Failure.Overloaded.class);
     }

@@ -189,8 +189,7 @@ class SharedRepairTest {
         assertThat(bench.replies).isEmpty();
         bench.reject(THIRD, REJECTION);
 
-        assertThat(List.of(1, 2))
-                .allSatisfy(read -> assertThat(result(read)).isEqualTo(new Failed(REJECTION)));
+        assertThat(List.of(1, 2)).allSatisfy(read -> assertThat(result(read)).isEqualTo(new Failed(REJECTION)));
     }
 
     @Test

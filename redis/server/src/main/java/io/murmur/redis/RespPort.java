@@ -280,8 +280,7 @@ public final class RespPort implements RespServer.Host {
         server.tracking().expireAndTrim(node.clock().wallMillis());
         // Compute slot maps on the worker. The future completes on a shard, whose requests would be delayed.
         sentinelNotifier.refresh().thenAccept(topology -> {
-            if (!topology.equals(lastHealthyTopology)
-                    || masterSlots.getIfComputed(cache().replicas()) == null) {
+            if (!topology.equals(lastHealthyTopology) || masterSlots.getIfComputed(cache().replicas()) == null) {
                 worker.execute(() -> updateRedirects(topology));
             }
         });

@@ -61,8 +61,8 @@ final class AtomicCalls {
         engine.call(
                 request,
                 environment.clock().monotonicNanos(),
- CONNECTED_CLIENT,
- environment.shard(),
+                CONNECTED_CLIENT,
+                environment.shard(),
                 reply -> callback.accept(result(reply)));
     }
 

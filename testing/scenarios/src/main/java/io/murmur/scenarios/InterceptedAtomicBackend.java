@@ -75,7 +75,9 @@ record InterceptedAtomicBackend(AtomicBackend cluster, Mutant mutant, BiConsumer
                         it.keys(),
                         it.level(),
                         it.sinceNanos(),
-                        it.deadlineNanos(), mutant.mutateRequester(it.requester()), mutant.mutateTransaction(it.function()));
+                        it.deadlineNanos(),
+                        mutant.mutateRequester(it.requester()),
+                        mutant.mutateTransaction(it.function()));
         };
         cluster.submit(mutated, callerLoop, callback);
     }

@@ -235,7 +235,8 @@ final class MurmurProcess implements SimulatedProcess {
     }
 
     private EngineEnvironment environment() {
-        Liveness liveness = node -> mutant.ignoresNetworkPartitions() || (environment.liveness().isAlive(node) && !isConvicted(node));
+        Liveness liveness = node ->
+                mutant.ignoresNetworkPartitions() || (environment.liveness().isAlive(node) && !isConvicted(node));
         return new EngineEnvironment(
                 environment.clock(),
                 environment.disk(),
@@ -673,7 +674,12 @@ final class MurmurProcess implements SimulatedProcess {
         transact(keys, timeout, () -> deadlineNanos - monotonicNanos() > 0, function, callback);
     }
 
-    <R> void transact(List<Key> keys, Duration timeout, Requester requester, TransactionFunction<R> function, Consumer<CasOutcome<R>> callback) {
+    <R> void transact(
+            List<Key> keys,
+            Duration timeout,
+            Requester requester,
+            TransactionFunction<R> function,
+            Consumer<CasOutcome<R>> callback) {
         if (engine.ring() == null || isStopping) {
             callback.accept(new CasOutcome.Failed<>(new Failure.Unavailable(0, 1)));
         } else {
@@ -681,7 +687,12 @@ final class MurmurProcess implements SimulatedProcess {
             EngineShard shard = keys.isEmpty() ? engine.shards().getFirst() : engine.shardOf(keys.getFirst());
             shard.submit(
                     new AtomicRequest.Transaction<>(
-                            keys, Consistency.SERIAL, now, now + timeout.toNanos(), mutant.mutateRequester(requester), mutant.mutateTransaction(function)),
+                            keys,
+                            Consistency.SERIAL,
+                            now,
+                            now + timeout.toNanos(),
+                            mutant.mutateRequester(requester),
+                            mutant.mutateTransaction(function)),
                     environment.shard(),
                     callback);
         }

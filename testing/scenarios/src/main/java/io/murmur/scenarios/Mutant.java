@@ -1740,7 +1740,8 @@ enum Mutant {
     KEEP_EXPIRED_ELEMENTS("ExpiredElementsTest#deletesExactlyTheExpiredFields") {
         @Override
         <R> UpdateFunction<R> mutateSweeperChange(UpdateFunction<R> function) {
-            return (current, wallMillis) -> function.apply(current, wallMillis - Duration.ofDays(1).toMillis());
+            return (current, wallMillis) ->
+                    function.apply(current, wallMillis - Duration.ofDays(1).toMillis());
         }
     },
 
@@ -1748,7 +1749,8 @@ enum Mutant {
     DELETE_UNEXPIRED_ELEMENTS("ExpiredElementsTest#deletesExactlyTheExpiredFields") {
         @Override
         <R> UpdateFunction<R> mutateSweeperChange(UpdateFunction<R> function) {
-            return (current, wallMillis) -> function.apply(current, wallMillis + Duration.ofHours(1).toMillis());
+            return (current, wallMillis) ->
+                    function.apply(current, wallMillis + Duration.ofHours(1).toMillis());
         }
     },
 
@@ -3221,7 +3223,8 @@ enum Mutant {
 
     private static PeerReply withAcknowledged(
             PeerReply reply, Function<PeerReply.AcknowledgedCells, PeerReply.@Nullable AcknowledgedCells> change) {
-        if (!(reply instanceof PeerReply.Promised promised) || promised.history().acknowledged() == null) {
+        if (!(reply instanceof PeerReply.Promised promised)
+                || promised.history().acknowledged() == null) {
             return reply;
         }
         PeerReply.History history = promised.history();

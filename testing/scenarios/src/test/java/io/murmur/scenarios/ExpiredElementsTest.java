@@ -159,7 +159,8 @@ class ExpiredElementsTest {
         start(Mutant.NONE, useHash, 1, "Ehs");
         List<String> reported = new ArrayList<>();
         for (NodeId each : cluster.replicasOf(KEY)) {
-            EngineShard shard = cluster.inProcess(each, (process, done) -> done.accept(process.engine().shardOf(KEY)));
+            EngineShard shard = cluster.inProcess(
+                    each, (process, done) -> done.accept(process.engine().shardOf(KEY)));
             shard.sweeper().setListener((key, isHashKey, elements) -> {
                 assertThat(isHashKey).isEqualTo(useHash);
                 elements.forEach(element -> reported.add(new String(element.name(), UTF_8)));

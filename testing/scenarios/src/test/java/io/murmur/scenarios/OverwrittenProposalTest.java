@@ -83,7 +83,8 @@ class OverwrittenProposalTest {
     @ParameterizedTest
     @EnumSource(names = {"DENY_ACKNOWLEDGED_CELLS", "ACKNOWLEDGE_REJECTED_PROPOSAL"})
     void mutantIsNotLinearizable(Mutant mutant) {
-        assertThat(IntStream.rangeClosed(1, 5).mapToObj(seed -> new Run(seed, mutant, ring(5), Faults.NONE).verdict())
+        assertThat(IntStream.rangeClosed(1, 5)
+                        .mapToObj(seed -> new Run(seed, mutant, ring(5), Faults.NONE).verdict())
                         .anyMatch(Verdict.NotLinearizable.class::isInstance))
                 .isTrue();
     }
@@ -150,12 +151,11 @@ class OverwrittenProposalTest {
                 return;
             }
             String word = "<" + started++ + ">";
-            RegisterAction action =
-                    switch (random.nextInt(3)) {
-                        case 0 -> new RegisterAction.Write(word, RegisterAction.FOREVER, false);
-                        case 1 -> new RegisterAction.Append(word);
-                        default -> new RegisterAction.Read();
-                    };
+            RegisterAction action = switch (random.nextInt(3)) {
+                case 0 -> new RegisterAction.Write(word, RegisterAction.FOREVER, false);
+                case 1 -> new RegisterAction.Append(word);
+                default -> new RegisterAction.Read();
+            };
             long invokedNanos = world.nowNanos();
             Consumer<Result> callback = result -> {
                 history.add(new RegisterOperation(client, action, invokedNanos, world.nowNanos(), result));

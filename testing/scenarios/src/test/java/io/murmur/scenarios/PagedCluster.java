@@ -149,8 +149,8 @@ final class PagedCluster {
         run(30);
         String error = this.<@Nullable String>inProcess(
                 survivors.getFirst(),
-                (process, callback) ->
-                        process.engine().recover(new TreeSet<>(lost), true, (next, failure) -> callback.accept(failure)));
+                (process, callback) -> process.engine()
+                        .recover(new TreeSet<>(lost), true, (next, failure) -> callback.accept(failure)));
         assertThat(error).isNull();
         awaitMembers(survivors);
     }

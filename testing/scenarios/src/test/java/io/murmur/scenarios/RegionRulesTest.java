@@ -488,7 +488,8 @@ class RegionRulesTest {
                 node.engine()
                         .shardOf(keys.getFirst())
                         .submit(
-                                new AtomicRequest.Transaction<>(keys, level, now, now + TIMEOUT.toNanos(), Requester.UNKNOWN, function),
+                                new AtomicRequest.Transaction<>(
+                                        keys, level, now, now + TIMEOUT.toNanos(), Requester.UNKNOWN, function),
                                 Runnable::run,
                                 outcomes::add);
             });

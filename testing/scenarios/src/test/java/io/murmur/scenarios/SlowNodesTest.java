@@ -66,7 +66,8 @@ class SlowNodesTest {
     }
 
     static Stream<Arguments> commands(Mutant mutant) {
-        return Stream.of(Command.values()).flatMap(it -> Stream.of(Arguments.of(it, Mutant.NONE), Arguments.of(it, mutant)));
+        return Stream.of(Command.values())
+                .flatMap(it -> Stream.of(Arguments.of(it, Mutant.NONE), Arguments.of(it, mutant)));
     }
 
     static Stream<Arguments> waitingCommands() {
@@ -154,10 +155,13 @@ class SlowNodesTest {
         Hold stall = isolateFirstNode();
         Pending<Boolean> late = cluster.start(FIRST, (process, callback) -> {
             long now = process.monotonicNanos();
-            process.engine().shardOf(A).submit(
-                    new AtomicRequest.OneKey<>(A, Consistency.SERIAL, now, now + TIMEOUT.toNanos(), null, () -> true, read),
-                    Runnable::run,
-                    callback);
+            process.engine()
+                    .shardOf(A)
+                    .submit(
+                            new AtomicRequest.OneKey<>(
+                                    A, Consistency.SERIAL, now, now + TIMEOUT.toNanos(), null, () -> true, read),
+                            Runnable::run,
+                            callback);
         });
         // The partition falls within one long round, so only another request of the shard notices it.
         cluster.world.run(Duration.ofSeconds(4));
@@ -176,10 +180,12 @@ class SlowNodesTest {
 
     @Test
     void commandsWaitForALongTransaction() {
-        Pending<?> holder = cluster.transactAsync(SECOND, List.of(A), cluster.slowly(DELAY.multipliedBy(3), List.of(), List.of(A)));
+        Pending<?> holder =
+                cluster.transactAsync(SECOND, List.of(A), cluster.slowly(DELAY.multipliedBy(3), List.of(), List.of(A)));
         cluster.world.run(Duration.ofMillis(100));
 
-        List<Pending<Boolean>> waiting = Stream.of(Command.values()).map(it -> send(FIRST, it, A)).toList();
+        List<Pending<Boolean>> waiting =
+                Stream.of(Command.values()).map(it -> send(FIRST, it, A)).toList();
 
         assertThat(waiting).allSatisfy(it -> assertThat(it.latency()).isGreaterThan(DELAY));
         holder.result();
@@ -189,7 +195,9 @@ class SlowNodesTest {
     @Test
     void commandsBeyondThePendingLimitWaitTheirTurn() {
         // Each node has up to three shards, and one key has one shard.
-        List<Pending<Boolean>> burst = IntStream.range(0, 20_000).mapToObj(index -> send(FIRST, Command.ATOMIC, A)).toList();
+        List<Pending<Boolean>> burst = IntStream.range(0, 20_000)
+                .mapToObj(index -> send(FIRST, Command.ATOMIC, A))
+                .toList();
 
         burst.forEach(Pending::result);
         assertThat(cluster.read(List.of(A))).containsExactly(burst.size());
@@ -223,7 +231,8 @@ class SlowNodesTest {
         List<List<Pending<Boolean>>> increments = new ArrayList<>();
         List<List<? extends Pending<?>>> others = new ArrayList<>();
         for (NodeId node : NODES) {
-            increments.add(cluster.repeat(() -> send(node, random.nextBoolean() ? Command.ATOMIC : Command.TRANSACTION, A)));
+            increments.add(
+                    cluster.repeat(() -> send(node, random.nextBoolean() ? Command.ATOMIC : Command.TRANSACTION, A)));
             others.add(cluster.repeat(() -> send(node, Command.PLAIN, B)));
             others.add(cluster.repeat(() -> send(node, Command.ATOMIC, C)));
         }
@@ -235,8 +244,11 @@ class SlowNodesTest {
         cluster.world.heal();
         cluster.finish();
 
-        Stream.concat(increments.stream(), others.stream()).flatMap(List::stream).forEach(Pending::result);
-        assertThat(cluster.read(List.of(A))).containsExactly(increments.stream().mapToInt(List::size).sum());
+        Stream.concat(increments.stream(), others.stream())
+                .flatMap(List::stream)
+                .forEach(Pending::result);
+        assertThat(cluster.read(List.of(A)))
+                .containsExactly(increments.stream().mapToInt(List::size).sum());
     }
 
     @ParameterizedTest
@@ -272,25 +284,50 @@ class SlowNodesTest {
             long now = process.monotonicNanos();
             long deadline = now + TIMEOUT.toNanos();
             switch (command) {
-                case PLAIN -> process.engine().call(
-                        new ClientRequest.Put(0, 0, deadline, key, counter(1, Version.ZERO).value(), 0, Consistency.QUORUM),
-                        now,
-                        mutant.mutateRequester(client),
-                        Runnable::run,
-                        reply -> callback.accept(((ClientReply.One) reply).result() instanceof ClientReply.Failed failed
-                                ? new CasOutcome.Failed<>(failed.failure())
-                                : new CasOutcome.Done<>(true, null, 0)));
+                case PLAIN ->
+                    process.engine()
+                            .call(
+                                    new ClientRequest.Put(
+                                            0,
+                                            0,
+                                            deadline,
+                                            key,
+                                            counter(1, Version.ZERO).value(),
+                                            0,
+                                            Consistency.QUORUM),
+                                    now,
+                                    mutant.mutateRequester(client),
+                                    Runnable::run,
+                                    reply -> callback.accept(
+                                            ((ClientReply.One) reply).result() instanceof ClientReply.Failed failed
+                                                    ? new CasOutcome.Failed<>(failed.failure())
+                                                    : new CasOutcome.Done<>(true, null, 0)));
                 case ATOMIC -> {
                     UpdateFunction<Boolean> function = (cell, wallMillis) -> new UpdateFunction.Update.Put<>(
                             counter(count(cell) + 1, Version.ZERO).value(), Cell.NEVER, true);
-                    process.engine().shardOf(key).submit(
-                            new AtomicRequest.OneKey<>(key, Consistency.SERIAL, now, deadline, null, mutant.mutateRequester(client), function),
-                            Runnable::run,
-                            callback);
+                    process.engine()
+                            .shardOf(key)
+                            .submit(
+                                    new AtomicRequest.OneKey<>(
+                                            key,
+                                            Consistency.SERIAL,
+                                            now,
+                                            deadline,
+                                            null,
+                                            mutant.mutateRequester(client),
+                                            function),
+                                    Runnable::run,
+                                    callback);
                 }
                 case TRANSACTION -> {
                     List<Key> keys = List.of(key, key("other"));
-                    process.transact(keys, TIMEOUT, client, view -> CompletableFuture.completedFuture(!increment(view, keys, keys).isEmpty()), callback);
+                    process.transact(
+                            keys,
+                            TIMEOUT,
+                            client,
+                            view -> CompletableFuture.completedFuture(
+                                    !increment(view, keys, keys).isEmpty()),
+                            callback);
                 }
             }
         });

@@ -358,7 +358,8 @@ final class TransactionCluster {
         return submit(node, declared, timeout, Requester.UNKNOWN, function);
     }
 
-    <R> Pending<R> submit(NodeId node, List<Key> declared, Duration timeout, Requester requester, TransactionFunction<R> function) {
+    <R> Pending<R> submit(
+            NodeId node, List<Key> declared, Duration timeout, Requester requester, TransactionFunction<R> function) {
         return start(node, (process, callback) -> process.transact(declared, timeout, requester, function, callback));
     }
 

@@ -187,7 +187,8 @@ final class FaultSchedule {
             }
             case SLOW_CPUS -> {
                 for (NodeId each : random.nextBoolean() ? nodes : List.copyOf(randomSubset(nodes))) {
-                    scheduleRecovery(world.throttle(each, random.nextDouble(0.05, 0.5), Duration.ofMillis(random.nextLong(100, 800))));
+                    scheduleRecovery(world.throttle(
+                            each, random.nextDouble(0.05, 0.5), Duration.ofMillis(random.nextLong(100, 800))));
                 }
             }
             case SLOW_DISK -> {

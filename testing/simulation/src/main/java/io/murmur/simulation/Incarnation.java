@@ -47,12 +47,18 @@ final class Incarnation {
         this.shards = Stream.generate(this::loop).limit(MAX_SHARDS).toList();
         this.control = loop();
         this.log = new SimulatedThread(
-                scheduler, () -> taskNanos(settings.logTaskMicros(), machine.diskSlowness()), machine::quota, this::run);
+                scheduler,
+                () -> taskNanos(settings.logTaskMicros(), machine.diskSlowness()),
+                machine::quota,
+                this::run);
     }
 
     private SimulatedThread loop() {
         return new SimulatedThread(
-                scheduler, () -> taskNanos(world.settings().shardTaskMicros(), machine.slowness()), machine::quota, this::run);
+                scheduler,
+                () -> taskNanos(world.settings().shardTaskMicros(), machine.slowness()),
+                machine::quota,
+                this::run);
     }
 
     private long taskNanos(long maxMicros, int slowness) {

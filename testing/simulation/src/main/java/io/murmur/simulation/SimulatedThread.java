@@ -23,7 +23,8 @@ final class SimulatedThread implements Loop {
      * @param taskNanos supplies the duration of the next task
      * @param taskRunner runs a task in the owning process, or drops it if the process has exited
      */
-    SimulatedThread(EventScheduler scheduler, LongSupplier taskNanos, Supplier<CpuQuota> quota, Consumer<Runnable> taskRunner) {
+    SimulatedThread(
+            EventScheduler scheduler, LongSupplier taskNanos, Supplier<CpuQuota> quota, Consumer<Runnable> taskRunner) {
         this.scheduler = scheduler;
         this.taskNanos = taskNanos;
         this.quota = quota;
@@ -33,7 +34,8 @@ final class SimulatedThread implements Loop {
 
     @Override
     public void execute(Runnable task) {
-        busyUntilNanos = quota.get().nextRunnableNanos(Math.max(busyUntilNanos, scheduler.nowNanos()) + taskNanos.getAsLong());
+        busyUntilNanos =
+                quota.get().nextRunnableNanos(Math.max(busyUntilNanos, scheduler.nowNanos()) + taskNanos.getAsLong());
         scheduler.at(
                 busyUntilNanos,
                 () -> taskRunner.accept(() -> {

@@ -397,7 +397,10 @@ public final class World {
     public Runnable throttle(NodeId id, double share, Duration period) {
         Machine machine = machine(id);
         log(machine.port().name(), "runs for " + Math.round(100 * share) + " % of every " + period.toMillis() + " ms");
-        machine.throttle(new CpuQuota(period.toNanos(), (long) (share * period.toNanos()), machine.random().nextLong(period.toNanos())));
+        machine.throttle(new CpuQuota(
+                period.toNanos(),
+                (long) (share * period.toNanos()),
+                machine.random().nextLong(period.toNanos())));
         return () -> machine.throttle(CpuQuota.UNLIMITED);
     }
 

@@ -42,7 +42,13 @@ public sealed interface AtomicRequest<R> {
             implements AtomicRequest<R> {
 
         /** Creates a request for an {@linkplain Requester#UNKNOWN unknown} client. */
-        public OneKey(Key key, Consistency level, long sinceNanos, long deadlineNanos, @Nullable IdempotencyKey origin, UpdateFunction<R> function) {
+        public OneKey(
+                Key key,
+                Consistency level,
+                long sinceNanos,
+                long deadlineNanos,
+                @Nullable IdempotencyKey origin,
+                UpdateFunction<R> function) {
             this(key, level, sinceNanos, deadlineNanos, origin, Requester.UNKNOWN, function);
         }
     }
@@ -54,6 +60,11 @@ public sealed interface AtomicRequest<R> {
      *     empty at a serial level
      */
     record Transaction<R>(
-            List<Key> keys, Consistency level, long sinceNanos, long deadlineNanos, Requester requester, TransactionFunction<R> function)
+            List<Key> keys,
+            Consistency level,
+            long sinceNanos,
+            long deadlineNanos,
+            Requester requester,
+            TransactionFunction<R> function)
             implements AtomicRequest<R> {}
 }

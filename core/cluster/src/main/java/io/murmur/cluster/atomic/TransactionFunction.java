@@ -30,6 +30,4 @@ public interface TransactionFunction<R> {
      * @return the result, which is never null; after an exception, the request fails without effect
      */
     CompletableFuture<R> run(TransactionView view);
-
-    
 }

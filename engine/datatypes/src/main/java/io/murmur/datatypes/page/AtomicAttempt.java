@@ -185,7 +185,8 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
         void submit() {
             postponed = null;
             submissions++;
-            operation.submit(new AtomicRequest.OneKey<>(key, level, sinceNanos, deadlineNanos, origin, requester(), this), this);
+            operation.submit(
+                    new AtomicRequest.OneKey<>(key, level, sinceNanos, deadlineNanos, origin, requester(), this), this);
         }
 
         @Override
@@ -317,7 +318,8 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
 
         @Override
         void submit() {
-            operation.submit(new AtomicRequest.Transaction<>(keys, level, sinceNanos, deadlineNanos, requester(), this), this);
+            operation.submit(
+                    new AtomicRequest.Transaction<>(keys, level, sinceNanos, deadlineNanos, requester(), this), this);
         }
 
         @Override

@@ -114,8 +114,9 @@ final class CollectionSweep {
                 .thenCompose(cell -> cell.isPresent()
                         ? sweepOwned(cell.get())
                         : read(ownerKey, true)
-                                .thenCompose(fenced ->
-                                        fenced.isEmpty() ? deleteAll(this::deleteOwnerlessPages) : completedFuture(null)));
+                                .thenCompose(fenced -> fenced.isEmpty()
+                                        ? deleteAll(this::deleteOwnerlessPages)
+                                        : completedFuture(null)));
     }
 
     private CompletableFuture<Void> sweepOwned(Cell.Live ownerCell) {
@@ -140,18 +141,21 @@ final class CollectionSweep {
             return wasAbsent
                     ? requests()
                             .step(ownerKey, LEVEL, retirement)
-                            .thenCompose(
-                                    isRetired -> isRetired ? deleteAll(this::deleteGarbagePages) : completedFuture(null))
+                            .thenCompose(isRetired ->
+                                    isRetired ? deleteAll(this::deleteGarbagePages) : completedFuture(null))
                     : completedFuture(null);
         });
     }
 
     /** Checks the owner record after each scan, because a new collection may have created it since the last check. */
     private CompletableFuture<Void> deleteAll(Function<List<Storage.KeyedCell>, CompletableFuture<Void>> delete) {
-        return scanCells(0, Long.MAX_VALUE, pages -> read(ownerKey, false).thenCompose(owner -> {
-                    isWrittenDuringRound |= owner.isPresent();
-                    return owner.isEmpty() ? delete.apply(pages) : completedFuture(null);
-                }))
+        return scanCells(
+                        0,
+                        Long.MAX_VALUE,
+                        pages -> read(ownerKey, false).thenCompose(owner -> {
+                            isWrittenDuringRound |= owner.isPresent();
+                            return owner.isEmpty() ? delete.apply(pages) : completedFuture(null);
+                        }))
                 .thenRun(() -> isDeleted = true);
     }
 

@@ -53,9 +53,8 @@ record ExpiredElements(PageStore store, Loop loop, Caches caches, PageSweeper.Ex
                     return elements == null ? Cell.NEVER : elements.firstExpiresAtMillis();
                 },
                 completing(first));
-        return first.thenCompose(millis -> millis > nowMillis
-                ? completedFuture(millis)
-                : delete(key).thenApply(done -> millis));
+        return first.thenCompose(millis ->
+                millis > nowMillis ? completedFuture(millis) : delete(key).thenApply(done -> millis));
     }
 
     /** Deletes the expired elements at a key, if it has any. */
@@ -80,7 +79,8 @@ record ExpiredElements(PageStore store, Loop loop, Caches caches, PageSweeper.Ex
             }
             // An element is left, because the cell expires with its last element.
             ExpiringValue next = ExpiringValue.of(elements.encode(), ExpiringValue.keyExpiresAtMillis(current));
-            Batch batch = new Batch(HashFields.isHash(current), expired, next.value().isPaged());
+            Batch batch =
+                    new Batch(HashFields.isHash(current), expired, next.value().isPaged());
             return new UpdateFunction.Update.Put<>(next.value(), next.expiresAtMillis(), batch);
         };
         CompletableFuture<Batch> committed = new CompletableFuture<>();

@@ -86,7 +86,11 @@ final class FallbackResolver {
                         ? completedFuture(holders)
                         : findInOtherRegions(key, root, first));
         return found.thenCompose(holders -> holders.isPresent()
-                ? requests(key).step(key, level, new Fallback.Confirm(fallback, holders.get().id()))
+                ? requests(key)
+                        .step(
+                                key,
+                                level,
+                                new Fallback.Confirm(fallback, holders.get().id()))
                 : restore(key, level, fallback));
     }
 

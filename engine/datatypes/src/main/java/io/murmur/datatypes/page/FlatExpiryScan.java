@@ -98,7 +98,8 @@ final class FlatExpiryScan {
 
     /** Returns the start of the partition that has been due for longest, or null. */
     private @Nullable Position nextDue() {
-        long cutoffMillis = store.clock().wallMillis() - store.settings().grace().toMillis();
+        long cutoffMillis =
+                store.clock().wallMillis() - store.settings().grace().toMillis();
         Integer partition = firstExpiries.entrySet().stream()
                 .filter(entry -> entry.getValue() <= cutoffMillis)
                 .min(Map.Entry.comparingByValue())
@@ -120,13 +121,16 @@ final class FlatExpiryScan {
             long expiry = firstExpiry(key, entry.cell());
             if (expiry > nowMillis) {
                 schedule(partition, expiry);
-            } else if (Cell.visible(entry.cell(), nowMillis) != null && expired.caches().get(key.cache()) != null) {
+            } else if (Cell.visible(entry.cell(), nowMillis) != null
+                    && expired.caches().get(key.cache()) != null) {
                 budgetBytes -= REQUEST_BYTES;
                 deletions.add(expired.delete(key));
             }
         }
         if (page.more() && !page.entries().isEmpty()) {
-            position = new Position(partition, RangeTombstone.skipSystemCache(page.entries().getLast().key()));
+            position = new Position(
+                    partition,
+                    RangeTombstone.skipSystemCache(page.entries().getLast().key()));
         }
         PageRequests.inBackground(store, expired.loop())
                 .whenDone(

@@ -79,7 +79,8 @@ record PageRequests(PageStore store, Executor loop, long deadlineNanos) {
 
     /** Passes each intact page to {@code onPage} until there are enough, and omits missing and damaged ones. */
     CompletableFuture<Void> read(String cache, List<PageName> names, Consumer<Page> onPage, BooleanSupplier isEnough) {
-        return inSequence(Lists.partition(names, MAX_BATCH), batch -> read(cache, batch, READ_LEVELS, onPage, isEnough));
+        return inSequence(
+                Lists.partition(names, MAX_BATCH), batch -> read(cache, batch, READ_LEVELS, onPage, isEnough));
     }
 
     /** Like {@link #read} for one batch, but at one level, to which read repair copies the pages that it finds. */
@@ -88,7 +89,11 @@ record PageRequests(PageStore store, Executor loop, long deadlineNanos) {
     }
 
     private CompletableFuture<Void> read(
-            String cache, List<PageName> names, List<Consistency> levels, Consumer<Page> onPage, BooleanSupplier isEnough) {
+            String cache,
+            List<PageName> names,
+            List<Consistency> levels,
+            Consumer<Page> onPage,
+            BooleanSupplier isEnough) {
         if (names.isEmpty() || levels.isEmpty() || isEnough.getAsBoolean()) {
             return completedFuture(null);
         }

@@ -160,7 +160,9 @@ public final class StoredRoot {
     /** Returns the root with another {@link #fallback}, or without one. */
     public TypedValue withFallback(byte @Nullable [] fallback) {
         if (fallback == null) {
-            return fallbackOffset == value.length ? value() : new TypedValue(kind, Arrays.copyOf(value, fallbackOffset));
+            return fallbackOffset == value.length
+                    ? value()
+                    : new TypedValue(kind, Arrays.copyOf(value, fallbackOffset));
         }
         PageWriter out = new PageWriter();
         out.writeBytes(fallback);

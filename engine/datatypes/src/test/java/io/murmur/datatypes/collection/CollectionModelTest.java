@@ -178,7 +178,8 @@ final class CollectionModelTest {
         hash.forEach(0, middle, false, (name, field) -> names.add(name));
         hash.forEach(middle, hash.positions(), false, (name, field) -> names.add(name));
         assertEquals(List.copyOf(found.keySet()), names);
-        assertEquals(names.stream().sorted().toList(), hash.names().stream().sorted().toList());
+        assertEquals(
+                names.stream().sorted().toList(), hash.names().stream().sorted().toList());
         assertEquals(model.keySet(), Set.copyOf(hash.random(1000, true, new Random(1))));
         assertEquals(model.keySet(), Set.copyOf(hash.scan(0, 1000).elements()));
     }

@@ -53,7 +53,10 @@ record TracedRead(Key key, Consistency level) {
     CompletableFuture<ClientReply> execute(EngineShard shard, long deadlineNanos) {
         CompletableFuture<ClientReply> reply = new CompletableFuture<>();
         shard.coordinate(
-                new ClientRequest.Get(0, 0, deadlineNanos, key, level, true), System.nanoTime(), Requester.UNKNOWN, reply::complete);
+                new ClientRequest.Get(0, 0, deadlineNanos, key, level, true),
+                System.nanoTime(),
+                Requester.UNKNOWN,
+                reply::complete);
         return reply;
     }
 

@@ -32,7 +32,12 @@ public interface DataBackend {
     Ring ring();
 
     /** Executes a read, a plain write or a clear. */
-    void call(ClientRequest request, long sinceNanos, Requester requester, Executor callerLoop, Consumer<ClientReply> callback);
+    void call(
+            ClientRequest request,
+            long sinceNanos,
+            Requester requester,
+            Executor callerLoop,
+            Consumer<ClientReply> callback);
 
     /** Hints that these keys are about to be read, so that they can be loaded into the CPU's caches. */
     void prefetch(List<Key> keys);

@@ -178,7 +178,12 @@ public final class ClusterKeyspace implements Keyspace {
     }
 
     private void dispatch(CommandCall call, ClientRequest request, Consumer<ClientReply> callback) {
-        data.call(request, call.nanos(), call, call.session().loop(), reply -> call.runStep(() -> callback.accept(reply)));
+        data.call(
+                request,
+                call.nanos(),
+                call,
+                call.session().loop(),
+                reply -> call.runStep(() -> callback.accept(reply)));
     }
 
     @Override

@@ -75,8 +75,7 @@ public final class CollectionParts<C extends StoredCollection> implements Reply.
         this.nowMillis = snapshot.nowMillis();
         this.rootBytes = value.length();
         // Decoding a root copies its inline pages, which must not happen for each part.
-        this.inlinePages =
-                stored.inlinePages().stream().collect(Collectors.toMap(Page::name, Page::content));
+        this.inlinePages = stored.inlinePages().stream().collect(Collectors.toMap(Page::name, Page::content));
         this.root = new Cell.Live(Version.ZERO, Cell.NEVER, stored.without(name -> true));
         this.first = firstPart.reply();
         this.position = firstPart.length();
@@ -118,7 +117,8 @@ public final class CollectionParts<C extends StoredCollection> implements Reply.
             C collection, Selection<C> selection, int from, int maxLength) {
         for (int length = Math.min(maxLength, selection.positions() - from); length > 0; length /= 2) {
             int to = from + length;
-            Reply reply = collection.tryRead(MAX_PART_BYTES, () -> selection.reader().read(collection, from, to));
+            Reply reply =
+                    collection.tryRead(MAX_PART_BYTES, () -> selection.reader().read(collection, from, to));
             if (reply != null) {
                 return new Part(reply, length);
             }

@@ -167,7 +167,9 @@ public final class Channels implements PubSubBackend.Listener {
         BitSet slots = session.connection().masterSlots();
         // Cluster clients subscribe on every master, and expect each notification from one of them.
         return (slots == null || slots.get(Slots.of(KeyspaceNotifier.keyOf(notification))))
-                && notification.cache().equals(Database.of(session.cache().name()).parent())
+                && notification
+                        .cache()
+                        .equals(Database.of(session.cache().name()).parent())
                 && (user == null || user.hasPermission(Permission.READ, notification.source()));
     }
 

@@ -130,7 +130,9 @@ public final class ReplyWriter {
                                 .sum();
                     // A streamed reply always counts as large, because it needs a buffer for its parts.
                     case Reply.Streamed streamed ->
-                        Math.max(RequestDecoder.LARGE_VALUE_BYTES, streamed.parts().heapBytes());
+                        Math.max(
+                                RequestDecoder.LARGE_VALUE_BYTES,
+                                streamed.parts().heapBytes());
                     case Reply.Failed failed -> failed.text().length();
                     case Reply.Verbatim text -> text.text().length();
                     case Reply.Decimal number -> number.text().length();
@@ -210,7 +212,8 @@ public final class ReplyWriter {
                 yield elements;
             }
             case Reply.NestedPairs nested -> elementsOf(isResp3 ? nested.map() : nested.asArray(), protocol);
-            case Reply.Rows rows when isResp3 -> rows.rows().stream().map(Reply.Array::new).toList();
+            case Reply.Rows rows
+            when isResp3 -> rows.rows().stream().map(Reply.Array::new).toList();
             case Reply.Rows rows -> rows.rows().stream().flatMap(List::stream).toList();
             default -> null;
         };

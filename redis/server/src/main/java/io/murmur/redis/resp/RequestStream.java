@@ -48,8 +48,7 @@ public final class RequestStream {
     private long backlogBytes;
 
     public RequestStream(RequestDecoder.Bounds bounds, ByteBudget budget, EventLoop loop, Listener listener) {
-        this.budgetShare =
-                new MemoryReservation(budget, loop,  new BudgetListener(listener));
+        this.budgetShare = new MemoryReservation(budget, loop, new BudgetListener(listener));
         this.decoder = new RequestDecoder(bounds, budgetShare::tryReserve);
         this.requests = new RequestQueue(decoder, listener::prefetch);
     }
@@ -122,7 +121,7 @@ public final class RequestStream {
             append(ByteBufAllocator.DEFAULT.buffer(chunk.length).writeBytes(chunk));
             request = requests.next(unread);
         }
-        
+
         return request;
     }
 

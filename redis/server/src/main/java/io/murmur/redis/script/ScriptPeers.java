@@ -12,8 +12,8 @@ import io.murmur.redis.backend.PubSubBackend;
 final class ScriptPeers implements ScriptStore.Peers {
 
     /** No client can select this cache, so no subscriber receives the message. */
-    private static final Publication FLUSHED = new Publication(
-            Caches.FUNCTIONS, Caches.FUNCTIONS, false, "script flush".getBytes(US_ASCII), new byte[0]);
+    private static final Publication FLUSHED =
+            new Publication(Caches.FUNCTIONS, Caches.FUNCTIONS, false, "script flush".getBytes(US_ASCII), new byte[0]);
 
     private final Backend backend;
 

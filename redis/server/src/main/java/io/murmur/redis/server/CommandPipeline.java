@@ -40,7 +40,7 @@ final class CommandPipeline {
     private final Deque<PendingCommand> pending = new ArrayDeque<>();
     private final InFlightKeys keys = new InFlightKeys();
     private final long maxExpectedReplyBytes;
-    
+
     /** The current limit on the commands in flight, like TCP's congestion window. */
     private int window = INITIAL_IN_FLIGHT;
 

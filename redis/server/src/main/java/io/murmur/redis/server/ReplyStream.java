@@ -149,8 +149,8 @@ final class ReplyStream {
             writer.write(reply, protocol);
             return writer.bytes() - before;
         }
-        QueuedReply queued =
-                QueuedReply.ofReply(reply, protocol, heapBytes, !server.replyBudget().hasCapacity());
+        QueuedReply queued = QueuedReply.ofReply(
+                reply, protocol, heapBytes, !server.replyBudget().hasCapacity());
         budget.add(heapBytes);
         enqueue(queued);
         return heapBytes;

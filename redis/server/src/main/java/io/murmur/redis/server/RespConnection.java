@@ -392,7 +392,8 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
             return false;
         }
         busySinceNanos = null;
-        return nanoTime.getAsLong() - sinceNanos > Requester.MIN_CLIENT_TIMEOUT_NANOS && server.pauseDetector().hasDisconnected(channel, System.nanoTime());
+        return nanoTime.getAsLong() - sinceNanos > Requester.MIN_CLIENT_TIMEOUT_NANOS
+                && server.pauseDetector().hasDisconnected(channel, System.nanoTime());
     }
 
     private long maxBacklogBytes() {

@@ -179,9 +179,8 @@ public final class SocketKeeper {
                 sockets = Socket.newSocketDomain();
                 try {
                     if (process.inputReader().readLine() == null) {
-                        throw new IOException(
-                                "it exited immediately; run '" + String.join(" ", command(path, ports.size()))
-                                        + "' to see why");
+                        throw new IOException("it exited immediately; run '"
+                                + String.join(" ", command(path, ports.size())) + "' to see why");
                     }
                     sockets.connect(new DomainSocketAddress(path.toFile()));
                     for (Channel port : ports) {

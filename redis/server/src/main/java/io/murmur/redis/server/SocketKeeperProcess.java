@@ -166,8 +166,9 @@ final class SocketKeeperProcess {
             return;
         }
         if (stalledChecks == PEER_DISCONNECT_CHECKS || stalledChecks == CLIENT_DISCONNECT_CHECKS) {
-            List<Integer> redisPorts =
-                    listening.stream().map(port -> port.localAddress().getPort()).toList();
+            List<Integer> redisPorts = listening.stream()
+                    .map(port -> port.localAddress().getPort())
+                    .toList();
             held.forEach((number, socket) -> {
                 boolean isRedisClient = redisPorts.contains(
                         new Socket(socket.intValue()).localAddress().getPort());
@@ -185,7 +186,10 @@ final class SocketKeeperProcess {
 
     /** Returns the node's CPU time, or zero if it is unknown. */
     private static Duration nodeCpuTime() {
-        return ProcessHandle.current().parent().flatMap(parent -> parent.info().totalCpuDuration()).orElse(Duration.ZERO);
+        return ProcessHandle.current()
+                .parent()
+                .flatMap(parent -> parent.info().totalCpuDuration())
+                .orElse(Duration.ZERO);
     }
 
     /** Returns the listening sockets that this process holds. */

@@ -873,8 +873,8 @@ class RespConnectionTest {
                 .subject("CN=a")
                 .setIsCertificateAuthority(true)
                 .buildSelfSigned();
-        SslContext serverTls = SslContextBuilder.forServer(certificate.toKeyManagerFactory())
-                .build();
+        SslContext serverTls =
+                SslContextBuilder.forServer(certificate.toKeyManagerFactory()).build();
         SslContext clientTls = SslContextBuilder.forClient()
                 .trustManager(certificate.toTrustManagerFactory())
                 .endpointIdentificationAlgorithm(null)
@@ -1200,7 +1200,8 @@ class RespConnectionTest {
     void largeRequestWaitsForMemoryAsLongAsItsClientDoes(boolean hasGivenUp) {
         write(channel, set("a", 700_000));
         EmbeddedChannel other = new EmbeddedChannel();
-        other.pipeline().addLast(server.connection(other, false, other.eventLoop().ticker()::nanoTime));
+        other.pipeline()
+                .addLast(server.connection(other, false, other.eventLoop().ticker()::nanoTime));
         other.pipeline().fireChannelActive();
         write(other, set("b", 700_000));
         advance(other, 60);

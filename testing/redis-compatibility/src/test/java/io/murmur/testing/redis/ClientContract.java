@@ -196,13 +196,15 @@ abstract class ClientContract {
     @Test
     void onlyClusterClientSpreadsCommandsOverServers() {
         try (RedisClientAdapter client = connect()) {
-            List<String> before = endpoints().stream().map(Servers::statisticsOfGet).toList();
+            List<String> before =
+                    endpoints().stream().map(Servers::statisticsOfGet).toList();
             for (int i = 0; i < 100; i++) {
                 client.get(prefix + i);
             }
             assertThat(IntStream.range(0, before.size())
-                            .filter(server ->
-                                    !Servers.statisticsOfGet(endpoints().get(server)).equals(before.get(server))))
+                            .filter(server -> !Servers.statisticsOfGet(
+                                            endpoints().get(server))
+                                    .equals(before.get(server))))
                     .hasSize(isClusterClient() ? 3 : 1);
         }
     }

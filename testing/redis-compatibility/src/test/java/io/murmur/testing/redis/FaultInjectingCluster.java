@@ -83,7 +83,7 @@ final class FaultInjectingCluster {
     /** Returns the index of the node with this Redis port or cluster-mode port, or -1 if there is none. */
     private static int indexOf(HostAndPort address) {
         return nodes().indexOf(
-                new HostAndPort(address.getHost(), address.getPort() % MurmurServers.CLUSTER_MODE_OFFSET));
+                        new HostAndPort(address.getHost(), address.getPort() % MurmurServers.CLUSTER_MODE_OFFSET));
     }
 
     static List<Endpoint> endpoints() {

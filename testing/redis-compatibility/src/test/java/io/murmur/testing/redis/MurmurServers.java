@@ -47,8 +47,7 @@ final class MurmurServers implements Servers {
             try {
                 List<List<String>> slotMaps =
                         endpoints().stream().map(Servers::slotOwners).distinct().toList();
-                return slotMaps.size() == 1
-                        && slotMaps.get(0).containsAll(slotMapAddresses());
+                return slotMaps.size() == 1 && slotMaps.get(0).containsAll(slotMapAddresses());
             } catch (JedisException | AssertionError notYet) {
                 return false;
             }

@@ -58,7 +58,8 @@ class RedisToolsTest {
     @Test
     void redisCliClusterCheckCountsEachKeyOnce() throws IOException {
         writeKeys();
-        String check = "timeout 60 redis-cli --cluster check " + servers.endpoint(0) + " --cluster-search-multiple-owners";
+        String check =
+                "timeout 60 redis-cli --cluster check " + servers.endpoint(0) + " --cluster-search-multiple-owners";
         Process process =
                 new ProcessBuilder(check.split(" ")).redirectErrorStream(true).start();
 

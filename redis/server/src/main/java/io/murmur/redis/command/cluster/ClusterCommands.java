@@ -404,9 +404,7 @@ public final class ClusterCommands implements CommandGroup {
         }
         KeyCollector found = new KeyCollector(Math.min(max, MAX_KEYS));
         CommandSupport.onResult(
-                visitKeys(call, slot, found::add),
-                call,
-                all -> call.reply(new Reply.Array(found.keys)));
+                visitKeys(call, slot, found::add), call, all -> call.reply(new Reply.Array(found.keys)));
     }
 
     /** Collects keys up to the count and size limits of one reply. */

@@ -383,8 +383,7 @@ public final class ScanCommands implements CommandGroup {
 
     private void count(CommandCall call) {
         FullKeyScan.FirstReply reply = new FullKeyScan.FirstReply(call);
-        new FullKeyScan(keyspace, call.session().visibleSlots(), reply)
-                .count(count -> reply.send(Reply.number(count)));
+        new FullKeyScan(keyspace, call.session().visibleSlots(), reply).count(count -> reply.send(Reply.number(count)));
     }
 
     private void flush(CommandCall call, List<CacheSettings> caches) {

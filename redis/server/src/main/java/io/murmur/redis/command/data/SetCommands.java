@@ -51,12 +51,7 @@ public final class SetCommands implements CommandGroup {
                         .with(Flag.FAST),
                 readWrite("spop", -2, "1.0.0", "Removes and returns random members.", this::pop)
                         .with(Flag.FAST),
-                reading(
-                        "smembers",
-                        2,
-                        "1.0.0",
-                        "Returns all members.",
-                        this::members),
+                reading("smembers", 2, "1.0.0", "Returns all members.", this::members),
                 reading(
                                 "scard",
                                 2,

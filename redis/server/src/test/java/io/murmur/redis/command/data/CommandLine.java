@@ -54,6 +54,7 @@ public final class CommandLine {
 
     /** Decides whether the node has memory for a reply of a size. */
     public LongPredicate hasReplyMemory = bytes -> true;
+
     private final Commands commands;
     private final ClientSession session;
 
