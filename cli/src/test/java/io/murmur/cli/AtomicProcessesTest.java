@@ -134,16 +134,10 @@ class AtomicProcessesTest {
             cluster.start(node);
             cluster.awaitReady(node);
         } else {
-            signal(cluster, node, "STOP");
+            NodeProcesses.signal(cluster.process(node), "STOP");
             awaitOperations(OPERATIONS_DURING_FAULT);
-            signal(cluster, node, "CONT");
+            NodeProcesses.signal(cluster.process(node), "CONT");
         }
-    }
-
-    private static void signal(LocalCluster cluster, int node, String name) throws IOException, InterruptedException {
-        String pid = Long.toString(cluster.process(node).pid());
-        assertThat(new ProcessBuilder("kill", "-" + name, pid).start().waitFor())
-                .isZero();
     }
 
     private void awaitOperations(int count) {

@@ -33,7 +33,7 @@ class FrozenProcessTest {
                 RespClient elsewhere = new RespClient(cluster.respPort(1))) {
             RespClient known = new RespClient(cluster.respPort(0));
             assertThat(known.run("SET key first")).isEqualTo("OK");
-            signal(cluster, "STOP");
+            NodeProcesses.signal(cluster.process(0), "STOP");
             long frozenNanos = System.nanoTime();
             RespClient patient = new RespClient(cluster.respPort(0));
             patient.send("SET", "patient", "here");
@@ -49,7 +49,7 @@ class FrozenProcessTest {
             assertThat(elsewhere.run("SET key new")).isEqualTo("OK");
             assertThat(elsewhere.run("INCR count")).isEqualTo("1");
 
-            signal(cluster, "CONT");
+            NodeProcesses.signal(cluster.process(0), "CONT");
 
             assertThat(patient.receive()).isEqualTo("OK");
             Await.until(
@@ -80,11 +80,5 @@ class FrozenProcessTest {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    private static void signal(LocalCluster cluster, String signal) throws IOException, InterruptedException {
-        String pid = String.valueOf(cluster.process(0).pid());
-        assertThat(new ProcessBuilder("kill", "-" + signal, pid).start().waitFor())
-                .isZero();
     }
 }

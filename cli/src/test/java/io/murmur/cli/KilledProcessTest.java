@@ -37,10 +37,10 @@ class KilledProcessTest {
             if (holdsSockets) {
                 awaitSocketHeld(node);
             }
-            signal(node, "STOP");
+            NodeProcesses.signal(node, "STOP");
             client.getOutputStream().write("INCR count\r\n".repeat(10).getBytes(ISO_8859_1));
 
-            signal(node, "KILL");
+            NodeProcesses.signal(node, "KILL");
 
             assertThat(connectionOutcome(client)).isEqualTo(holdsSockets ? "closed" : "reset");
             if (holdsSockets) {
@@ -59,7 +59,7 @@ class KilledProcessTest {
                 Socket client = new Socket(InetAddress.getLoopbackAddress(), cluster.respPort(0))) {
             Process node = cluster.process(0);
             awaitSocketHeld(node);
-            signal(node, "STOP");
+            NodeProcesses.signal(node, "STOP");
             client.getOutputStream().write("INCR count\r\n".getBytes(ISO_8859_1));
 
             assertThat(connectionOutcome(client)).isEqualTo("closed");
@@ -67,7 +67,7 @@ class KilledProcessTest {
                 assertThat(connectionOutcome(newcomer)).isEqualTo("closed");
             }
 
-            signal(node, "CONT");
+            NodeProcesses.signal(node, "CONT");
             Await.until(
                     "the node resumes without executing the abandoned command",
                     () -> "nil".equals(tryExecute(cluster.respPort(0), "GET count")));
@@ -88,13 +88,13 @@ class KilledProcessTest {
                     "the socket keeper holds the client's socket and one of the peer",
                     () -> node.children().anyMatch(keeper -> sockets(keeper) >= 6));
 
-            signal(node, "STOP");
+            NodeProcesses.signal(node, "STOP");
 
             assertThat(connectionOutcome(client)).isEqualTo("closed");
             assertThat(clusterNodes(cluster.respPort(1)))
                     .contains("@" + cluster.port(1) + " ")
                     .doesNotContain(port);
-            signal(node, "CONT");
+            NodeProcesses.signal(node, "CONT");
         }
     }
 
@@ -146,12 +146,6 @@ class KilledProcessTest {
             // The descriptor was closed concurrently.
             return false;
         }
-    }
-
-    private static void signal(Process process, String signal) throws IOException, InterruptedException {
-        String pid = String.valueOf(process.pid());
-        assertThat(new ProcessBuilder("kill", "-" + signal, pid).start().waitFor())
-                .isZero();
     }
 
     private LocalCluster cluster(int nodes, boolean holdsSockets) throws IOException, InterruptedException {

@@ -86,6 +86,14 @@ final class NodeProcesses {
         }
     }
 
+    /** Sends a signal, such as {@code STOP}, to a process. */
+    static void signal(Process process, String name) throws IOException, InterruptedException {
+        int status = new ProcessBuilder("kill", "-" + name, String.valueOf(process.pid())).start().waitFor();
+        if (status != 0) {
+            throw new IOException("kill -" + name + " exited with status " + status);
+        }
+    }
+
     /** Returns a client that has all nodes as seeds. */
     static MurmurClient client(LocalCluster cluster) {
         MurmurClient.Builder builder = MurmurClient.builder();

@@ -653,7 +653,7 @@ final class CasProposer implements PendingOperation {
 
     /**
      * Makes the two live replicas agree on a proposal: the local one holds the key, and accepts after the peer. If only
-     * one of them accepted and a plain write followed, only the replica that is down could tell the outcome.
+     * one of them accepted and a plain write followed, only the replica that is down would know the outcome.
      */
     private void sendToPeerFirst(PeerRequest request) {
         CasRound holding = round;

@@ -2364,7 +2364,7 @@ enum Mutant {
         }
     },
 
-    /** A coordinator cannot tell that a full replica has rejected its read repair, and does not use Paxos. */
+    /** A coordinator does not notice that a full replica has rejected its read repair, and does not use Paxos. */
     FAIL_READ_IF_REPAIR_DOES_NOT_FIT("BelowDiskFloorTest#readsKeyWhoseWriteOnlyOneReplicaHadSpaceFor") {
         @Override
         void mutatePeerReply(PeerRequest request, PeerReply reply, Storage storage, Consumer<PeerReply> callback) {

@@ -217,7 +217,7 @@ class SlowNodesTest {
         cluster.finish();
     }
 
-    /** Each node runs for a tenth of the time, in periods so long that round trips exceed all fixed timeouts. */
+    /** Each node runs for a tenth of the time, and round trips often exceed the initial timeouts. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void noCommandFailsOnThrottledNodes(long seed) {

@@ -117,7 +117,7 @@ public sealed interface Reply {
     interface Parts {
         boolean hasNext();
 
-        /** Passes the next part, or else a {@link Failed}, to the callback. The first part is available at once. */
+        /** Passes the next part, or else a {@link Failed}, to the callback. The first part is available immediately. */
         void next(Consumer<Reply> callback);
 
         /** Keeps the remaining parts readable for about a minute. Call it within seconds, and then regularly. */

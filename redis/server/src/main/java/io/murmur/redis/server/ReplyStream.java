@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Writes replies to a client, coalescing those of one event-loop iteration into a single flush. Confined to the
  * connection's event loop.
  *
- * <p>A small reply is encoded at once. A large one is queued, and encoded only as fast as the socket accepts it. Later
+ * <p>A small reply is encoded immediately. A large one is queued, and encoded only as fast as the socket accepts it. Later
  * replies and push messages wait behind it. Queued replies count towards the {@link ReplyBudget}. Push messages, and
  * the replies to writes that arrive when that budget is exhausted, count towards {@link ClientBuffers}.
  */
@@ -197,7 +197,7 @@ final class ReplyStream {
 
     /** Encodes the queued replies. Returns true if none is left, or else arranges a call of {@link #resume}. */
     private boolean encodeQueue() {
-        // The TLS handler encrypts a whole string at once, which would copy it for each client.
+        // The TLS handler encrypts a whole string in one step, which would copy it for each client.
         boolean shouldSlice = channel.pipeline().get(SslHandler.class) != null;
         long yieldAtBytes = writer.bytes() + YIELD_BYTES;
         while (!queue.isEmpty()) {

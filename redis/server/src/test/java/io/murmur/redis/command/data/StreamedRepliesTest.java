@@ -57,7 +57,7 @@ class StreamedRepliesTest {
         SHARED.keyspace.advanceClock(10);
     }
 
-    /** A script receives the whole reply at once. */
+    /** A script receives the whole reply, not a stream. */
     @ParameterizedTest
     @ValueSource(
             strings = {
