@@ -323,13 +323,16 @@ class LoadingCacheTest {
     }
 
     @Test
-    void readAfterDeleteIgnoresEarlierLoad() {
+    void readAfterDeleteIgnoresEarlierLoad() throws InterruptedException {
+        CountDownLatch isLoading = new CountDownLatch(1);
         CountDownLatch isDeleted = new CountDownLatch(1);
         CompletableFuture<Optional<String>> before = inBackground(() -> loading.get("k", key -> {
+            isLoading.countDown();
             isDeleted.await();
             return Optional.of("older");
         }));
-        FakeCluster.await(() -> leases() == 1);
+        // The lease is not enough: a load that starts after the second read may be shared with it.
+        isLoading.await();
         // Delete through another client, so that this loading cache does not notice.
         FakeCluster.texts(cluster.client()).delete("k");
         CompletableFuture<Optional<String>> after = inBackground(() -> loading.get("k"));
