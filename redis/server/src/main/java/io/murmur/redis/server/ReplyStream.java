@@ -69,6 +69,7 @@ final class ReplyStream {
 
     private final RespServer server;
     private final Channel channel;
+    private final LongSupplier nanoTime;
     private final Listener listener;
     private final ReplyWriter writer;
     private final ClientBuffers.Account buffers;
@@ -90,7 +91,7 @@ final class ReplyStream {
     /** The total {@link QueuedReply#bufferedBytes} of the queue. */
     private long bufferedBytes;
 
-    /** When encoding last started or resumed, on the clock of the event loop. */
+    /** When encoding last started or resumed, from {@link #nanoTime}. */
     private long progressNanos;
 
     /**
@@ -98,9 +99,10 @@ final class ReplyStream {
      *
      * @param inputBytes returns the bytes of requests that the connection buffers because its client does not read
      */
-    ReplyStream(RespServer server, Channel channel, LongSupplier inputBytes, Listener listener) {
+    ReplyStream(RespServer server, Channel channel, LongSupplier nanoTime, LongSupplier inputBytes, Listener listener) {
         this.server = server;
         this.channel = channel;
+        this.nanoTime = nanoTime;
         this.listener = listener;
         this.writer = new ReplyWriter(channel.alloc(), this::writeToChannel);
         this.buffers = server.buffers().register(channel, () -> inputBytes.getAsLong() + bufferedBytes);
@@ -189,7 +191,7 @@ final class ReplyStream {
             buffers.updateNow();
         }
         if (queue.size() == 1 && !encodeQueue() && !isClosed) {
-            progressNanos = channel.eventLoop().ticker().nanoTime();
+            progressNanos = nanoTime.getAsLong();
             checks = channel.eventLoop()
                     .scheduleWithFixedDelay(this::check, CHECK_SECONDS, CHECK_SECONDS, TimeUnit.SECONDS);
         }
@@ -284,7 +286,7 @@ final class ReplyStream {
     }
 
     private void resume() {
-        progressNanos = channel.eventLoop().ticker().nanoTime();
+        progressNanos = nanoTime.getAsLong();
         if (!isClosed && encodeQueue()) {
             stopChecks();
             if (isClosing) {
@@ -295,7 +297,7 @@ final class ReplyStream {
     }
 
     private void check() {
-        long pausedNanos = channel.eventLoop().ticker().nanoTime() - progressNanos;
+        long pausedNanos = nanoTime.getAsLong() - progressNanos;
         long stalledSeconds =
                 TimeUnit.NANOSECONDS.toSeconds(Math.min(pausedNanos, Transport.nanosSinceDataSent(channel)));
         List<Reply.Parts> streamed = queue.stream()

@@ -157,7 +157,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         this.resolver = new CommandResolver(server, session, routing);
         this.batcher = new CommandBatcher(server.host(), session, pipeline, nanoTime);
         this.commandTimer = new CommandTimer(server.statistics(), session);
-        this.replies = new ReplyStream(server, channel, requests::backlogBytes, new ReplyListener());
+        this.replies = new ReplyStream(server, channel, nanoTime, requests::backlogBytes, new ReplyListener());
         this.stall = new OutputStall(channel, replies::isOutputFull, this::resume);
         session.setRecorderFactory(server.statistics()::newRecorder);
         session.setTrackedCaches(server.tracking()::tracks);

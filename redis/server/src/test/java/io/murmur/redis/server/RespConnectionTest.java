@@ -1156,7 +1156,7 @@ class RespConnectionTest {
 
     private EmbeddedChannel connect() {
         EmbeddedChannel other = new EmbeddedChannel();
-        other.pipeline().addLast(server.connection(other));
+        other.pipeline().addLast(server.connection(other, false, other.eventLoop().ticker()::nanoTime));
         other.pipeline().fireChannelActive();
         return other;
     }
@@ -1199,10 +1199,7 @@ class RespConnectionTest {
     @ValueSource(booleans = {false, true})
     void largeRequestWaitsForMemoryAsLongAsItsClientDoes(boolean hasGivenUp) {
         write(channel, set("a", 700_000));
-        EmbeddedChannel other = new EmbeddedChannel();
-        other.pipeline()
-                .addLast(server.connection(other, false, other.eventLoop().ticker()::nanoTime));
-        other.pipeline().fireChannelActive();
+        EmbeddedChannel other = connect();
         write(other, set("b", 700_000));
         advance(other, 60);
         assertThat(other.config().isAutoRead()).isFalse();
