@@ -1,4 +1,5 @@
-# Runs the stages of ".ci/run", which every change must pass.
+# Runs the stages of ".ci/run", which every change must pass. They run in parallel here, which leaves time for upgrade,
+# tck, browser and kafka.
 name: gate
 
 on:

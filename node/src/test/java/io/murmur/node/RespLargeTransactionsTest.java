@@ -57,6 +57,7 @@ class RespLargeTransactionsTest {
     }
 
     @Test
+    @Tag("soak")
     void msetAndDelOfManyKeys() throws Exception {
         Stream<String> pairs = keys().flatMap(key -> Stream.of(key, VALUE));
         try (Repeater other = new Repeater("a", "INCR unrelated")) {
@@ -93,6 +94,7 @@ class RespLargeTransactionsTest {
     }
 
     @Test
+    @Tag("soak")
     void scriptOfManyUndeclaredKeys() throws Exception {
         String each = "local sum = 0 for i = 1, " + KEYS + " do sum = sum + redis.call(%s) end return sum";
         assertThat(client.execute("EVAL", each.formatted("'APPEND', i, ARGV[1]"), "0", VALUE))
