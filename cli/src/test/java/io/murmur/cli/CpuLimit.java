@@ -33,6 +33,9 @@ final class CpuLimit implements AutoCloseable {
     /** Deletes the group when its processes have exited. */
     @Override
     public void close() {
-        Await.until("the processes of " + group + " exit", Duration.ofMinutes(1), () -> group.toFile().delete());
+        Await.until(
+                "the processes of " + group + " exit",
+                Duration.ofMinutes(1),
+                () -> group.toFile().delete());
     }
 }

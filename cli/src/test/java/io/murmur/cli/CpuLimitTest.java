@@ -145,7 +145,11 @@ class CpuLimitTest {
         Random random = new Random(number);
         try (RespClient client = connect(cluster, number % NODES)) {
             while (!isDone) {
-                exchange(client, IntStream.range(0, 300).mapToObj(index -> randomCommand(random, 100_000)).toList());
+                exchange(
+                        client,
+                        IntStream.range(0, 300)
+                                .mapToObj(index -> randomCommand(random, 100_000))
+                                .toList());
             }
         }
         return null;

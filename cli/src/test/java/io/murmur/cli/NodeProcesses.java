@@ -88,7 +88,9 @@ final class NodeProcesses {
 
     /** Sends a signal, such as {@code STOP}, to a process. */
     static void signal(Process process, String name) throws IOException, InterruptedException {
-        int status = new ProcessBuilder("kill", "-" + name, String.valueOf(process.pid())).start().waitFor();
+        int status = new ProcessBuilder("kill", "-" + name, String.valueOf(process.pid()))
+                .start()
+                .waitFor();
         if (status != 0) {
             throw new IOException("kill -" + name + " exited with status " + status);
         }

@@ -19,6 +19,9 @@ final class CachingClients {
     /** The staleness bound under any message loss: 4 s, plus the maximum simulated message delay of 2 s. */
     static final Duration MAX_STALENESS = Duration.ofSeconds(6);
 
+    /** The client name of the recorded cache hits. */
+    static final String NAME = "caching client";
+
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final long MAX_PAUSE_MILLIS = 100;
 
@@ -66,7 +69,7 @@ final class CachingClients {
         if (cached != null) {
             world.count("client cache hits");
             history.add(new Operation(
-                    "caching client",
+                    NAME,
                     node,
                     key,
                     Objects.requireNonNull(ClusterScenario.CACHES.get(key.cache()))

@@ -84,6 +84,7 @@ final class OrderCheck {
             for (QuorumOperation earlier : done) {
                 if (earlier.precedesAndIntersects(later)
                         && hasLowerVersion(later.operation, earlier.operation)
+                        && !isCachedCopy(later.operation, earlier.operation)
                         && !purgeRules.mayExplain(earlier.operation, later.operation)
                         && (worst == null || hasLowerVersion(worst.operation, earlier.operation))) {
                     worst = earlier;
@@ -108,6 +109,15 @@ final class OrderCheck {
                                 && other.version() == null
                                 && !other.precedes(write)
                                 && !write.precedes(other));
+    }
+
+    /** A rewrite of an unchanged value invalidates no client-side cache, whose copy keeps the older version. */
+    private static boolean isCachedCopy(Operation later, Operation earlier) {
+        return later.client().equals(CachingClients.NAME)
+                && later.result() instanceof Operation.Read cached
+                && earlier.result() instanceof Operation.Read read
+                && cached.value() != null
+                && cached.value().equals(read.value());
     }
 
     private static boolean hasLowerVersion(Operation later, Operation earlier) {

@@ -1156,7 +1156,8 @@ class RespConnectionTest {
 
     private EmbeddedChannel connect() {
         EmbeddedChannel other = new EmbeddedChannel();
-        other.pipeline().addLast(server.connection(other, false, other.eventLoop().ticker()::nanoTime));
+        other.pipeline()
+                .addLast(server.connection(other, false, other.eventLoop().ticker()::nanoTime));
         other.pipeline().fireChannelActive();
         return other;
     }
