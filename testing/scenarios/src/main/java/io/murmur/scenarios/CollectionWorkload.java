@@ -277,8 +277,7 @@ final class CollectionWorkload extends AbstractWorkload {
         }
 
         private void fail(Failure failure) {
-            if (!(failure instanceof Failure.Timeout)
-                    && failure.message().matches(".*(collection|internal error).*")) {
+            if (!(failure instanceof Failure.Timeout) && failure.message().matches(".*(collection|internal error).*")) {
                 world.violation(new Violation("no reachable page is missing", failure.message()));
             }
             world.count("operations failed: " + failure.name());

@@ -113,7 +113,7 @@ final class OrderCheck {
 
     /** A rewrite of an unchanged value invalidates no client-side cache, whose copy keeps the older version. */
     private static boolean isCachedCopy(Operation later, Operation earlier) {
-        return later.client().equals(CachingClients.NAME)
+        return (later.client().equals(CachingClients.NAME) || later.client().equals(SimulatedNearCache.NAME))
                 && later.result() instanceof Operation.Read cached
                 && earlier.result() instanceof Operation.Read read
                 && cached.value() != null

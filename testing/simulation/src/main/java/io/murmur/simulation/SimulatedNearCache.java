@@ -25,6 +25,9 @@ public final class SimulatedNearCache {
     /** The staleness bound. */
     public static final Duration MAX_STALENESS = Duration.ofSeconds(1);
 
+    /** The client name of the recorded cache hits. */
+    static final String NAME = "near cache";
+
     private static final Duration TIMEOUT = Duration.ofMillis(500);
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
@@ -62,7 +65,7 @@ public final class SimulatedNearCache {
         this.feedNodes = feedNodes;
         this.coordinators = coordinators;
         this.copies = new LocalCopies(keys.getFirst().cache(), MAX_STALENESS);
-        this.client = new ClientProcess(world, Topology.idOf("^", 1), "near cache");
+        this.client = new ClientProcess(world, Topology.idOf("^", 1), NAME);
         pollAnotherNode();
     }
 
@@ -106,7 +109,7 @@ public final class SimulatedNearCache {
     private void recordHit(Key key, CachedCopy entry, Operation.Read result, long sinceNanos) {
         if (sinceNanos > entry.readNanos) {
             Operation hit = new Operation(
-                    "near cache",
+                    NAME,
                     entry.coordinator,
                     key,
                     Consistency.LOCAL_QUORUM,
