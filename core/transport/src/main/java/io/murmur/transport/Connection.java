@@ -35,7 +35,7 @@ public final class Connection {
 
     /**
      * The handshake timeout with credentials, because password hashing is deliberately slow. Also used between nodes,
-     * which cannot choose another peer, and whose repeated attempts would make a slow one still slower.
+     * because a node cannot choose another peer, and repeated handshakes add to the load of a slow one.
      */
     private static final long SLOW_HANDSHAKE_TIMEOUT_MILLIS = 10_000;
 

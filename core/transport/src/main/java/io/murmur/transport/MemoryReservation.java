@@ -64,7 +64,7 @@ public final class MemoryReservation {
             startReceiveTimer();
             return true;
         }
-        // The client is not at fault while it waits.
+        // Time spent waiting for memory does not count towards the receive timeout.
         stopReceiveTimer();
         waiter = budget.await(bytes, reservedBytes, receivingBytes, loop, () -> onGranted(bytes));
         return false;

@@ -82,7 +82,7 @@ public final class CallTimes {
         return Math.max(timeoutNanos, 2 * smoothedRoundTripNanos);
     }
 
-    /** Schedules another attempt of a request that overloaded replicas have rejected, later for an older request. */
+    /** Schedules a retry after overloaded replicas have rejected a request. The delay grows with the request's age. */
     public Timer afterOverloadBackoff(TraceRecorder trace, Runnable retry) {
         long elapsedNanos = clock.monotonicNanos() - trace.startedNanos();
         long nanos = Math.clamp(elapsedNanos / 4, MIN_OVERLOAD_BACKOFF_NANOS, MAX_OVERLOAD_BACKOFF_NANOS);

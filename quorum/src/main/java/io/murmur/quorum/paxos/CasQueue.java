@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** Queues the atomic operations of one key in arrival order. */
 final class CasQueue {
 
-    /** Number of queued operations at which further ones of Java clients are rejected, to protect other keys. */
+    /** Queue length at which operations with an id are rejected, so that one key cannot fill {@code max-pending}. */
     static final int MAX_OPERATIONS = 1024;
 
     private final CallContext context;

@@ -78,7 +78,7 @@ final class CasTimer {
         return Math.max(nanos, Math.min(nanos << timeouts, (deadlineNanos - now()) / ROUND_TIMEOUT_DIVISOR));
     }
 
-    /** Backs off after a round has timed out, so that a round can complete even if the replicas have just slowed down. */
+    /** Doubles the timeout of the next round, in case the replicas have just slowed down. */
     void doubleRoundTimeout() {
         timeouts = Math.min(timeouts + 1, MAX_BACKOFF_DOUBLINGS);
     }

@@ -111,7 +111,7 @@ final class PendingWrite implements PendingOperation {
     private int rounds;
     private long sentNanos;
 
-    /** After a resend, the time to a reply may include an outage, and is no round-trip time (Karn's algorithm). */
+    /** Excludes the write from the round-trip estimate, because it may have seen an outage (Karn's algorithm). */
     private boolean isResent;
 
     private boolean hasEnded;

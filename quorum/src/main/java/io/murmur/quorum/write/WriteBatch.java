@@ -148,7 +148,7 @@ final class WriteBatch implements PeerCalls.ReplyHandler {
             longestNanos = Math.max(longestNanos, remainingNanos);
         }
         if (detachDelayNanos <= 0) {
-            // Some write is too late, so each must check whether it may still be sent.
+            // At least one write has expired or been abandoned, so each checks separately whether it may be sent.
             BatchMasks.forEach(attached, index -> {
                 Write write = writes.get(index);
                 toPendingWrite(write, write.call.startTrace(context)).start();
