@@ -128,19 +128,13 @@ public final class CostCommand extends Subcommand {
 
     private void measureRows(List<RedisLoads> builds, List<RedisLoads> peers, CostReport report)
             throws IOException, InterruptedException {
-        for (RedisLoads loads : Iterables.concat(builds, peers)) {
-            loads.fill();
-        }
-        List<Row> commands = selected(Row.SET, Row.CONTENDED_ONE);
-        // Cycles through the loads, because each one deoptimizes code that was compiled for the others.
-        for (int turn = 0; turn < options.warmupTurns(); turn++) {
-            for (Row row : commands) {
-                warmUp(row, builds);
+        if (!rows.stream().allMatch(row -> row.hasLargeValue() || row == Row.MEMORY)) {
+            for (RedisLoads loads : Iterables.concat(builds, peers)) {
+                loads.fill();
             }
         }
-        for (Row row : commands) {
-            report.add(row, measure(row, options.turns(), builds, peers));
-        }
+        measureCommands(selected(Row.SET, Row.CONTENDED_ONE), builds, peers, report);
+        measureCommands(selected(Row.ZINCRBY, Row.SETBIT), builds, peers, report);
         Map<String, Long> peaks = new LinkedHashMap<>();
         for (RedisLoads loads : Iterables.concat(builds, peers)) {
             peaks.put(loads.server().name(), loads.server().peakResidentBytes());
@@ -150,6 +144,19 @@ public final class CostCommand extends Subcommand {
         }
         if (rows.contains(Row.MEMORY)) {
             report.addMemory(peaks);
+        }
+    }
+
+    private void measureCommands(List<Row> commands, List<RedisLoads> builds, List<RedisLoads> peers, CostReport report)
+            throws IOException, InterruptedException {
+        // Cycles through the loads, because each one deoptimizes code that was compiled for the others.
+        for (int turn = 0; turn < options.warmupTurns(); turn++) {
+            for (Row row : commands) {
+                warmUp(row, builds);
+            }
+        }
+        for (Row row : commands) {
+            report.add(row, measure(row, options.turns(), builds, peers));
         }
     }
 

@@ -40,6 +40,11 @@ final class LoadGenerator {
         this.time = time;
     }
 
+    /** Returns a generator with another number of connections and another range of random numbers. */
+    LoadGenerator with(int connections, int range) {
+        return new LoadGenerator(server, connections, range, time);
+    }
+
     Server server() {
         return server;
     }
@@ -105,6 +110,14 @@ final class LoadGenerator {
         return new JedisClients(server, connections, ports).repeat(time, redis -> {
             operation.accept(redis);
             return 1;
+        });
+    }
+
+    /** Repeats an operation of several commands on each connection to the first node. The p99 is per operation. */
+    Sample repeat(int commands, Consumer<Jedis> operation) throws IOException, InterruptedException {
+        return new JedisClients(server, clients, List.of(server.port())).repeat(time, redis -> {
+            operation.accept(redis);
+            return commands;
         });
     }
 

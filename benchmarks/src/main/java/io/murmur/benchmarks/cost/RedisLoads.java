@@ -16,7 +16,7 @@ import redis.clients.jedis.resps.ScanResult;
  */
 final class RedisLoads {
     /** {@code redis-benchmark} replaces each occurrence with a different random number of the same length. */
-    private static final String RANDOM = "__rand_int__";
+    static final String RANDOM = "__rand_int__";
 
     private static final String STRING = "key:";
     private static final String HASH = "hash:";
@@ -36,6 +36,7 @@ final class RedisLoads {
     private final int keys;
     private final String value;
     private final int bulkKeys;
+    private final LargeValueLoads largeValues;
 
     /** The value that the strings were last filled with. */
     private String filledValue = "";
@@ -47,6 +48,7 @@ final class RedisLoads {
         this.keys = keys;
         this.value = "x".repeat(valueBytes);
         this.bulkKeys = bulkKeys;
+        this.largeValues = new LargeValueLoads(generator, value);
     }
 
     Server server() {
@@ -59,10 +61,12 @@ final class RedisLoads {
         generator.pipe(keys, number -> List.of("HSET", key(HASH, number), "field", "0"));
     }
 
-    /** Overwrites the strings if the row needs other values than they have. */
+    /** Creates the row's large value, or overwrites the strings if the row needs other values than they have. */
     void prepare(Row row) throws IOException, InterruptedException {
         String needed = row == Row.INCR ? "0" : value;
-        if (!needed.equals(filledValue)) {
+        if (row.hasLargeValue()) {
+            largeValues.prepare(row);
+        } else if (!needed.equals(filledValue)) {
             set(STRING, keys, needed);
             filledValue = needed;
         }
@@ -91,6 +95,7 @@ final class RedisLoads {
             case KEYS -> repeat(redis -> verifyNoMatch(redis.keys(ABSENT + "*").size()));
             case SCAN -> repeat(RedisLoads::scan);
             case BULK -> set("bulk" + bulkLoads++ + ":", bulkKeys, value);
+            case ZINCRBY, SADD, QUEUE, XADD, SETBIT -> largeValues.measure(row);
             case MEMORY -> throw new IllegalArgumentException("the row " + row + " has no load");
         };
     }
@@ -128,7 +133,7 @@ final class RedisLoads {
         return generator.pipe(count, number -> List.of("SET", key(prefix, number), newValue));
     }
 
-    private static String key(String prefix, int number) {
+    static String key(String prefix, int number) {
         return prefix + Strings.padStart(String.valueOf(number), RANDOM.length(), '0');
     }
 }

@@ -16,6 +16,11 @@ enum Row {
     INCR("INCR"),
     CONTENDED("script on the same two keys, all nodes"),
     CONTENDED_ONE("script on the same two keys, one node"),
+    ZINCRBY("ZINCRBY, one sorted set of 100,000"),
+    SADD("SADD of new members, one set of 100,000"),
+    QUEUE("RPUSH and LPOP, one list of 20,000"),
+    XADD("XADD MAXLEN ~ 10000, one stream"),
+    SETBIT("SETBIT, one bitmap of 1 MB"),
     MEMORY("peak resident memory"),
     DBSIZE("DBSIZE"),
     KEYS("KEYS, no match"),
@@ -26,6 +31,11 @@ enum Row {
 
     Row(String title) {
         this.title = title;
+    }
+
+    /** Returns whether the row changes one large value, and needs no other keys. */
+    boolean hasLargeValue() {
+        return compareTo(ZINCRBY) >= 0 && compareTo(SETBIT) <= 0;
     }
 
     String title() {
