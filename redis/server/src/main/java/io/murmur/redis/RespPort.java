@@ -412,6 +412,11 @@ public final class RespPort implements RespServer.Host {
     }
 
     @Override
+    public long writeTimeoutNanos() {
+        return node.profile().writeTimeout().toNanos();
+    }
+
+    @Override
     public int maxValueBytes() {
         return node.profile().limits().maxValueBytes();
     }

@@ -18,7 +18,6 @@ final class QueuedReply {
 
     private final int protocol;
     private final boolean isPush;
-    private final long bufferedBytes;
     private final List<byte[]> largeStrings = new ArrayList<>(0);
     private final List<Reply.Parts> unfinishedParts = new ArrayList<>(0);
 
@@ -34,34 +33,29 @@ final class QueuedReply {
     private byte @Nullable [] sliced;
     private int sliceOffset;
     private long heapBytes;
+    private long bufferedBytes;
 
-    private QueuedReply(Reply reply, int protocol, long heapBytes, boolean isPush, boolean isBuffered) {
+    private QueuedReply(Reply reply, int protocol, long heapBytes, boolean isPush) {
         this.isPush = isPush;
         this.protocol = protocol;
         this.heapBytes = heapBytes;
-        this.bufferedBytes = isBuffered ? heapBytes : 0;
         open.push(List.of(reply).iterator());
         inspect(reply);
     }
 
-    /**
-     * Prepares the reply to a command.
-     *
-     * @param heapBytes the estimated size of the reply
-     * @param isBuffered whether the reply also counts towards the limit for the buffers of slow clients
-     */
-    static QueuedReply ofReply(Reply reply, int protocol, long heapBytes, boolean isBuffered) {
-        return new QueuedReply(reply, protocol, heapBytes, false, isBuffered);
+    /** Prepares the reply to a command with an estimated size. */
+    static QueuedReply ofReply(Reply reply, int protocol, long heapBytes) {
+        return new QueuedReply(reply, protocol, heapBytes, false);
     }
 
     /** Prepares a push message with an estimated size. */
     static QueuedReply ofPush(Reply message, int protocol, long heapBytes) {
-        return new QueuedReply(message, protocol, heapBytes, true, true);
+        return new QueuedReply(message, protocol, heapBytes, true);
     }
 
     private void inspect(Reply element) {
         if (element instanceof Reply.Bulk bulk) {
-            if (bufferedBytes > 0 && bulk.bytes().length >= RequestDecoder.LARGE_VALUE_BYTES) {
+            if (bulk.bytes().length >= RequestDecoder.LARGE_VALUE_BYTES) {
                 largeStrings.add(bulk.bytes());
             }
         } else if (element instanceof Reply.Streamed each) {
@@ -77,9 +71,20 @@ final class QueuedReply {
         return heapBytes + partBytes;
     }
 
-    /** Returns the bytes that count towards the {@link ReplyBudget}. */
+    boolean isPush() {
+        return isPush;
+    }
+
+    /** Returns the bytes that count towards the {@link ReplyBudget}: those that are not {@link #bufferedBytes}. */
     long budgetBytes() {
-        return isPush ? 0 : heapBytes();
+        return Math.max(0, heapBytes() - bufferedBytes);
+    }
+
+    /** Turns the {@link #budgetBytes} into {@link #bufferedBytes}, and returns their number. */
+    long moveToBuffers() {
+        long bytes = budgetBytes();
+        bufferedBytes += bytes;
+        return bytes;
     }
 
     /** Returns the bytes that count towards the limit for the buffers of slow clients. */
@@ -87,7 +92,7 @@ final class QueuedReply {
         return bufferedBytes;
     }
 
-    /** Returns the large arrays within {@link #bufferedBytes}, which the replies to other clients may share. */
+    /** Returns the large arrays of the reply, which the replies to other clients may share. */
     List<byte[]> largeStrings() {
         return largeStrings;
     }

@@ -10,6 +10,9 @@ final class ReplyBudget {
     private final long maxBytes;
     private final LongAdder usedBytes = new LongAdder();
 
+    /** Whether a reply has not fitted since the last one that did. */
+    private volatile boolean hasRejected;
+
     ReplyBudget(long maxBytes) {
         this.maxBytes = maxBytes;
     }
@@ -18,9 +21,16 @@ final class ReplyBudget {
         return maxBytes;
     }
 
-    /** Returns whether another large reply may be added. */
+    /** Returns whether another large reply may be added, and records the answer for {@link #isContended}. */
     boolean hasCapacity() {
-        return usedBytes.sum() <= maxBytes;
+        boolean fits = usedBytes.sum() <= maxBytes;
+        hasRejected = !fits;
+        return fits;
+    }
+
+    /** Returns whether the budget is exhausted and another reply has needed it. */
+    boolean isContended() {
+        return hasRejected && usedBytes.sum() > maxBytes;
     }
 
     /** The part of the budget that one connection uses. */
@@ -43,6 +53,9 @@ final class ReplyBudget {
         /** Sets the size of the reservation, or releases it if the other connections exceed the limit. */
         synchronized boolean tryReserve(long size) {
             boolean fits = usedBytes.sum() - bytes <= maxBytes;
+            if (!fits) {
+                hasRejected = true;
+            }
             setReservation(fits ? size : 0);
             return fits;
         }

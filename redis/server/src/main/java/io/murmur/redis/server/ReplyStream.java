@@ -29,8 +29,11 @@ import org.jspecify.annotations.Nullable;
  * connection's event loop.
  *
  * <p>A small reply is encoded immediately. A large one is queued, and encoded only as fast as the socket accepts it. Later
- * replies and push messages wait behind it. Queued replies count towards the {@link ReplyBudget}. Push messages, and
- * the replies to writes that arrive when that budget is exhausted, count towards {@link ClientBuffers}.
+ * replies and push messages wait behind it.
+ *
+ * <p>Queued replies count towards the {@link ReplyBudget}, which makes other large reads wait. A slow client must
+ * not block them, so its replies move to {@link ClientBuffers}, which disconnects the slowest clients when memory runs
+ * out. Push messages, and replies that cannot wait for an exhausted budget, count there from the start.
  */
 final class ReplyStream {
 
@@ -49,7 +52,7 @@ final class ReplyStream {
     /** The interval at which a queue that has not emptied is checked, and the pages of its replies are retained. */
     private static final int CHECK_SECONDS = 5;
 
-    /** How long an unread reply may cause the large replies of other clients to be rejected. */
+    /** How long replies may keep a contended budget if moving them to {@link ClientBuffers} would exceed that limit. */
     private static final int MAX_BLOCKING_SECONDS = 10;
 
     /** How long a streamed reply may make no progress. It keeps the obsolete pages of its collection on disk. */
@@ -90,6 +93,12 @@ final class ReplyStream {
 
     /** The total {@link QueuedReply#bufferedBytes} of the queue. */
     private long bufferedBytes;
+
+    /** The size of the push messages in the queue. */
+    private long pushBytes;
+
+    /** When the queue was last empty, from {@link #nanoTime}. */
+    private long queuedNanos;
 
     /** When encoding last started or resumed, from {@link #nanoTime}. */
     private long progressNanos;
@@ -151,16 +160,13 @@ final class ReplyStream {
             writer.write(reply, protocol);
             return writer.bytes() - before;
         }
-        QueuedReply queued = QueuedReply.ofReply(
-                reply, protocol, heapBytes, !server.replyBudget().hasCapacity());
-        budget.add(heapBytes);
-        enqueue(queued);
+        enqueue(QueuedReply.ofReply(reply, protocol, heapBytes));
         return heapBytes;
     }
 
     /** Sends a push message, or disconnects the client if its output buffer exceeds the limit. */
     void push(Reply message, int protocol) {
-        if (pendingWriteBytes() + bufferedBytes > MAX_UNREAD_BYTES) {
+        if (pendingWriteBytes() + pushBytes > MAX_UNREAD_BYTES) {
             server.logProblem("disconnecting a slow subscriber with more than " + MAX_UNREAD_BYTES + " unread bytes");
             channel.close();
             return;
@@ -185,16 +191,26 @@ final class ReplyStream {
             return;
         }
         queue.add(reply);
-        if (reply.bufferedBytes() > 0) {
-            reply.largeStrings().forEach(buffers::share);
-            bufferedBytes += reply.bufferedBytes();
+        pushBytes += reply.isPush() ? reply.heapBytes() : 0;
+        if (reply.isPush() || !server.replyBudget().hasCapacity()) {
+            moveToBuffers(reply);
             buffers.updateNow();
+        } else {
+            budget.add(reply.budgetBytes());
         }
         if (queue.size() == 1 && !encodeQueue() && !isClosed) {
-            progressNanos = nanoTime.getAsLong();
+            queuedNanos = nanoTime.getAsLong();
+            progressNanos = queuedNanos;
             checks = channel.eventLoop()
                     .scheduleWithFixedDelay(this::check, CHECK_SECONDS, CHECK_SECONDS, TimeUnit.SECONDS);
         }
+    }
+
+    private void moveToBuffers(QueuedReply reply) {
+        if (reply.bufferedBytes() == 0) {
+            reply.largeStrings().forEach(buffers::share);
+        }
+        bufferedBytes += reply.moveToBuffers();
     }
 
     /** Encodes the queued replies. Returns true if none is left, or else arranges a call of {@link #resume}. */
@@ -253,6 +269,7 @@ final class ReplyStream {
     private void dequeue() {
         QueuedReply sent = queue.remove();
         budget.add(-sent.budgetBytes());
+        pushBytes -= sent.isPush() ? sent.heapBytes() : 0;
         if (sent.bufferedBytes() > 0) {
             bufferedBytes -= sent.bufferedBytes();
             buffers.updateNow();
@@ -303,16 +320,24 @@ final class ReplyStream {
         List<Reply.Parts> streamed = queue.stream()
                 .flatMap(reply -> reply.unfinishedParts().stream())
                 .toList();
-        if (isWaitingForSocket
-                && stalledSeconds >= MAX_BLOCKING_SECONDS
-                && queue.stream().anyMatch(reply -> reply.budgetBytes() > 0)
-                && !server.replyBudget().hasCapacity()) {
-            disconnect("it has not read a large reply for " + MAX_BLOCKING_SECONDS
-                    + " s and other clients need the memory");
-        } else if (stalledSeconds >= MAX_STALLED_SECONDS && !streamed.isEmpty()) {
+        if (stalledSeconds >= MAX_STALLED_SECONDS && !streamed.isEmpty()) {
             disconnect("its reply from a large collection has made no progress for " + MAX_STALLED_SECONDS + " s");
         } else {
             streamed.forEach(Reply.Parts::retain);
+        }
+        if (isWaitingForSocket && server.replyBudget().isContended()) {
+            yieldBudget();
+        }
+    }
+
+    /** Frees the budget for other clients. If that may disconnect a client, this one first gets more time to read. */
+    private void yieldBudget() {
+        long bytes = queue.stream().mapToLong(QueuedReply::budgetBytes).sum();
+        if (server.buffers().usedBytes() + bytes <= server.buffers().maxBytes()
+                || nanoTime.getAsLong() - queuedNanos >= TimeUnit.SECONDS.toNanos(MAX_BLOCKING_SECONDS)) {
+            queue.forEach(this::moveToBuffers);
+            budget.add(-bytes);
+            buffers.updateNow();
         }
     }
 

@@ -553,6 +553,11 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     @Override
+    public long writeTimeoutNanos() {
+        return server.host().writeTimeoutNanos();
+    }
+
+    @Override
     public boolean tryReserveReply(long bytes) {
         return replies.budget().tryReserve(bytes);
     }

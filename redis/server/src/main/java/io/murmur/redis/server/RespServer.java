@@ -125,6 +125,9 @@ public final class RespServer implements Clients {
         /** Returns the maximum size of a value in bytes. */
         int maxValueBytes();
 
+        /** Returns the setting {@code timeouts.write}. */
+        long writeTimeoutNanos();
+
         /** Returns whether a client that connects from this address is given the nodes' external addresses. */
         default boolean isExternalClient(SocketAddress client) {
             return false;

@@ -73,6 +73,9 @@ public final class ClientSession {
          */
         boolean tryReserveReply(long bytes);
 
+        /** Returns the node's {@code timeouts.write}. */
+        long writeTimeoutNanos();
+
         /**
          * Runs a task after the replies to all commands in flight, or after a short delay if a command is blocked. Call
          * it on the event loop.

@@ -9,13 +9,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Repeats a command that the node had no memory for, so that its client waits instead of receiving an error. The
- * command holds no pages or locks meanwhile, so waiting cannot cause a deadlock.
+ * Repeats a command that the node had no memory for, so that its client waits instead of receiving an error, for up
+ * to {@code timeouts.write}. The command holds no pages or locks meanwhile, so waiting cannot cause a deadlock.
  */
 public final class MemoryWait {
-
-    /** Longer than it takes to disconnect the clients that hold memory without reading. */
-    private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private static final int MIN_PAUSE_MILLIS = 10;
     private static final int MAX_PAUSE_MILLIS = 200;
@@ -35,7 +32,7 @@ public final class MemoryWait {
     public static boolean shouldRetry(ClientSession session, Reply reply, long startNanos) {
         return reply instanceof Reply.Failed failed
                 && ERRORS.contains(failed.text())
-                && System.nanoTime() - startNanos < MAX_WAIT_NANOS
+                && System.nanoTime() - startNanos < session.connection().writeTimeoutNanos()
                 && !session.connection().isInputClosed();
     }
 

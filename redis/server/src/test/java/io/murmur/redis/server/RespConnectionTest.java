@@ -74,6 +74,7 @@ class RespConnectionTest {
     private final Map<String, CommandCall> started = new LinkedHashMap<>();
     private final List<Integer> prefetchSizes = new ArrayList<>();
     private @Nullable String notReady;
+    private long writeTimeoutNanos = Long.MAX_VALUE;
 
     private final List<Command> stubCommands = List.of(
             Command.keyless("hello", -1, "", "", call -> call.reply(Reply.OK)),
@@ -128,6 +129,11 @@ class RespConnectionTest {
             @Override
             public @Nullable String notReadyBecause() {
                 return notReady;
+            }
+
+            @Override
+            public long writeTimeoutNanos() {
+                return writeTimeoutNanos;
             }
 
             @Override
@@ -629,7 +635,7 @@ class RespConnectionTest {
     }
 
     @Test
-    void disconnectsSlowReaderThatBlocksLargeReplies() {
+    void slowReadersDoNotBlockLargeRepliesAndStayConnected() {
         List<EmbeddedChannel> clients =
                 IntStream.range(0, 21).mapToObj(i -> stalledClient()).toList();
         clients.forEach(client -> write(client, "long a\n"));
@@ -638,9 +644,9 @@ class RespConnectionTest {
         advance(channel, 1);
         assertThat(replies()).isEmpty();
 
-        clients.forEach(client -> advance(client, 10));
+        clients.forEach(client -> advance(client, 5));
 
-        assertThat(clients).filteredOn(EmbeddedChannel::isOpen).hasSize(20);
+        assertThat(clients).allMatch(EmbeddedChannel::isOpen);
         advance(channel, 1);
         channel.runPendingTasks();
         assertThat(replies()).startsWith("$100000|").endsWith("|+PONG|");
@@ -812,6 +818,65 @@ class RespConnectionTest {
         other.close();
     }
 
+    /** Lets a client of {@link #stalledClient} read one window of its reply in each second. */
+    private static String readSlowly(EmbeddedChannel client, int seconds) {
+        StringBuilder read = new StringBuilder();
+        for (int second = 0; second < seconds; second++) {
+            client.unsafe().flush();
+            read.append(repliesOf(client));
+            client.runPendingTasks();
+            advance(client, 1);
+        }
+        return read.toString();
+    }
+
+    @Test
+    void slowReaderOfALargeReplyYieldsTheBudgetAndReceivesEverything() {
+        EmbeddedChannel slow = stalledClient();
+        answer(slow, "mget a", new Reply.Array(Collections.nCopies(3000, new Reply.Bulk(SMALL_VALUE))));
+        channel.freezeTime();
+        send("long a");
+        assertThat(replies()).isEmpty();
+
+        String read = readSlowly(slow, 5);
+        advance(channel, 1);
+        channel.runPendingTasks();
+
+        assertThat(replies()).startsWith("$100000|");
+        assertThat(buffers.usedBytes()).isGreaterThan(3_000_000);
+        assertThat(read + readSlowly(slow, 100)).hasSize("*3000|".length() + 3000 * ("$1000||".length() + 1000));
+        assertThat(buffers.usedBytes()).isZero();
+    }
+
+    @Test
+    void slowReaderOfAHugeReplyIsDisconnectedOnlyIfOthersNeedTheMemory() {
+        EmbeddedChannel slow = stalledClient();
+        answer(slow, "set a", hugeReply());
+        readSlowly(slow, 60);
+        assertThat(slow.isOpen()).isTrue();
+
+        channel.freezeTime();
+        send("long a");
+        readSlowly(slow, 5);
+        advance(channel, 1);
+        channel.runPendingTasks();
+
+        assertThat(slow.isOpen()).isFalse();
+        assertThat(replies()).startsWith("$100000|");
+    }
+
+    @Test
+    void readerOfAHugeReplyHasTenSecondsWhileOthersWait() {
+        EmbeddedChannel slow = stalledClient();
+        answer(slow, "set a", hugeReply());
+        send("long a");
+
+        readSlowly(slow, 9);
+        assertThat(slow.isOpen()).isTrue();
+        readSlowly(slow, 1);
+        assertThat(slow.isOpen()).isFalse();
+    }
+
     @Test
     void unreadRepliesToWritesHaveATotalLimit() {
         List<EmbeddedChannel> clients = List.of(stalledClient(), stalledClient());
@@ -838,6 +903,15 @@ class RespConnectionTest {
         channel.runPendingTasks();
 
         assertThat(started).containsOnlyKeys("get a");
+        assertThat(replies()).startsWith("-TRYAGAIN");
+    }
+
+    @Test
+    void stopsWaitingForMemoryAfterTheWriteTimeout() {
+        writeTimeoutNanos = 0;
+
+        answer(channel, "set a", ClusterErrors.reply(AtomicExecutor.BUDGET_EXHAUSTED, false));
+
         assertThat(replies()).startsWith("-TRYAGAIN");
     }
 

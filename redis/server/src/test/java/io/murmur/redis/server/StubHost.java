@@ -73,6 +73,11 @@ class StubHost implements RespServer.Host {
     }
 
     @Override
+    public long writeTimeoutNanos() {
+        return Long.MAX_VALUE;
+    }
+
+    @Override
     public int maxValueBytes() {
         return 1 << 20;
     }

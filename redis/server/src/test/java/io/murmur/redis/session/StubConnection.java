@@ -36,6 +36,11 @@ public class StubConnection implements ClientSession.Connection {
     public void push(Reply message) {}
 
     @Override
+    public long writeTimeoutNanos() {
+        return Long.MAX_VALUE;
+    }
+
+    @Override
     public boolean tryReserveReply(long bytes) {
         return true;
     }
