@@ -175,7 +175,9 @@ class KubernetesTest {
         run("kubectl create secret generic users --from-file " + folder + "/users.yaml");
         run("kubectl create secret generic tls --type kubernetes.io/tls --from-file "
                 + "tls.crt=%1$s/murmur.pem,tls.key=%1$s/murmur.key,ca.crt=%1$s/ca.pem".formatted(folder));
-        run("helm uninstall murmur --cascade foreground --wait");
+        run("helm uninstall murmur --cascade foreground");
+        // A new release would adopt StatefulSets that are still terminating, and then lose them.
+        run("kubectl delete statefulsets --all --cascade=foreground --timeout " + TIMEOUT.toSeconds() + "s");
 
         helm(INSTALL + ",security.tlsSecret=tls,security.usersSecret=users");
 
