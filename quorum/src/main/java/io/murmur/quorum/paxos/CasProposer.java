@@ -206,6 +206,16 @@ final class CasProposer implements PendingOperation {
 
     /** Starts a round with a new ballot, using the current ring. */
     void start() {
+        start(null);
+    }
+
+    /**
+     * Starts a round.
+     *
+     * @param priority see {@link PeerRequest.Prepare#priority}. Only the round after a conflict has one, so that a
+     *     proposer that receives no replies, or waits for a transaction, does not keep the key reserved.
+     */
+    private void start(@Nullable Version priority) {
         timer.stop();
         blockingLock = null;
         releaseKey();
@@ -252,7 +262,7 @@ final class CasProposer implements PendingOperation {
         if (nextRound(Phase.PREPARING, plan)) {
             List<IdempotencyKey> origins = queue.originsToCheck(doubts.calls());
             send(new PeerRequest.Prepare(
-                    id, plan.epoch(), deadlineNanos, key, ballot, doubts.lowestVersion(), origins));
+                    id, plan.epoch(), deadlineNanos, key, ballot, doubts.lowestVersion(), origins, priority));
         }
     }
 
@@ -477,9 +487,11 @@ final class CasProposer implements PendingOperation {
         }
         context.hybridClock().observe(version);
         context.counters().increment(QuorumCounter.CHANGE_CONFLICTS);
-        pause(round.isReserved() ? 0 : timer.nextBackoffNanos(round.startedNanos(), deadlineNanos), () -> {
+        long backoffNanos = timer.nextBackoffNanos(ballot, round.startedNanos(), deadlineNanos);
+        Version priority = timer.priority();
+        pause(round.isReserved() || priority != null ? 0 : backoffNanos, () -> {
             trace.startNextAttempt(Reason.CONFLICT, round.plan());
-            start();
+            start(priority);
         });
     }
 

@@ -3,6 +3,8 @@ package io.murmur.quorum.paxos;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.CallTimes;
 import java.time.Duration;
@@ -25,6 +27,9 @@ final class CasTimer {
     /** The backoff stops growing after this many consecutive conflicts or timeouts. */
     private static final int MAX_BACKOFF_DOUBLINGS = 4;
 
+    /** After this many consecutive conflicts, a proposer asks the replicas to reserve the key. */
+    private static final int CONFLICTS_BEFORE_RESERVATION = 2;
+
     private static final long MIN_BACKOFF_NANOS = 500_000;
     private static final long MAX_YIELD_NANOS = 100_000_000;
 
@@ -35,6 +40,7 @@ final class CasTimer {
     private final CasFairness fairness;
     private final Key key;
     private int conflicts;
+    private Version firstPreempted = Version.ZERO;
     private int timeouts;
     private int cellMebibytes;
     private @Nullable Timer timer;
@@ -114,7 +120,8 @@ final class CasTimer {
      * round, so that the competing proposer can finish. On a slow machine or across regions, a fixed backoff would
      * repeatedly interrupt the competitor's round.
      */
-    long nextBackoffNanos(long roundStartedNanos, long deadlineNanos) {
+    long nextBackoffNanos(Version ballot, long roundStartedNanos, long deadlineNanos) {
+        firstPreempted = conflicts == 0 ? ballot : firstPreempted;
         long now = now();
         long elapsedNanos = Math.max(MIN_BACKOFF_NANOS, now - roundStartedNanos);
         fairness.recordConflict(key, elapsedNanos, allowForCompetitor(MAX_YIELD_NANOS), now);
@@ -123,6 +130,13 @@ final class CasTimer {
         long maxNanos =
                 Math.max(MIN_BACKOFF_NANOS, CallTimes.fractionOfRemaining(deadlineNanos - now, BACKOFF_DIVISOR));
         return Math.min(nanos, allowForCompetitor(maxNanos));
+    }
+
+    /** Returns the priority of a reservation after a conflict, or null while backing off is likely to be enough. */
+    @Nullable
+    Version priority() {
+        boolean isSupported = context.environment().ring().current().version() >= ClusterVersion.V5;
+        return conflicts >= CONFLICTS_BEFORE_RESERVATION && isSupported ? firstPreempted : null;
     }
 
     /** Returns a delay, raised on slow nodes so that a competitor can complete both phases. */

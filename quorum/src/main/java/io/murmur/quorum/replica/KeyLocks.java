@@ -13,6 +13,7 @@ import io.murmur.model.Version;
 import io.murmur.quorum.common.QuorumEnvironment;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -35,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Other requests keep their order of arrival. A prepare request, or a write that will be restamped, needs a second
  * message to succeed. After waiting for a transaction it therefore <i>reserves</i> the key briefly for its node, or the
  * next transaction would always preempt it.
+ *
+ * <p>A proposer that keeps losing conflicts asks for a reservation ({@link PeerRequest.Prepare#priority}). It queues by
+ * age like a transaction, and takes over the reservation of a younger proposer, so the oldest gets a majority.
  */
 final class KeyLocks {
 
@@ -48,6 +52,10 @@ final class KeyLocks {
 
     private static final long MIN_RESERVATION_NANOS = Duration.ofMillis(5).toNanos();
     private static final long MAX_RESERVATION_NANOS = SWEEP_INTERVAL.toNanos() * LEASE_SWEEPS;
+
+    /** The limit for a proposer that has already lost conflicts for this long, which shows that the nodes are slow. */
+    private static final long MAX_REQUESTED_RESERVATION_NANOS = Duration.ofSeconds(4).toNanos();
+
 
     private static final int MAX_PAST_LOCKING = 1 << 10;
 
@@ -66,6 +74,7 @@ final class KeyLocks {
     private final SequencedSet<Version> pastLocking = new LinkedHashSet<>();
 
     private boolean isSweepScheduled;
+    private long arrivals;
 
     /** An attempt of a transaction. */
     private static final class Owner {
@@ -136,11 +145,16 @@ final class KeyLocks {
     }
 
     /** A request that holds or awaits a lock. */
-    private static final class Entry {
+    private final class Entry {
         private final Lock lock;
         private final @Nullable Owner owner;
         private final NodeId from;
         private final long sinceNanos;
+        private final long arrival = arrivals++;
+
+        /** The age of a transaction, or of a proposer that has asked for a reservation. */
+        private final @Nullable Version priority;
+
         private boolean mayReserve;
         private PeerRequest request;
         private Consumer<PeerReply> reply;
@@ -159,16 +173,30 @@ final class KeyLocks {
             this.request = request;
             this.sinceNanos = sinceNanos;
             this.reply = reply;
-            this.mayReserve = owner == null && Iterables.any(lock.queue, other -> other.owner != null);
+            this.priority = owner == null ? priorityOf(request) : owner.priority;
+            this.mayReserve =
+                    owner == null && (priority != null || Iterables.any(lock.queue, other -> other.owner != null));
         }
 
-        /** Returns the ballot of a transaction's entry. */
+        /** Returns the ballot of an entry that has a priority. */
         Version ballot() {
             return ((PeerRequest.Prepare) request).ballot();
         }
 
-        boolean isYoungerThan(Owner other) {
-            return owner != null && owner.priority.isAfter(other.priority);
+        boolean isYoungerThan(Entry other) {
+            return priority != null && other.priority != null && priority.isAfter(other.priority);
+        }
+
+        boolean isReservationOf(NodeId node) {
+            return owner == null && from.equals(node);
+        }
+
+        /** Returns whether this reservation is no longer needed after a request of its node. */
+        boolean endsWith(PeerRequest last) {
+            return priority == null
+                    ? !isRead(last) && !lock.needsReservation(last)
+                    : last instanceof PeerRequest.Accept accept
+                            && !ballot().isAfter(accept.cell().version());
         }
     }
 
@@ -193,18 +221,25 @@ final class KeyLocks {
     /** Serves a request now, or when it is its turn. */
     void handle(NodeId from, PeerRequest request, long arrivedNanos, Consumer<PeerReply> reply) {
         Lock lock = locks.isEmpty() ? null : locks.get(request.key());
+        if (priorityOf(request) != null) {
+            requestReservation(
+                    new Entry(locks.computeIfAbsent(request.key(), Lock::new), null, from, request, arrivedNanos, reply));
+            return;
+        }
         if (lock == null) {
             server.serve(from, request, arrivedNanos, reply);
             return;
         }
-        if (!mustWait(lock, request)) {
-            server.serve(from, request, arrivedNanos, answer -> reply.accept(asQueued(request, answer)));
-            return;
-        }
         Entry entry = new Entry(lock, null, from, request, arrivedNanos, reply);
         Entry holder = lock.queue.getFirst();
-        if (holder.owner == null && holder.from.equals(from) && !isRead(request)) {
+        if (holder.isReservationOf(from) && !isRead(request) && !(request instanceof PeerRequest.Hint)) {
             serveReserved(holder, entry);
+            return;
+        }
+        if (!mustWait(lock, request)) {
+            // The proposer has got its majority elsewhere, and would not use a reservation.
+            lock.queue.forEach(it -> it.mayReserve &= !(it.priority != null && it.isReservationOf(from) && it.endsWith(request)));
+            server.serve(from, request, arrivedNanos, answer -> reply.accept(asQueued(request, answer)));
             return;
         }
         // A long transaction must not collect the requests whose coordinators have given up.
@@ -212,6 +247,37 @@ final class KeyLocks {
             lock.queue.remove(1);
         }
         lock.queue.add(entry);
+    }
+
+    private static @Nullable Version priorityOf(PeerRequest request) {
+        return request instanceof PeerRequest.Prepare prepare ? prepare.priority() : null;
+    }
+
+    /** Grants a reservation if the key is free, or reserved for the same node or a younger proposer. */
+    private void requestReservation(Entry entry) {
+        List<Entry> queue = entry.lock.queue;
+        Entry holder = queue.isEmpty() ? null : queue.getFirst();
+        if (holder == null || holder.isReservationOf(entry.from) || (holder.owner == null && holder.isYoungerThan(entry))) {
+            queue.remove(holder);
+            queue.addFirst(entry);
+            reserve(entry);
+        } else {
+            enqueueByAge(entry);
+        }
+    }
+
+    /** Queues an entry before all younger ones, and wounds a younger transaction that holds the lock. */
+    private void enqueueByAge(Entry entry) {
+        List<Entry> queue = entry.lock.queue;
+        int position = Math.min(1, queue.size());
+        while (position < queue.size() && !queue.get(position).isYoungerThan(entry)) {
+            position++;
+        }
+        queue.add(position, entry);
+        Entry holder = queue.getFirst();
+        if (holder.owner != null && holder.isYoungerThan(entry)) {
+            report(holder.owner.coordinator.node(), holder.owner.coordinator.id(), Contention.WOUNDED);
+        }
     }
 
     private static boolean mustWait(Lock lock, PeerRequest request) {
@@ -237,7 +303,7 @@ final class KeyLocks {
     /** Serves a request of the node that has reserved the key, and ends the reservation if none will follow. */
     private void serveReserved(Entry reservation, Entry entry) {
         server.serve(entry.from, entry.request, now(), reply -> entry.reply.accept(asQueued(entry.request, reply)));
-        if (!isRead(entry.request) && !entry.lock.needsReservation(entry.request)) {
+        if (reservation.endsWith(entry.request)) {
             environment.storage().afterPendingWrites(() -> remove(reservation));
         }
     }
@@ -335,15 +401,7 @@ final class KeyLocks {
             entry = new Entry(lock, owner, owner.coordinator.node(), prepare, arrivedNanos, reply);
             owner.entries.add(entry);
             owner.heldOrAwaited++;
-            int position = Math.min(1, lock.queue.size());
-            while (position < lock.queue.size() && !lock.queue.get(position).isYoungerThan(owner)) {
-                position++;
-            }
-            lock.queue.add(position, entry);
-            Entry holder = lock.queue.getFirst();
-            if (holder.owner != null && holder.isYoungerThan(owner)) {
-                report(holder.owner.coordinator.node(), holder.owner.coordinator.id(), Contention.WOUNDED);
-            }
+            enqueueByAge(entry);
         }
         entry.request = prepare;
         entry.reply = reply;
@@ -406,8 +464,7 @@ final class KeyLocks {
         Contention contention = Contention.NONE;
         for (Entry held : owner.entries) {
             if (held.lock.queue.size() > 1 && held.lock.isHeldBy(held)) {
-                if (held.lock.queue.stream()
-                        .anyMatch(other -> other.owner != null && held.isYoungerThan(other.owner))) {
+                if (held.lock.queue.stream().anyMatch(held::isYoungerThan)) {
                     return Contention.WOUNDED;
                 }
                 contention = Contention.BLOCKING;
@@ -465,13 +522,19 @@ final class KeyLocks {
     /** Reserves a key for as long as the request has waited, which scales with the round trips of the cluster. */
     private void reserve(Entry holder) {
         long nanos = Math.clamp(now() - holder.sinceNanos, MIN_RESERVATION_NANOS, MAX_RESERVATION_NANOS);
+        if (holder.priority != null) {
+            holder.lock.observe(holder.ballot());
+            long lostNanos = Duration.ofMillis(holder.ballot().wallMillis() - holder.priority.wallMillis()).toNanos();
+            nanos = Math.min(nanos + Math.max(0, lostNanos), MAX_REQUESTED_RESERVATION_NANOS);
+        }
         environment.timers().after(Duration.ofNanos(nanos), () -> remove(holder));
-        List<Entry> waiting = holder.lock.queue.subList(1, holder.lock.queue.size());
-        Predicate<Entry> isOfNode = entry -> entry.owner == null && entry.from.equals(holder.from);
-        List<Entry> followers = waiting.stream().filter(isOfNode).toList();
-        waiting.removeIf(isOfNode);
-        serveReserved(holder, holder);
-        followers.forEach(entry -> serveReserved(holder, entry));
+        Predicate<Entry> isOfNode = entry -> entry.isReservationOf(holder.from);
+        List<Entry> ofNode = holder.lock.queue.stream()
+                .filter(isOfNode)
+                .sorted(Comparator.comparingLong(entry -> entry.arrival))
+                .toList();
+        holder.lock.queue.subList(1, holder.lock.queue.size()).removeIf(isOfNode);
+        ofNode.forEach(entry -> serveReserved(holder, entry));
     }
 
     private void scheduleSweep() {

@@ -1165,6 +1165,17 @@ enum Mutant {
         }
     },
 
+    /** A proposer that keeps losing conflicts cannot reserve its key on other nodes. */
+    OMIT_PROPOSER_PRIORITY("SlowNodesTest#slowNodeGetsItsTurnOnABusyKey") {
+        @Override
+        Message mutateSentMessage(Message message) {
+            return message instanceof PeerRequest.Prepare it
+                    ? new PeerRequest.Prepare(
+                            it.id(), it.epoch(), it.deadlineNanos(), it.key(), it.ballot(), it.since(), it.operations())
+                    : message;
+        }
+    },
+
     /** Younger transactions get locks first. */
     PREFER_YOUNGER_TRANSACTIONS("TransactionProgressTest#largeTransactionCompletesAmongSmallOnes") {
         @Override
@@ -3114,7 +3125,7 @@ enum Mutant {
                         prepare.key(),
                         prepare.ballot(),
                         prepare.since(),
-                        prepare.operations());
+                        prepare.operations(), prepare.priority());
             case PeerRequest.Accept accept ->
                 new PeerRequest.Accept(
                         accept.id(),

@@ -16,6 +16,7 @@ import io.murmur.cluster.Requester;
 import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -31,6 +32,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -39,6 +42,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -217,6 +221,47 @@ class SlowNodesTest {
         cluster.finish();
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "OMIT_PROPOSER_PRIORITY"})
+    void slowNodeGetsItsTurnOnABusyKey(Mutant applied) {
+        use(applied);
+        cluster.repeat(() -> send(SECOND, Command.ATOMIC, A));
+        List<Pending<Boolean>> slow = cluster.repeat(() -> send(FIRST, Command.ATOMIC, A));
+
+        runWithSlowFirstNode(() -> false);
+
+        assertThat(slow.size() > 2).as("%s commands", slow.size()).isEqualTo(applied == Mutant.NONE);
+        cluster.finish();
+    }
+
+    @Test
+    void reservationOfASilentProposerExpires() {
+        List<Pending<Boolean>> others = cluster.repeat(() -> send(SECOND, Command.ATOMIC, A));
+        cluster.repeat(() -> send(FIRST, Command.ATOMIC, A));
+        AtomicBoolean hasReserved = new AtomicBoolean();
+        cluster.hold(sent -> {
+            hasReserved.compareAndSet(false, sent.message() instanceof PeerRequest.Prepare it && it.priority() != null);
+            return false;
+        });
+        runWithSlowFirstNode(hasReserved::get);
+        assertThat(hasReserved).isTrue();
+
+        cluster.lose(FIRST);
+
+        cluster.world.run(Duration.ofSeconds(1));
+        cluster.finish();
+        assertThat(TransactionCluster.slowest(others)).isBetween(Duration.ofMillis(200), DELAY);
+    }
+
+    /** Runs for 10 s or until a condition holds, and delivers the first node's messages only every 200 ms. */
+    private void runWithSlowFirstNode(BooleanSupplier isDone) {
+        for (int step = 0; step < 50 && !isDone.getAsBoolean(); step++) {
+            Hold delay = isolateFirstNode();
+            cluster.world.run(Duration.ofMillis(200));
+            delay.release();
+        }
+    }
+
     /** Each node runs for a tenth of the time, and round trips often exceed the initial timeouts. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
@@ -224,7 +269,7 @@ class SlowNodesTest {
         cluster = new TransactionCluster(Mutant.NONE, 3, seed);
         Random random = new Random(seed);
         for (NodeId node : NODES) {
-            cluster.world.throttle(node, 0.1, Duration.ofMillis(random.nextInt(100, 250)));
+            cluster.world.throttle(node, 0.1, Duration.ofMillis(random.nextInt(100, 400)));
             cluster.world.slowDown(node, random.nextInt(1, 20));
         }
         cluster.world.slowDisk(THIRD, 500);

@@ -5,6 +5,7 @@ import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
@@ -76,6 +77,8 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
      *     PeerReply.AcknowledgedCells} if it is below the ballot; null for neither
      * @param operations retried operations for which the replica reports whether they were applied; at most
      *     {@link #MAX_OPERATIONS}
+     * @param priority asks the replica to reserve the key for the sender, which keeps losing conflicts; null for no
+     *     reservation. It is the first ballot that lost, and the lowest is served first.
      */
     record Prepare(
             long id,
@@ -84,12 +87,30 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
             Key key,
             Version ballot,
             @Nullable Version since,
-            List<IdempotencyKey> operations)
+            List<IdempotencyKey> operations,
+            @Nullable Version priority)
             implements PeerRequest {
+
+        /** Creates a Prepare that asks for no reservation. */
+        public Prepare(
+                long id,
+                long epoch,
+                long deadlineNanos,
+                Key key,
+                Version ballot,
+                @Nullable Version since,
+                List<IdempotencyKey> operations) {
+            this(id, epoch, deadlineNanos, key, ballot, since, operations, null);
+        }
 
         /** Creates a Prepare that queries no retried operations. */
         public Prepare(long id, long epoch, long deadlineNanos, Key key, Version ballot, @Nullable Version since) {
             this(id, epoch, deadlineNanos, key, ballot, since, List.of());
+        }
+
+        @Override
+        public int sinceVersion() {
+            return priority == null ? ClusterVersion.V4 : ClusterVersion.V5;
         }
     }
 

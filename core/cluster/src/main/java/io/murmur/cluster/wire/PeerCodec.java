@@ -19,6 +19,7 @@ import java.util.List;
 /** Encodes and decodes the requests and replies between coordinators and replicas. */
 final class PeerCodec {
 
+    private static final int PREPARE_WITH_PRIORITY = 29;
     private static final int WRITE = 30;
     private static final int READ = 31;
     private static final int READ_DIGEST = 32;
@@ -47,7 +48,7 @@ final class PeerCodec {
     private PeerCodec() {}
 
     static boolean isRequest(int type) {
-        return (type >= WRITE && type <= ACCEPT) || type == CONDITIONAL_ACCEPT;
+        return (type >= PREPARE_WITH_PRIORITY && type <= ACCEPT) || type == CONDITIONAL_ACCEPT;
     }
 
     static boolean isReply(int type) {
@@ -74,13 +75,16 @@ final class PeerCodec {
             CellCodec.writeKey(out, m.key());
             FieldCodec.writeBoolean(out, m.countsAsAccess());
         } else if (request instanceof PeerRequest.Prepare m) {
-            header.writeRequest(out, PREPARE, m);
+            header.writeRequest(out, m.priority() == null ? PREPARE : PREPARE_WITH_PRIORITY, m);
             CellCodec.writeKey(out, m.key());
             CellCodec.writeVersion(out, m.ballot());
             FieldCodec.writeOptionalVersion(out, m.since());
             out.writeCount(m.operations().size(), PeerRequest.MAX_OPERATIONS);
             for (IdempotencyKey operation : m.operations()) {
                 header.writeOrigin(out, operation, null);
+            }
+            if (m.priority() != null) {
+                CellCodec.writeVersion(out, m.priority());
             }
         } else if (request instanceof PeerRequest.Accept m) {
             header.writeRequest(out, m.basis() == null ? ACCEPT : CONDITIONAL_ACCEPT, m);
@@ -151,7 +155,7 @@ final class PeerCodec {
             case READ -> new PeerRequest.Read(id, epoch, deadline, CellCodec.readKey(in), in.readBoolean());
             case READ_DIGEST ->
                 new PeerRequest.ReadDigest(id, epoch, deadline, CellCodec.readKey(in), in.readBoolean());
-            case PREPARE ->
+            case PREPARE, PREPARE_WITH_PRIORITY ->
                 new PeerRequest.Prepare(
                         id,
                         epoch,
@@ -159,7 +163,8 @@ final class PeerCodec {
                         CellCodec.readKey(in),
                         CellCodec.readVersion(in),
                         FieldCodec.readOptionalVersion(in),
-                        FieldCodec.readList(in, PeerRequest.MAX_OPERATIONS, header::readOperation));
+                        FieldCodec.readList(in, PeerRequest.MAX_OPERATIONS, header::readOperation),
+ type == PREPARE ? null : CellCodec.readVersion(in));
             case ACCEPT, CONDITIONAL_ACCEPT ->
                 new PeerRequest.Accept(
                         id,
