@@ -649,6 +649,11 @@ public final class Engine implements Receiver {
         });
     }
 
+    /** Returns whether this node was cut off from most peers after a time on the monotonic clock. Thread-safe. */
+    public boolean wasIsolatedSince(long nanos) {
+        return router.wasIsolatedSince(nanos);
+    }
+
     @Override
     public void prefetch(List<Key> keys) {
         router.prefetch(keys);

@@ -32,6 +32,11 @@ record ShardAtomicBackend(ShardRouter router, List<EngineShard> shards, RingSour
     }
 
     @Override
+    public boolean wasIsolatedSince(long nanos) {
+        return router.wasIsolatedSince(nanos);
+    }
+
+    @Override
     public boolean isFull(Key key) {
         return router.shardOf(key).quorum().isFull(key.cache());
     }

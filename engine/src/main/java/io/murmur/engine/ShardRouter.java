@@ -59,6 +59,11 @@ final class ShardRouter {
         this.ring = ring;
     }
 
+    /** Returns whether any shard has found this node cut off from most peers after a time. */
+    boolean wasIsolatedSince(long nanos) {
+        return shards.stream().anyMatch(shard -> shard.quorum().wasIsolatedSince(nanos));
+    }
+
     EngineShard shardOf(Key key) {
         return shards.get(shardOfSlot.applyAsInt(key.slot()));
     }

@@ -395,6 +395,11 @@ public final class QuorumShard {
         context.limits().setFull(cache, isFull);
     }
 
+    /** See {@link io.murmur.quorum.plan.ReplicaPlans#wasIsolatedSince}. Thread-safe. */
+    public boolean wasIsolatedSince(long nanos) {
+        return context.plans().wasIsolatedSince(nanos);
+    }
+
     /** Returns whether writes that would make a cache grow are rejected. Thread-safe. */
     public boolean isFull(String cache) {
         return context.limits().isFull(cache);

@@ -54,6 +54,11 @@ public final class ClusterAdapter implements ClusterBackend {
     }
 
     @Override
+    public boolean wasIsolatedSince(long nanos) {
+        return engine.wasIsolatedSince(nanos);
+    }
+
+    @Override
     public boolean isExternalClient(SocketAddress client) {
         return isExternalClient.test(client);
     }

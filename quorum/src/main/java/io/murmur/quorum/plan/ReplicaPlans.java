@@ -32,7 +32,7 @@ public final class ReplicaPlans {
     private final OutageTracker outages = new OutageTracker();
     private final Map<NodeId, LatencyWindow> latencies = new HashMap<>();
     private int rankings;
-    private @Nullable Long lastIsolationNanos;
+    private volatile @Nullable Long lastIsolationNanos;
     private long nextIsolationCheckNanos;
 
     /** The ring for which plans are cached, by current factor, next factor and partition. */
@@ -182,9 +182,13 @@ public final class ReplicaPlans {
         return reachable <= members.size() / 2;
     }
 
-    /** Returns whether a request has found this node cut off from most peers after a time on the monotonic clock. */
+    /**
+     * Returns whether a request has found this node cut off from most peers after a time on the monotonic clock.
+     * Thread-safe.
+     */
     public boolean wasIsolatedSince(long nanos) {
-        return lastIsolationNanos != null && lastIsolationNanos - nanos > 0;
+        Long last = lastIsolationNanos;
+        return last != null && last - nanos > 0;
     }
 
     /**

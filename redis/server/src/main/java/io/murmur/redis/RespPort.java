@@ -402,6 +402,11 @@ public final class RespPort implements RespServer.Host {
     }
 
     @Override
+    public boolean wasIsolatedSince(long nanos) {
+        return backend.cluster().wasIsolatedSince(nanos);
+    }
+
+    @Override
     public boolean isExternalClient(SocketAddress client) {
         return backend.cluster().isExternalClient(client);
     }

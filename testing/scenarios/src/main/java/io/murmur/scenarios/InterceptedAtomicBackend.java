@@ -32,6 +32,11 @@ record InterceptedAtomicBackend(AtomicBackend cluster, Mutant mutant, BiConsumer
     }
 
     @Override
+    public boolean wasIsolatedSince(long nanos) {
+        return cluster.wasIsolatedSince(nanos);
+    }
+
+    @Override
     public boolean isFull(Key key) {
         return cluster.isFull(key);
     }

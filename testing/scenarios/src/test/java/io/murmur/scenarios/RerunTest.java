@@ -4,6 +4,7 @@ import static io.murmur.scenarios.PagedCluster.elements;
 import static io.murmur.scenarios.PagedCluster.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Sets;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.UpdateFunction;
@@ -23,6 +24,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -122,6 +125,42 @@ class RerunTest {
         assertThat(cluster.audit()).isEmpty();
         assertThat(produced).isPositive();
         assertThat(resultOf(cluster.read(other, A))).isGreaterThanOrEqualTo(1030 + produced);
+    }
+
+    /** The request is between two submissions during the partition, so no coordinator knows its age. */
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "TRUST_CONNECTION_AFTER_PARTITION"})
+    void operationIsNotResubmittedAsNewAfterNetworkPartition(Mutant mutant) {
+        cluster = new PagedCluster(mutant, 1, ClusterScenario.CACHE);
+        CompletableFuture<Void> work = new CompletableFuture<>();
+        List<CasOutcome<Boolean>> outcomes = new ArrayList<>();
+        UpdateFunction<Boolean> put = (cell, wallMillis) -> {
+            if (!work.isDone()) {
+                throw new RunResult.Restart(() -> work).toException();
+            }
+            return new Update.Put<>(TypedValue.string(new byte[1]), Cell.NEVER, true);
+        };
+        cluster.world().runInProcess(node, simulated -> {
+            MurmurProcess process = (MurmurProcess) simulated;
+            long now = process.monotonicNanos();
+            process.newPageOperation(Duration.ZERO, () -> true)
+                    .update(A, Consistency.SERIAL, now, now + 10 * TIMEOUT.toNanos(), null, put, outcomes::add);
+        });
+        cluster.run(2);
+        Set<NodeId> others = Sets.difference(Set.copyOf(cluster.world().nodes()), Set.of(node));
+        Runnable healOutbound = cluster.world().cut(Set.of(node), others);
+        Runnable healInbound = cluster.world().cut(others, Set.of(node));
+        cluster.run(2);
+        transact(List.of(B), Duration.ZERO, operation -> run -> true);
+        healOutbound.run();
+        healInbound.run();
+        cluster.run(2);
+
+        cluster.world().runInProcess(node, process -> work.complete(null));
+        cluster.run(2);
+
+        assertThat(outcomes).hasSize(1);
+        assertThat(cluster.snapshot(other).containsKey(A)).isEqualTo(mutant != Mutant.NONE);
     }
 
     @ParameterizedTest

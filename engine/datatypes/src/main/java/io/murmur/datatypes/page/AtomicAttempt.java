@@ -122,6 +122,7 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
     public final boolean isClientWaiting() {
         RootAdmission roots = admission;
         return (roots == null || roots.areLeasesValidAt(operation.nowNanos() + timeoutNanos))
+                && !operation.mayHaveMissedDisconnect(sinceNanos)
                 && operation.isClientWaiting();
     }
 

@@ -20,6 +20,9 @@ public interface AtomicBackend {
     /** Returns the event loop of a key's shard. */
     Loop loopOf(Key key);
 
+    /** Returns whether this node was cut off from most peers after a time on the monotonic clock. */
+    boolean wasIsolatedSince(long nanos);
+
     /** Returns whether the key's cache rejects growth. */
     boolean isFull(Key key);
 

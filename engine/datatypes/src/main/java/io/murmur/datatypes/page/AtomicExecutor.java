@@ -348,6 +348,11 @@ public final class AtomicExecutor implements PageSource {
         return caller == null ? loop::execute : caller.workers();
     }
 
+    /** Returns whether a network partition could have hidden that the client of a request has given up. */
+    boolean mayHaveMissedDisconnect(long sinceNanos) {
+        return store.cluster().wasIsolatedSince(sinceNanos + Requester.MIN_CLIENT_TIMEOUT_NANOS);
+    }
+
     long nowNanos() {
         return store.clock().monotonicNanos();
     }

@@ -207,6 +207,11 @@ class PageLimitsTest {
             throw new UnsupportedOperationException();
         }
 
+    @Override
+    public boolean wasIsolatedSince(long nanos) {
+        return false;
+    }
+
         @Override
         public boolean isFull(Key key) {
             return false;

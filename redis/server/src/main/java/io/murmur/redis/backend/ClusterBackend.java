@@ -12,6 +12,9 @@ public interface ClusterBackend {
     /** Returns the nodes and the ring as this node sees them now. Completes on any event loop. */
     CompletableFuture<RedisTopology> topology();
 
+    /** Returns whether this node was cut off from most peers after a time on the monotonic clock. */
+    boolean wasIsolatedSince(long nanos);
+
     /** Returns whether a client that connects from this address is given the nodes' external addresses. */
     boolean isExternalClient(SocketAddress client);
 

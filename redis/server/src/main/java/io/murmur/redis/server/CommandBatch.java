@@ -48,11 +48,12 @@ final class CommandBatch {
     private static final Set<String> PLAIN_WRITES = Set.of("set", "setex", "psetex", "mset", "del", "unlink");
 
     private static final Reply ABANDONED =
-            Reply.error("TIMEOUT the client disconnected while the command was waiting; the command had no effect");
+            Reply.error("TIMEOUT the client disconnected, or the node was cut off, while the command was waiting;"
+ + " the command had no effect");
 
     private record Member(ResolvedCommand command, PendingCommand pending, CommandCall call) {}
 
-    private final Keyspace keyspace;
+    private final RespServer.Host host;
     private final ClientSession session;
     private final CommandPipeline pipeline;
     private final LongSupplier nanoTime;
@@ -68,10 +69,10 @@ final class CommandBatch {
     /** The number of commands at the front that were part of a failed transaction. */
     private int unbatched;
 
-    CommandBatch(Keyspace keyspace, ClientSession session, CommandPipeline pipeline, LongSupplier nanoTime) {
+    CommandBatch(RespServer.Host host, ClientSession session, CommandPipeline pipeline, LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
         this.createdNanos = nanoTime.getAsLong();
-        this.keyspace = keyspace;
+        this.host = host;
         this.session = session;
         this.pipeline = pipeline;
     }
@@ -132,8 +133,9 @@ final class CommandBatch {
             return;
         }
         // The cluster would treat the commands as new, although their client may have written newer data since.
-        if (nanoTime.getAsLong() - createdNanos > Requester.MIN_CLIENT_TIMEOUT_NANOS
-                && !session.connection().isClientConnected()) {
+        long earliestTimeoutNanos = createdNanos + Requester.MIN_CLIENT_TIMEOUT_NANOS;
+        if (nanoTime.getAsLong() - earliestTimeoutNanos > 0
+                && (!session.connection().isClientConnected() || host.wasIsolatedSince(earliestTimeoutNanos))) {
             complete(Collections.nCopies(members.size(), ABANDONED));
             return;
         }
@@ -192,7 +194,7 @@ final class CommandBatch {
                 member.command().keyArguments().forEach(key -> keys.add(ByteBuffer.wrap(key)));
             }
             call.runStep(() ->
-                    keyspace.transact(call, keys.stream().map(ByteBuffer::array).toList(), this, this::onCommit));
+                    host.keyspace().transact(call, keys.stream().map(ByteBuffer::array).toList(), this, this::onCommit));
         }
 
         @Override

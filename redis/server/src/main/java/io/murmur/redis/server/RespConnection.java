@@ -346,7 +346,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
                     waiting = next;
                     break;
                 }
-                if (hasGivenUpDuringWait()) {
+                if (mayHaveGivenUpDuringWait()) {
                     isClosing = true;
                     break;
                 }
@@ -385,15 +385,17 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         closeIfDone();
     }
 
-    /** Returns whether the client has disconnected during a long wait of the command that is about to start. */
-    private boolean hasGivenUpDuringWait() {
+    /** Returns whether the client may have given up during a long wait of the command that is about to start. */
+    private boolean mayHaveGivenUpDuringWait() {
         Long sinceNanos = busySinceNanos;
         if (sinceNanos == null) {
             return false;
         }
         busySinceNanos = null;
-        return nanoTime.getAsLong() - sinceNanos > Requester.MIN_CLIENT_TIMEOUT_NANOS
-                && server.pauseDetector().hasDisconnected(channel, System.nanoTime());
+        long earliestTimeoutNanos = sinceNanos + Requester.MIN_CLIENT_TIMEOUT_NANOS;
+        return nanoTime.getAsLong() - earliestTimeoutNanos > 0
+                && (server.pauseDetector().hasDisconnected(channel, System.nanoTime())
+                        || server.host().wasIsolatedSince(earliestTimeoutNanos));
     }
 
     private long maxBacklogBytes() {

@@ -128,6 +128,11 @@ public final class RespServer implements Clients {
         /** Returns the setting {@code timeouts.write}. */
         long writeTimeoutNanos();
 
+    /** Returns whether this node was cut off from most peers after a time on the monotonic clock. */
+        default boolean wasIsolatedSince(long nanos) {
+ return false;
+ }
+
         /** Returns whether a client that connects from this address is given the nodes' external addresses. */
         default boolean isExternalClient(SocketAddress client) {
             return false;

@@ -77,8 +77,8 @@ class CommandBatcherTest {
             .put(CommandFamily.STRING, this::stubCommands)
             .build());
     private final Statistics statistics = new Statistics(commands);
-    private final RespConnection connection = new RespServer(
-                    new StubHost(keyspace),
+    private final StubHost host = new StubHost(keyspace);
+    private final RespConnection connection = new RespServer(host,
                     commands,
                     statistics,
                     null,
@@ -357,6 +357,36 @@ class CommandBatcherTest {
 
         assertThat(commitAll()).hasSize(seconds == 1 ? 2 : 0);
         assertThat(replies()).startsWith(seconds == 1 ? numbers(1, 2) : "-TIMEOUT");
+    }
+
+    /** A network partition can hide that the client has disconnected, once it has waited long enough to give up. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void repeatsFailedBatchAfterNetworkPartitionOnlyIfTheClientCannotHaveGivenUp(int seconds) {
+        send("incr a", "incr a");
+        isolateAfter(seconds);
+
+        failFirst(Failure.Timeout.notStarted(2));
+
+        assertThat(commitAll()).hasSize(seconds == 1 ? 2 : 0);
+        assertThat(replies()).startsWith(seconds == 1 ? numbers(1, 2) : "-TIMEOUT");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void dropsCommandsThatHaveWaitedThroughANetworkPartition(int seconds) {
+        send("incr a", "ping", "incr a");
+        isolateAfter(seconds);
+
+        assertThat(commitAll()).hasSize(seconds == 1 ? 2 : 1);
+        assertThat(channel.isOpen()).isEqualTo(seconds == 1);
+    }
+
+    private void isolateAfter(int seconds) {
+        channel.freezeTime();
+        channel.advanceTimeBy(seconds, TimeUnit.SECONDS);
+        host.recordIsolation(channel.eventLoop().ticker().nanoTime());
+        channel.advanceTimeBy(1, TimeUnit.SECONDS);
     }
 
     @Test

@@ -15,10 +15,20 @@ import org.jspecify.annotations.Nullable;
 class StubHost implements RespServer.Host {
 
     private final Keyspace keyspace;
+    private @Nullable Long isolationNanos;
     private final Channels channels = new Channels(message -> {});
 
     StubHost(Keyspace keyspace) {
         this.keyspace = keyspace;
+    }
+
+    void recordIsolation(long nanos) {
+        isolationNanos = nanos;
+    }
+
+    @Override
+    public boolean wasIsolatedSince(long nanos) {
+        return isolationNanos != null && isolationNanos - nanos > 0;
     }
 
     @Override
