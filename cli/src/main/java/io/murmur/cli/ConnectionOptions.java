@@ -16,14 +16,11 @@ import picocli.CommandLine.Option;
 /** Seed and credential options for the commands that use the Java client. */
 final class ConnectionOptions {
 
-    /** Minimum client startup timeout. Connecting to the cluster takes longer than a request. */
-    private static final Duration MIN_START_TIMEOUT = Duration.ofSeconds(3);
-
     /**
-     * Minimum client startup timeout when logging in with a password. A node hashes passwords slowly and one at a time,
-     * so a login can take seconds on a busy or newly started node.
+     * Minimum client startup timeout. On a slow CPU, loading the client's classes takes seconds, and so does a node's
+     * check of a password.
      */
-    private static final Duration MIN_START_TIMEOUT_WITH_PASSWORD = Duration.ofSeconds(10);
+    private static final Duration MIN_START_TIMEOUT = Duration.ofSeconds(10);
 
     @Option(
             names = "--node",
@@ -45,9 +42,9 @@ final class ConnectionOptions {
     /** Creates a client. The startup timeout is at least the given request timeout. */
     MurmurClient client(Duration timeout) throws IOException {
         WireCredentials.Password user = login.login();
-        Duration minTimeout = user == null ? MIN_START_TIMEOUT : MIN_START_TIMEOUT_WITH_PASSWORD;
+        
         MurmurClient.Builder builder =
-                MurmurClient.builder().clientName("murmur-cli").startTimeout(Comparators.max(minTimeout, timeout));
+                MurmurClient.builder().clientName("murmur-cli").startTimeout(Comparators.max(MIN_START_TIMEOUT, timeout));
         nodes.forEach(builder::seed);
         logIn(builder, user);
         return builder.build();
