@@ -385,6 +385,7 @@ final class CasProposer implements PendingOperation {
         }
         pause(retry);
         timer.resetRoundTimeout();
+        timer.resetConflicts();
         proposal = null;
         return true;
     }

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * next transaction would always preempt it.
  *
  * <p>A proposer that keeps losing conflicts asks for a reservation ({@link PeerRequest.Prepare#priority}). It queues by
- * age like a transaction, and takes over the reservation of a younger proposer, so the oldest gets a majority.
+ * age like a transaction, and loses its reservation to an older proposer or transaction, so the oldest gets a majority.
  */
 final class KeyLocks {
 
@@ -221,9 +221,12 @@ final class KeyLocks {
     /** Serves a request now, or when it is its turn. */
     void handle(NodeId from, PeerRequest request, long arrivedNanos, Consumer<PeerReply> reply) {
         Lock lock = locks.isEmpty() ? null : locks.get(request.key());
-        if (priorityOf(request) != null) {
-            requestReservation(
-                    new Entry(locks.computeIfAbsent(request.key(), Lock::new), null, from, request, arrivedNanos, reply));
+        if (priorityOf(request) != null && request.deadlineNanos() - arrivedNanos > 0) {
+            Entry entry = new Entry(locks.computeIfAbsent(request.key(), Lock::new), null, from, request, arrivedNanos, reply);
+            enqueueByAge(entry);
+            if (entry.lock.isHeldBy(entry)) {
+                reserve(entry);
+            }
             return;
         }
         if (lock == null) {
@@ -253,30 +256,24 @@ final class KeyLocks {
         return request instanceof PeerRequest.Prepare prepare ? prepare.priority() : null;
     }
 
-    /** Grants a reservation if the key is free, or reserved for the same node or a younger proposer. */
-    private void requestReservation(Entry entry) {
-        List<Entry> queue = entry.lock.queue;
-        Entry holder = queue.isEmpty() ? null : queue.getFirst();
-        if (holder == null || holder.isReservationOf(entry.from) || (holder.owner == null && holder.isYoungerThan(entry))) {
-            queue.remove(holder);
-            queue.addFirst(entry);
-            reserve(entry);
-        } else {
-            enqueueByAge(entry);
-        }
-    }
-
-    /** Queues an entry before all younger ones, and wounds a younger transaction that holds the lock. */
+    /**
+     * Queues an entry before all younger ones. It wounds a younger transaction that holds the lock, and replaces a
+     * younger reservation or the one that it renews.
+     */
     private void enqueueByAge(Entry entry) {
         List<Entry> queue = entry.lock.queue;
+        Entry first = queue.isEmpty() ? null : queue.getFirst();
+        if (first != null && first.owner == null && (first.isYoungerThan(entry) || entry.isReservationOf(first.from))) {
+            queue.set(0, entry);
+            return;
+        }
         int position = Math.min(1, queue.size());
         while (position < queue.size() && !queue.get(position).isYoungerThan(entry)) {
             position++;
         }
         queue.add(position, entry);
-        Entry holder = queue.getFirst();
-        if (holder.owner != null && holder.isYoungerThan(entry)) {
-            report(holder.owner.coordinator.node(), holder.owner.coordinator.id(), Contention.WOUNDED);
+        if (first != null && first.owner != null && first.isYoungerThan(entry)) {
+            report(first.owner.coordinator.node(), first.owner.coordinator.id(), Contention.WOUNDED);
         }
     }
 
@@ -525,7 +522,8 @@ final class KeyLocks {
         if (holder.priority != null) {
             holder.lock.observe(holder.ballot());
             long lostNanos = Duration.ofMillis(holder.ballot().wallMillis() - holder.priority.wallMillis()).toNanos();
-            nanos = Math.min(nanos + Math.max(0, lostNanos), MAX_REQUESTED_RESERVATION_NANOS);
+            long remainingNanos = holder.request.deadlineNanos() - now();
+            nanos = Math.clamp(Math.min(nanos + lostNanos, remainingNanos), MIN_RESERVATION_NANOS, MAX_REQUESTED_RESERVATION_NANOS);
         }
         environment.timers().after(Duration.ofNanos(nanos), () -> remove(holder));
         Predicate<Entry> isOfNode = entry -> entry.isReservationOf(holder.from);
@@ -535,6 +533,16 @@ final class KeyLocks {
                 .toList();
         holder.lock.queue.subList(1, holder.lock.queue.size()).removeIf(isOfNode);
         ofNode.forEach(entry -> serveReserved(holder, entry));
+        rejectPreemptedProposals(holder.lock);
+    }
+
+    /** Serves the waiting proposals that can no longer succeed, because their nodes may be holding the key for them. */
+    private void rejectPreemptedProposals(Lock lock) {
+        List<Entry> preempted = lock.queue.stream()
+                .filter(entry -> entry.request instanceof PeerRequest.Accept && !mustWait(lock, entry.request))
+                .toList();
+        lock.queue.removeAll(preempted);
+        preempted.forEach(entry -> server.serve(entry.from, entry.request, now(), answer -> entry.reply.accept(asQueued(entry.request, answer))));
     }
 
     private void scheduleSweep() {

@@ -47,6 +47,7 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
     long deadlineNanos;
 
     private final long timeoutNanos;
+    private long arrivalNanos;
     private volatile @Nullable RootAdmission admission;
     private boolean hasRun;
 
@@ -61,6 +62,7 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
         this.operation = operation;
         this.level = level;
         this.sinceNanos = sinceNanos;
+        this.arrivalNanos = sinceNanos;
         this.deadlineNanos = deadlineNanos;
         this.timeoutNanos = deadlineNanos - sinceNanos;
         this.callback = callback;
@@ -69,6 +71,7 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
     /** Continues the request of {@code earlier}, which has ended. */
     private AtomicAttempt(AtomicAttempt<R> earlier) {
         this(earlier.operation, earlier.level, earlier.sinceNanos, earlier.deadlineNanos, earlier.callback);
+        this.arrivalNanos = earlier.arrivalNanos;
         this.admission = earlier.admission;
         this.hasRun = earlier.hasRun;
     }
@@ -122,7 +125,7 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
     public final boolean isClientWaiting() {
         RootAdmission roots = admission;
         return (roots == null || roots.areLeasesValidAt(operation.nowNanos() + timeoutNanos))
-                && !operation.mayHaveMissedDisconnect(sinceNanos)
+                && !operation.mayHaveMissedDisconnect(arrivalNanos)
                 && operation.isClientWaiting();
     }
 

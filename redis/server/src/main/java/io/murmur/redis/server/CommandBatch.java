@@ -53,7 +53,7 @@ final class CommandBatch {
 
     private record Member(ResolvedCommand command, PendingCommand pending, CommandCall call) {}
 
-    private final RespServer.Host host;
+    private final Keyspace keyspace;
     private final ClientSession session;
     private final CommandPipeline pipeline;
     private final LongSupplier nanoTime;
@@ -69,10 +69,10 @@ final class CommandBatch {
     /** The number of commands at the front that were part of a failed transaction. */
     private int unbatched;
 
-    CommandBatch(RespServer.Host host, ClientSession session, CommandPipeline pipeline, LongSupplier nanoTime) {
+    CommandBatch(Keyspace keyspace, ClientSession session, CommandPipeline pipeline, LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
         this.createdNanos = nanoTime.getAsLong();
-        this.host = host;
+        this.keyspace = keyspace;
         this.session = session;
         this.pipeline = pipeline;
     }
@@ -133,9 +133,8 @@ final class CommandBatch {
             return;
         }
         // The cluster would treat the commands as new, although their client may have written newer data since.
-        long earliestTimeoutNanos = createdNanos + Requester.MIN_CLIENT_TIMEOUT_NANOS;
-        if (nanoTime.getAsLong() - earliestTimeoutNanos > 0
-                && (!session.connection().isClientConnected() || host.wasIsolatedSince(earliestTimeoutNanos))) {
+        if (nanoTime.getAsLong() - createdNanos > Requester.MIN_CLIENT_TIMEOUT_NANOS
+                && (!session.connection().isClientConnected() || session.connection().mayHaveMissedDisconnect(createdNanos))) {
             complete(Collections.nCopies(members.size(), ABANDONED));
             return;
         }
@@ -194,7 +193,7 @@ final class CommandBatch {
                 member.command().keyArguments().forEach(key -> keys.add(ByteBuffer.wrap(key)));
             }
             call.runStep(() ->
-                    host.keyspace().transact(call, keys.stream().map(ByteBuffer::array).toList(), this, this::onCommit));
+                    keyspace.transact(call, keys.stream().map(ByteBuffer::array).toList(), this, this::onCommit));
         }
 
         @Override

@@ -134,7 +134,7 @@ final class CommandBatcher {
     void add(ResolvedCommand command, PendingCommand pending) {
         CommandBatch batch = conflictingBatch(command);
         if (batch == null) {
-            batch = new CommandBatch(host, session, pipeline, nanoTime);
+            batch = new CommandBatch(host.keyspace(), session, pipeline, nanoTime);
             waiting.add(batch);
         }
         batch.add(command, pending);

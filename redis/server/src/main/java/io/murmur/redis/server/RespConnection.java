@@ -59,6 +59,9 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     /** Command names that reveal an HTTP request, as in a cross-protocol attack through a browser. */
     private static final List<String> HTTP_MARKERS = List.of("post", "host:");
 
+    private static final Reply CUT_OFF = Reply.error(
+            "TIMEOUT the node was cut off while the command was waiting; this and all later commands were not run");
+
     private final RespServer server;
     private final ClientSession session;
     private final RequestStream requests;
@@ -93,6 +96,9 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
 
     /** The time since which the next command has been unable to start, or null. */
     private @Nullable Long busySinceNanos;
+
+    /** The time since which some command has always been waiting to start, or null. */
+    private @Nullable Long backlogSinceNanos;
 
     private boolean isPaused;
     private boolean isProcessing;
@@ -346,7 +352,12 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
                     waiting = next;
                     break;
                 }
-                if (mayHaveGivenUpDuringWait()) {
+                if (hasGivenUpDuringWait()) {
+                    isClosing = true;
+                    break;
+                }
+                if (backlogSinceNanos != null && mayWrite(next) && mayHaveMissedDisconnect(backlogSinceNanos)) {
+                    rejectRequest(CUT_OFF);
                     isClosing = true;
                     break;
                 }
@@ -371,8 +382,11 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
             isClosing = true;
         }
         boolean isBusy = requests.isWaitingForMemory() || (requests.hasMore() && (waiting != null || !hasCapacity()));
-        if ((isBusy || waiting != null) && busySinceNanos == null) {
+        if (!isBusy && waiting == null) {
+            backlogSinceNanos = null;
+        } else if (busySinceNanos == null) {
             busySinceNanos = nanoTime.getAsLong();
+            backlogSinceNanos = backlogSinceNanos == null ? busySinceNanos : backlogSinceNanos;
         }
         boolean shouldStopReading = isDraining || isClosing || (stall.isStalled() ? isBacklogFull() : isBusy);
         if (channel.config().isAutoRead() == shouldStopReading && !isClosed) {
@@ -385,17 +399,24 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         closeIfDone();
     }
 
-    /** Returns whether the client may have given up during a long wait of the command that is about to start. */
-    private boolean mayHaveGivenUpDuringWait() {
+    private boolean mayWrite(ResolvedCommand next) {
+        return !next.command().isReadOnly() || next.command().isScript() || session.transaction().isOpen();
+    }
+
+    /** Returns whether the client has disconnected during a long wait of the command that is about to start. */
+    private boolean hasGivenUpDuringWait() {
         Long sinceNanos = busySinceNanos;
         if (sinceNanos == null) {
             return false;
         }
         busySinceNanos = null;
-        long earliestTimeoutNanos = sinceNanos + Requester.MIN_CLIENT_TIMEOUT_NANOS;
-        return nanoTime.getAsLong() - earliestTimeoutNanos > 0
-                && (server.pauseDetector().hasDisconnected(channel, System.nanoTime())
-                        || server.host().wasIsolatedSince(earliestTimeoutNanos));
+        return nanoTime.getAsLong() - sinceNanos > Requester.MIN_CLIENT_TIMEOUT_NANOS
+                && server.pauseDetector().hasDisconnected(channel, System.nanoTime());
+    }
+
+    @Override
+    public boolean mayHaveMissedDisconnect(long sinceNanos) {
+        return server.host().wasIsolatedSince(sinceNanos + Requester.MIN_CLIENT_TIMEOUT_NANOS);
     }
 
     private long maxBacklogBytes() {

@@ -55,6 +55,13 @@ public final class ClientSession {
         boolean isClientConnected();
 
         /**
+         * Returns whether a network partition could have hidden that the client has given up on a command.
+         *
+         * @param sinceNanos when the command arrived, from {@link System#nanoTime}
+         */
+        boolean mayHaveMissedDisconnect(long sinceNanos);
+
+        /**
          * Returns whether the client disconnected while this process was paused. It may since have retried on another
          * node and written newer values. Call it on the event loop.
          *

@@ -33,6 +33,7 @@ public final class MemoryWait {
         return reply instanceof Reply.Failed failed
                 && ERRORS.contains(failed.text())
                 && System.nanoTime() - startNanos < session.connection().writeTimeoutNanos()
+                && !session.connection().mayHaveMissedDisconnect(startNanos)
                 && !session.connection().isInputClosed();
     }
 

@@ -379,7 +379,21 @@ class CommandBatcherTest {
         isolateAfter(seconds);
 
         assertThat(commitAll()).hasSize(seconds == 1 ? 2 : 1);
+        assertThat(replies()).contains(seconds == 1 ? ":2|" : "-TIMEOUT the node was cut off");
         assertThat(channel.isOpen()).isEqualTo(seconds == 1);
+    }
+
+    @Test
+    void countsTheWholeTimeThatAPipelineHasWaited() {
+        send("incr a", "ping", "incr a", "ping", "incr a");
+        channel.freezeTime();
+        channel.advanceTimeBy(1, TimeUnit.SECONDS);
+        inFlight.remove().commit().run();
+        channel.runPendingTasks();
+        isolateAfter(1);
+
+        assertThat(commitAll()).hasSize(1);
+        assertThat(replies()).contains(":2|", "-TIMEOUT the node was cut off");
     }
 
     private void isolateAfter(int seconds) {

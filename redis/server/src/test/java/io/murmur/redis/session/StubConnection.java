@@ -18,6 +18,11 @@ public class StubConnection implements ClientSession.Connection {
     public void setUser(@Nullable User user) {}
 
     @Override
+    public boolean mayHaveMissedDisconnect(long sinceNanos) {
+        return false;
+    }
+
+    @Override
     public boolean isClientConnected() {
         return !isInputClosed();
     }
