@@ -29,6 +29,12 @@ public interface Disk {
     /** Creates an empty file for appending. Fails if the file exists. */
     Appender create(String name) throws IOException;
 
+    /**
+     * Opens an existing file for appending from its start. The old content remains after the appended bytes until the
+     * file is closed, and after a crash. A crash may also restore it in place of unsynced bytes.
+     */
+    Appender overwrite(String name) throws IOException;
+
     /** Opens an existing file for reading. */
     Source open(String name) throws IOException;
 

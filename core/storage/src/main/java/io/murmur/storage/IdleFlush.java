@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Flushes large memtables when writes pause. Their cells are also in the row cache, so a read-only workload would
- * otherwise keep them in memory twice. It also shortens log replay at startup.
+ * otherwise keep them in memory twice. It also shortens log replay at startup, and frees the log's disk space.
  */
 final class IdleFlush {
 
@@ -21,12 +21,14 @@ final class IdleFlush {
     private final List<ShardStore> shards;
     private final StoreThreads threads;
     private final StoreCounters counters;
+    private final Runnable onFlushed;
     private final AtomicBoolean isWaiting = new AtomicBoolean();
 
-    IdleFlush(List<ShardStore> shards, StoreThreads threads, StoreCounters counters) {
+    IdleFlush(List<ShardStore> shards, StoreThreads threads, StoreCounters counters, Runnable onFlushed) {
         this.shards = shards;
         this.threads = threads;
         this.counters = counters;
+        this.onFlushed = onFlushed;
     }
 
     /** Records a write to a shard. Thread-safe. */
@@ -52,7 +54,7 @@ final class IdleFlush {
         for (int index = 0; index < shards.size(); index++) {
             ShardStore shard = shards.get(index);
             if (shard.memtableBytes() >= MIN_BYTES) {
-                threads.runOnShard(index, () -> shard.flushOlderThan(Long.MAX_VALUE, () -> {}));
+                threads.runOnShard(index, () -> shard.flushOlderThan(Long.MAX_VALUE, onFlushed));
             }
         }
     }

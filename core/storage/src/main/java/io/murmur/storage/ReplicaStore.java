@@ -37,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,7 +88,6 @@ public final class ReplicaStore implements AutoCloseable {
             throws IOException {
         this.settings = settings;
         this.threads = threads;
-        this.idleFlush = new IdleFlush(shards, threads, counters);
         this.space = new DiskSpace(disk, settings.freeDiskFloor(), this::reclaimSpace);
         Manifest manifest = new Manifest(disk, fatal);
         this.slotMetadata = SlotMetadata.open(disk, fatal, manifest.checkVersion());
@@ -131,7 +131,17 @@ public final class ReplicaStore implements AutoCloseable {
         CommitLog.Callbacks callbacks = new CommitLog.Callbacks(
                 this::onBatchDone, this::oldestNeededSegment, this::flushOldMemtables, this::segmentsDeleted);
         this.log = new CommitLog(
-                disk, settings.logSegmentBytes(), space, clock, threads.log(), fatal, counters, replayed, callbacks);
+                disk,
+                settings.logSegmentBytes(),
+                settings.maxLogSegments() + 1,
+                space,
+                clock,
+                threads.log(),
+                fatal,
+                counters,
+                replayed,
+                callbacks);
+        this.idleFlush = new IdleFlush(shards, threads, counters, log::deleteSparesSoon);
         this.garbage = new Garbage(tables, clears, space);
         this.compactions = new CompactionStrategy(
                 tables, threads.background(), jobs, damageHandler, purge, garbage, space, counters);
@@ -149,6 +159,7 @@ public final class ReplicaStore implements AutoCloseable {
         for (ShardStore shard : shards) {
             greatest = Timestamps.max(greatest, shard.greatestReplayedTimestamp());
             shard.start(log, this::onFlushed, purgeCycle::onBoundaryRaised, this::onCleared);
+            shard.onManyReads(compactions::startIfSearchedOften);
         }
         this.greatestTimestamp = greatest;
         // A process that repeatedly crashes before its first flush must not accumulate SSTables.
@@ -230,6 +241,16 @@ public final class ReplicaStore implements AutoCloseable {
      */
     public void setExpiryCutoff(LongSupplier cutoff) {
         garbage.setExpiryCutoff(cutoff);
+    }
+
+    /**
+     * Lets the commit log reuse the files of old segments. Release 0.2.0-rc.1 cannot read the segments that are written
+     * from then on. Thread-safe.
+     *
+     * @param salts a generator that only the store uses, and whose numbers clients cannot predict
+     */
+    public void recycleLogSegments(RandomGenerator salts) {
+        log.startRecycling(salts);
     }
 
     /** Sets the rule that selects the values to accept below the free-disk floor. By default, there are none. */

@@ -185,6 +185,11 @@ final class ShardStore implements Storage {
         updateOldestNeeded();
     }
 
+    /** Registers a callback that runs on the shard's thread after every thousand or so SSTable reads. */
+    void onManyReads(Runnable callback) {
+        reads.onManyReads(callback);
+    }
+
     /** Registers the observer. Call it before the first operation. */
     void observe(CellObserver newObserver) {
         observer = newObserver;

@@ -85,6 +85,10 @@ final class CrashScenario {
     void run() throws IOException {
         for (int run = 0; run < RUNS; run++) {
             open();
+            // The first runs of some seeds write the log as before an upgrade.
+            if (run >= seed % 3) {
+                opened().recycleLogSegments(random);
+            }
             checkAll();
             runOperations(random.nextInt(250));
             crash();

@@ -22,6 +22,7 @@ final class FaultyDisk extends ForwardingDisk {
     private @Nullable String unreadableFile;
     private int openUnreadableSources;
     private long tableBytesWritten;
+    private int createdLogFiles;
     private long maxFreeBytes = Long.MAX_VALUE;
 
     FaultyDisk(Disk disk) {
@@ -33,7 +34,7 @@ final class FaultyDisk extends ForwardingDisk {
         fullFolder = folder;
     }
 
-    /** Makes all deletions in a directory fail, or none if it is null. */
+    /** Makes all attempts to remove a file from a directory fail, or none if it is null. */
     void failDeletesIn(@Nullable String folder) {
         undeletableFolder = folder;
     }
@@ -62,6 +63,10 @@ final class FaultyDisk extends ForwardingDisk {
         return tableBytesWritten;
     }
 
+    int createdLogFiles() {
+        return createdLogFiles;
+    }
+
     int openUnreadableSources() {
         return openUnreadableSources;
     }
@@ -83,7 +88,17 @@ final class FaultyDisk extends ForwardingDisk {
 
     @Override
     public Appender create(String name) throws IOException {
-        return new ForwardingAppender(super.create(name)) {
+        createdLogFiles += name.startsWith("log/") ? 1 : 0;
+        return withFaults(name, super.create(name));
+    }
+
+    @Override
+    public Appender overwrite(String name) throws IOException {
+        return withFaults(name, super.overwrite(name));
+    }
+
+    private Appender withFaults(String name, Appender file) {
+        return new ForwardingAppender(file) {
             @Override
             public void append(ByteBuffer bytes) throws IOException {
                 tableBytesWritten += name.startsWith(SsTable.FOLDER) ? bytes.remaining() : 0;
@@ -127,10 +142,22 @@ final class FaultyDisk extends ForwardingDisk {
 
     @Override
     public void delete(String name) throws IOException {
+        requireDeletable(name);
+        super.delete(name);
+    }
+
+    @Override
+    public void rename(String from, String to) throws IOException {
+        if (!from.endsWith(".tmp")) {
+            requireDeletable(from);
+        }
+        super.rename(from, to);
+    }
+
+    private void requireDeletable(String name) throws IOException {
         if (undeletableFolder != null && list(undeletableFolder).contains(name)) {
             throw new IOException("Input/output error: " + name);
         }
-        super.delete(name);
     }
 
     @Override

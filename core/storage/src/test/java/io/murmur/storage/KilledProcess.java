@@ -49,6 +49,7 @@ final class KilledProcess {
                 SHARDS, slot -> slot % SHARDS, 256 << 10, 16 << 10, 64 << 10, 4, Duration.ofMillis(20), 1 << 20, 0.0);
         this.store = ReplicaStore.open(
                 settings, FileDisk.open(folder), threads, threads.threads(), (reason, cause) -> fail(reason));
+        store.recycleLogSegments(new Random(firstTimestamp));
     }
 
     private static void fail(String message) {

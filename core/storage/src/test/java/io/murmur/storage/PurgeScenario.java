@@ -84,6 +84,7 @@ final class PurgeScenario {
     void run() throws IOException {
         for (int run = 0; run < RUNS; run++) {
             open();
+            opened().recycleLogSegments(random);
             runOperations(200 + random.nextInt(600));
             purged += (int) opened().counters().get(StoreCounter.PURGED);
             crash();

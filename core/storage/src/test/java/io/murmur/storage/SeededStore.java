@@ -27,6 +27,7 @@ final class SeededStore {
     ReplicaStore store;
 
     private final StoreSettings settings;
+    private final Random salts = new Random(1);
 
     SeededStore(StoreSettings settings) throws IOException {
         this(settings, 7);
@@ -42,7 +43,10 @@ final class SeededStore {
     }
 
     private ReplicaStore openStore() throws IOException {
-        return ReplicaStore.open(settings, faults, threads, threads.threads(), (reason, cause) -> fatal.add(reason));
+        ReplicaStore opened =
+                ReplicaStore.open(settings, faults, threads, threads.threads(), (reason, cause) -> fatal.add(reason));
+        opened.recycleLogSegments(salts);
+        return opened;
     }
 
     /** Simulates a power failure and restarts the store. */

@@ -679,7 +679,9 @@ enum Mutant {
     SKIP_LAST_LOG_SEGMENT {
         @Override
         NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) throws IOException {
-            List<String> segments = environment.disk().list("log");
+            List<String> segments = environment.disk().list("log").stream()
+                    .filter(name -> name.endsWith(".log"))
+                    .toList();
             if (!segments.isEmpty()) {
                 environment.disk().delete(segments.get(segments.size() - 1));
             }

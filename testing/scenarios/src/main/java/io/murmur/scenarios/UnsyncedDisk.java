@@ -4,7 +4,7 @@ import io.murmur.cluster.Disk;
 import io.murmur.simulation.ForwardingDisk;
 import java.io.IOException;
 
-/** A disk that silently skips fsync for the files created in one directory. */
+/** A disk that silently skips fsync for the files written in one directory. */
 final class UnsyncedDisk extends ForwardingDisk {
 
     private final String folder;
@@ -17,6 +17,12 @@ final class UnsyncedDisk extends ForwardingDisk {
     @Override
     public Appender create(String name) throws IOException {
         Appender file = super.create(name);
+        return name.startsWith(folder) ? new Unsynced(file) : file;
+    }
+
+    @Override
+    public Appender overwrite(String name) throws IOException {
+        Appender file = super.overwrite(name);
         return name.startsWith(folder) ? new Unsynced(file) : file;
     }
 

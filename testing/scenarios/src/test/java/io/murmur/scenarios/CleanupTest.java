@@ -273,11 +273,23 @@ class CleanupTest {
             Disk disk = new ForwardingDisk(node.disk()) {
                 @Override
                 public void delete(String name) throws IOException {
+                    failIfInLog(name);
+                    deletedTables += list("tables").contains(name) ? 1 : 0;
+                    super.delete(name);
+                }
+
+                @Override
+                public void rename(String from, String to) throws IOException {
+                    if (from.endsWith(".log")) {
+                        failIfInLog(from);
+                    }
+                    super.rename(from, to);
+                }
+
+                private void failIfInLog(String name) throws IOException {
                     if (list("log").contains(name) && !canDeleteLog) {
                         throw new IOException("injected failure");
                     }
-                    deletedTables += list("tables").contains(name) ? 1 : 0;
-                    super.delete(name);
                 }
             };
             MurmurProcess process = new MurmurProcess(

@@ -22,6 +22,11 @@ public abstract class ForwardingDisk implements Disk {
     }
 
     @Override
+    public Appender overwrite(String name) throws IOException {
+        return disk.overwrite(name);
+    }
+
+    @Override
     public Source open(String name) throws IOException {
         return disk.open(name);
     }

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An in-memory disk with only the durability that POSIX guarantees.
  *
- * <p>A crash preserves a random prefix of each file's unsynced bytes, possibly with a range of zeros, and a random
- * subset of the unsynced directory changes, each atomically. Data whose fsync failed never becomes durable, even if the
+ * <p>A crash preserves a random prefix of each file's unsynced bytes, possibly with a range of zeros or of overwritten
+ * content, and a random subset of the unsynced directory changes, each atomically. Data whose fsync failed never becomes durable, even if the
  * next fsync succeeds, because Linux marks the pages clean ("Can applications recover from fsync failures?", 2020).
  *
  * <p>After {@link #crash()} or {@link #kill()}, open file handles are invalid, and the next process sees the remaining
@@ -141,6 +141,13 @@ public final class SimulatedDisk implements Disk {
         SimulatedFile file = new SimulatedFile();
         change(new DirectoryChange(folderOf(name), null, name, file));
         maybeCrash("create of " + name);
+        return new OpenAppender(name, file);
+    }
+
+    @Override
+    public Appender overwrite(String name) throws IOException {
+        SimulatedFile file = existing(name);
+        file.rewind();
         return new OpenAppender(name, file);
     }
 
@@ -287,11 +294,14 @@ public final class SimulatedDisk implements Disk {
 
         @Override
         public long size() {
-            return file.size();
+            return file.appendedSize();
         }
 
         @Override
         public void close() {
+            if (!closed && generation == currentGeneration) {
+                file.truncate();
+            }
             closed = true;
         }
     }

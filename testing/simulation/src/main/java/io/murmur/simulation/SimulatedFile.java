@@ -12,13 +12,35 @@ final class SimulatedFile {
     private byte[] bytes = new byte[256];
     private int size;
     private int syncedSize;
+    /** The content that appends overwrite. It follows the appended bytes until the file is truncated. */
+    private byte[] old = {};
+
+    private boolean isTruncated;
     private final List<LostRange> lost = new ArrayList<>();
 
     /** A byte range whose fsync failed. */
     private record LostRange(int from, int to) {}
 
     int size() {
+        return isTruncated ? size : Math.max(size, old.length);
+    }
+
+    int appendedSize() {
         return size;
+    }
+
+    /** Lets appends start at the beginning of the file. Treats the current content as durable. */
+    void rewind() {
+        old = Arrays.copyOf(bytes, size());
+        size = 0;
+        syncedSize = 0;
+        isTruncated = false;
+        lost.clear();
+    }
+
+    /** Drops the old content after the appended bytes. A crash before the next fsync restores it. */
+    void truncate() {
+        isTruncated = true;
     }
 
     void append(ByteBuffer source) {
@@ -31,12 +53,15 @@ final class SimulatedFile {
     }
 
     int read(long position, ByteBuffer into) {
-        int length = (int) Math.max(0, Math.min(size - position, into.remaining()));
-        into.put(bytes, (int) Math.min(position, size), length);
+        int length = (int) Math.max(0, Math.min(size() - position, into.remaining()));
+        into.put(bytes, (int) Math.min(position, size()), length);
         return length;
     }
 
     void sync() {
+        if (isTruncated) {
+            old = new byte[0];
+        }
         syncedSize = size;
     }
 
@@ -54,13 +79,22 @@ final class SimulatedFile {
         int survivingSize = syncedSize + random.nextInt(size - syncedSize + 1);
         if (survivingSize > syncedSize && random.nextDouble() < holeProbability) {
             int from = syncedSize + random.nextInt(survivingSize - syncedSize);
-            Arrays.fill(bytes, from, from + random.nextInt(survivingSize - from) + 1, (byte) 0);
+            revert(from, from + random.nextInt(survivingSize - from) + 1);
         }
         for (LostRange range : lost) {
-            Arrays.fill(bytes, Math.min(range.from(), survivingSize), Math.min(range.to(), survivingSize), (byte) 0);
+            revert(Math.min(range.from(), survivingSize), Math.min(range.to(), survivingSize));
         }
         lost.clear();
-        size = survivingSize;
-        syncedSize = survivingSize;
+        size = Math.max(survivingSize, old.length);
+        revert(survivingSize, size);
+        syncedSize = size;
+        old = new byte[0];
+    }
+
+    /** Undoes the appends to a range, which then has the old content or zeros. */
+    private void revert(int from, int to) {
+        for (int at = from; at < to; at++) {
+            bytes[at] = at < old.length ? old[at] : 0;
+        }
     }
 }

@@ -55,6 +55,26 @@ class SimulatedDiskTest {
     }
 
     @Test
+    void crashMayRestoreOverwrittenContentInPlaceOfUnsyncedData() throws IOException {
+        Set<String> found = new TreeSet<>();
+        for (int seed = 0; seed < SEEDS; seed++) {
+            SimulatedDisk disk = disk(seed);
+            durable(disk, "folder/f", "12345").close();
+            try (Disk.Appender file = disk.overwrite("folder/f")) {
+                file.append(bytes("a"));
+                file.sync();
+                file.append(bytes("bc"));
+                assertThat(read(disk, "folder/f")).isEqualTo("abc45");
+            }
+            assertThat(read(disk, "folder/f")).isEqualTo("abc");
+            disk.crash();
+            found.add(read(disk, "folder/f"));
+        }
+
+        assertThat(found).containsExactly("a2345", "a2c45", "ab345", "abc45");
+    }
+
+    @Test
     void killLeavesUnsyncedDataReadableButNotDurable() throws IOException {
         Set<String> found = new TreeSet<>();
         for (int seed = 0; seed < SEEDS; seed++) {

@@ -10,6 +10,7 @@ import io.murmur.storage.sstable.SsTable;
 import io.murmur.storage.sstable.SsTableSet;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -20,26 +21,37 @@ import org.slf4j.LoggerFactory;
 /**
  * Selects the SSTables to compact, and runs one {@link Compaction} at a time in the background.
  *
- * <p>The strategy is size-tiered: SSTables of similar size are compacted once there are enough of them, so write
- * amplification is logarithmic in the data size. If no tier qualifies, {@link TombstonePurge} proposes SSTables with
- * many droppable cells. {@link Garbage} takes precedence over both when it finds that a large share of all bytes is dead.
+ * <p>The strategy is size-tiered, so write amplification is logarithmic in the data size. Four SSTables of similar
+ * size are compacted if that pays off: they are searched often, or overwrite each other's cells. Otherwise, as in a
+ * bulk load, the tier grows to 32 SSTables, which are then rewritten once instead of two or three times.
+ *
+ * <p>If no tier qualifies, {@link TombstonePurge} proposes SSTables with many droppable cells.
+ * {@link Garbage} takes precedence over both when it finds that a large share of all bytes is dead.
  */
 public final class CompactionStrategy {
 
     private static final Logger LOG = LoggerFactory.getLogger(CompactionStrategy.class);
 
     private static final int MIN_INPUTS = 4;
-    private static final int MAX_INPUTS = 16;
+    private static final int MAX_INPUTS = 32;
 
     /**
-     * Small SSTables of large cells are compacted only once there are enough for a maximum-size compaction. They are
-     * few relative to their data, and each compaction costs as much as writing them did.
+     * A tier is compacted once its lookups have wasted about as much time as the compaction will take, as in LevelDB.
+     * Rewriting this many bytes takes about as long as one lookup.
      */
+    private static final long BYTES_PER_LOOKUP = 2 << 10;
+
+    /**
+     * Small SSTables of large cells are compacted only once there are this many. They are few relative to their data,
+     * and each compaction costs as much as writing them did.
+     */
+    private static final int MIN_LARGE_CELL_INPUTS = 16;
+
     private static final long SMALL_TABLE_BYTES = 64 << 20;
 
     private static final long LARGE_CELL_BYTES = 64 << 10;
 
-    /** All SSTables below this size belong to the same tier. */
+    /** All SSTables below this size belong to the same tier, which is cheap to compact. */
     private static final long SMALLEST_TIER_BYTES = 4 << 20;
 
     private final SsTableSet tables;
@@ -79,10 +91,17 @@ public final class CompactionStrategy {
         startIfNeeded();
     }
 
+    /** Starts a compaction if lookups have made one worthwhile. Does not block. Thread-safe. */
+    public void startIfSearchedOften() {
+        if (!running.get() && tiers(tables.tables()).stream().anyMatch(CompactionStrategy::isDue)) {
+            startIfNeeded();
+        }
+    }
+
     /** Starts a compaction if one is needed and none is running. Thread-safe. */
     public void startIfNeeded() {
         List<SsTable> live = tables.tables();
-        if (!isGarbageCheckDue.get() && selectBySize(live).isEmpty() && !purge.isDue(live)) {
+        if (!isGarbageCheckDue.get() && tiers(live).isEmpty() && !purge.isDue(live)) {
             return;
         }
         if (!isPaused && running.compareAndSet(false, true)) {
@@ -144,11 +163,16 @@ public final class CompactionStrategy {
         List<SsTable> small = tables.tables().stream()
                 .filter(table -> table.stats().fileBytes() <= spareBytes)
                 .toList();
-        List<SsTable> bySize = selectBySize(small);
-        while (fileBytes(bySize) > Math.max(0, spareBytes)) {
-            bySize = selectBySize(bySize.subList(0, bySize.size() - 1));
+        for (List<SsTable> tier : tiers(small)) {
+            List<SsTable> inputs = tier;
+            while (fileBytes(inputs) > spareBytes) {
+                inputs = inputs.subList(0, inputs.size() - 1);
+            }
+            if (inputs.size() >= minInputs(tier.getFirst().stats()) && (isDue(tier) || garbage.isWorthMerging(inputs))) {
+                return inputs;
+            }
         }
-        List<SsTable> chosen = bySize.isEmpty() ? purge.choose(small) : bySize;
+        List<SsTable> chosen = purge.choose(small);
         return fileBytes(chosen) <= spareBytes ? chosen : List.of();
     }
 
@@ -156,31 +180,45 @@ public final class CompactionStrategy {
         return tables.stream().mapToLong(table -> table.stats().fileBytes()).sum();
     }
 
-    /** Returns SSTables of similar size to compact, or an empty list if no tier has enough. */
-    private static List<SsTable> selectBySize(List<SsTable> tables) {
+    /** Returns whether a tier is worth compacting even if that frees no space. */
+    private static boolean isDue(List<SsTable> tier) {
+        return tier.size() == MAX_INPUTS
+                || tier.getFirst().stats().fileBytes() <= SMALLEST_TIER_BYTES
+                || tier.stream().mapToLong(SsTable::lookups).sum() * BYTES_PER_LOOKUP >= fileBytes(tier);
+    }
+
+    /** Returns the groups of SSTables of similar size that are large enough to compact, smallest SSTables first. */
+    private static List<List<SsTable>> tiers(List<SsTable> tables) {
         List<SsTable> bySize = tables.stream()
                 .sorted(Comparator.comparingLong(
                                 (SsTable table) -> table.stats().fileBytes())
                         .thenComparingLong(SsTable::number))
                 .toList();
-        for (int first = 0; first + MIN_INPUTS <= bySize.size(); first++) {
-            long tier = Math.max(SMALLEST_TIER_BYTES, bySize.get(first).stats().fileBytes());
-            int end = first;
-            while (end < bySize.size() && bySize.get(end).stats().fileBytes() <= 2 * tier) {
-                end++;
-            }
-            if (end - first >= minInputs(bySize.get(first).stats())) {
-                return bySize.subList(first, Math.min(end, first + MAX_INPUTS));
+        List<List<SsTable>> tiers = new ArrayList<>();
+        int first = 0;
+        while (first < bySize.size()) {
+            SsTable.Stats smallest = bySize.get(first).stats();
+            long maxBytes = 2 * Math.max(SMALLEST_TIER_BYTES, smallest.fileBytes());
+            List<SsTable> tier = bySize.stream()
+                    .skip(first)
+                    .limit(MAX_INPUTS)
+                    .takeWhile(table -> table.stats().fileBytes() <= maxBytes)
+                    .toList();
+            if (tier.size() >= minInputs(smallest)) {
+                tiers.add(tier);
+                first += tier.size();
+            } else {
+                first++;
             }
         }
-        return List.of();
+        return tiers;
     }
 
     private static int minInputs(SsTable.Stats stats) {
         // Check the largest cell too, because a file with a few small cells also has many bytes per entry.
         boolean hasLargeCells =
                 stats.largestCellBytes() > LARGE_CELL_BYTES && stats.fileBytes() > stats.entries() * LARGE_CELL_BYTES;
-        return hasLargeCells && stats.fileBytes() <= SMALL_TABLE_BYTES ? MAX_INPUTS : MIN_INPUTS;
+        return hasLargeCells && stats.fileBytes() <= SMALL_TABLE_BYTES ? MIN_LARGE_CELL_INPUTS : MIN_INPUTS;
     }
 
     private void dropCleared() {

@@ -143,6 +143,20 @@ public final class Garbage {
         }
     }
 
+    /** Returns whether merging these SSTables would drop a large share of their bytes. Performs blocking I/O. */
+    boolean isWorthMerging(List<SsTable> candidates) throws IOException {
+        List<SsTable> inputs = candidates.stream().filter(SsTable::acquire).toList();
+        try {
+            double garbageBytes = 0;
+            for (SsTable table : inputs) {
+                garbageBytes += estimate(table, inputs).share() * table.stats().sample().totalBytes();
+            }
+            return garbageBytes >= MIN_TABLE_SHARE * totalBytes(inputs);
+        } finally {
+            inputs.forEach(SsTable::release);
+        }
+    }
+
     /** Selects SSTables, starting with the highest share of garbage, as long as the disk has space for the output. */
     private static Set<SsTable> inputsThatFit(List<Estimate> estimates, double minShare, long freeBytes) {
         estimates.sort(Comparator.comparingDouble(Estimate::share).reversed());

@@ -87,7 +87,15 @@ public final class FileDisk implements Disk, AutoCloseable {
         if (folder != null) {
             createDirectory(folder);
         }
-        return new FileAppender(FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE));
+        return new FileAppender(FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), 0);
+    }
+
+    @Override
+    public Appender overwrite(String name) throws IOException {
+        requireWritable();
+        Path path = root.resolve(name);
+        long oldLength = Files.size(path);
+        return new FileAppender(FileChannel.open(path, StandardOpenOption.WRITE), oldLength);
     }
 
     @Override
@@ -196,21 +204,31 @@ public final class FileDisk implements Disk, AutoCloseable {
     }
 
     private final class FileAppender implements Appender {
-        private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(256 << 10);
+        private static final int PAGE_BYTES = 4 << 10;
+        private static final int PREALLOCATION_BYTES = 256 << 10;
+        private static final ByteBuffer ZERO_PAGE = ByteBuffer.allocateDirect(PAGE_BYTES);
 
         private final FileChannel channel;
+        private final long oldLength;
         private long size;
 
-        /** End offset of the zero-filled, preallocated region. */
+        /** End offset of the region that is preallocated with zeros or old content. */
         private long preallocatedEnd;
 
-        FileAppender(FileChannel channel) {
+        FileAppender(FileChannel channel, long oldLength) {
             this.channel = channel;
+            this.oldLength = oldLength;
+            this.preallocatedEnd = oldLength;
         }
 
         @Override
         public void append(ByteBuffer bytes) throws IOException {
             requireWritable();
+            long lastPage = (size + bytes.remaining() - 1) & -PAGE_BYTES;
+            if (lastPage >= size && lastPage + PAGE_BYTES <= oldLength) {
+                // To change only a part of an uncached page, the kernel would first read it from the disk.
+                channel.write(ZERO_PAGE.duplicate(), lastPage);
+            }
             while (bytes.hasRemaining()) {
                 size += channel.write(bytes);
             }
@@ -218,12 +236,15 @@ public final class FileDisk implements Disk, AutoCloseable {
 
         @Override
         public void expectSmallSyncs() {
-            if (preallocatedEnd - size >= ZEROS.capacity() / 4) {
+            if (preallocatedEnd - size >= PREALLOCATION_BYTES / 4) {
                 return;
             }
             try {
                 preallocatedEnd = Math.max(preallocatedEnd, size);
-                preallocatedEnd += channel.write(ZEROS.duplicate(), preallocatedEnd);
+                // One large write would be cached as one folio, all of which Linux counts as written by each fsync.
+                for (int page = 0; page < PREALLOCATION_BYTES / PAGE_BYTES; page++) {
+                    preallocatedEnd += channel.write(ZERO_PAGE.duplicate(), preallocatedEnd);
+                }
             } catch (IOException ignored) {
                 // Preallocation is optional. If the disk is really full, the next append fails.
             }

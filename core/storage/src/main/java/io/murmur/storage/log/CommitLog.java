@@ -23,6 +23,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,8 +67,13 @@ public final class CommitLog {
     private final Runnable drainQueue = this::drainQueue;
 
     private final List<Long> segments;
+    private final SpareSegments spares;
+    /** Generates the salts of new segments, or is null while their files may not be reused. */
+    private volatile @Nullable RandomGenerator salts;
+
     private Disk.@Nullable Appender appender;
     private volatile long segment;
+    private long segmentId;
     private long previousSegmentLength;
     private long syncedLength;
     /** End offset of the last complete record in the current segment. */
@@ -82,11 +88,13 @@ public final class CommitLog {
      * Creates a log that continues after the replayed segments. The first append starts a new segment.
      *
      * @param segmentBytes size at which a new segment is started
+     * @param maxSpareSegments number of obsolete segments whose files may be kept for reuse
      * @param replayed the existing segments, and the valid length of the last one
      */
     public CommitLog(
             Disk disk,
             int segmentBytes,
+            int maxSpareSegments,
             DiskSpace space,
             Clock clock,
             Executor executor,
@@ -105,6 +113,7 @@ public final class CommitLog {
         this.onSegmentStarted = callbacks.onSegmentStarted();
         this.onSegmentsDeleted = callbacks.onSegmentsDeleted();
         this.segments = new ArrayList<>(replayed.segments());
+        this.spares = new SpareSegments(disk, space, segmentBytes, maxSpareSegments);
         this.segment = replayed.lastSegment();
         this.previousSegmentLength = replayed.validLengthOfLast();
         this.promised = replayed.promised();
@@ -125,6 +134,15 @@ public final class CommitLog {
             LongSupplier oldestNeededSegment,
             Runnable onSegmentStarted,
             LongConsumer onSegmentsDeleted) {}
+
+    /**
+     * Lets new segments overwrite the files of obsolete ones. Thread-safe.
+     *
+     * @param newSalts a generator that only the log uses, and whose numbers clients cannot predict
+     */
+    public void startRecycling(RandomGenerator newSalts) {
+        salts = newSalts;
+    }
 
     /** Queues a batch without blocking. Called on a shard's thread. */
     void append(LogBatch batch) {
@@ -166,6 +184,9 @@ public final class CommitLog {
         }
         try {
             long free = space.measure();
+            if (spares.deleteIfShortOfSpace(free)) {
+                free = space.measure();
+            }
             if (free < space.requiredBytes(DiskSpace.Use.GROWTH)) {
                 group = admitBelowFloor(queued, free);
                 if (group.isEmpty()) {
@@ -176,6 +197,7 @@ public final class CommitLog {
             write(group, current);
         } catch (IOException e) {
             abandonSegment();
+            spares.deleteAll();
             return reject(
                     group,
                     stopped ? StorageFault.STOPPED : StorageFault.DISK_FULL,
@@ -213,7 +235,7 @@ public final class CommitLog {
                     Math.max(totalBytes, Math.min(MAX_RETAINED_BUFFER_BYTES, 2 * buffer.capacity())));
         }
         for (LogBatch batch : group) {
-            batch.writeRecord(buffer, segment, syncedLength);
+            batch.writeRecord(buffer, segmentId, syncedLength);
             promised = Timestamps.max(promised, batch.promised());
         }
         buffer.flip();
@@ -288,32 +310,47 @@ public final class CommitLog {
         String name = nameOf(next);
         // An earlier attempt on a full disk may have left this file.
         disk.delete(name);
-        Disk.Appender fresh = disk.create(name);
+        RandomGenerator random = salts;
+        long id = LogFormat.segmentId(next, random == null ? 0 : random.nextInt());
+        String spare = spares.next();
+        Disk.Appender fresh = spare == null ? disk.create(name) : disk.overwrite(spare);
         try {
-            fresh.append(LogFormat.header(next, previousSegmentLength, promised));
+            fresh.append(LogFormat.header(id, previousSegmentLength, promised));
+            syncOrStop(fresh::sync);
+            if (spare != null) {
+                // Replay needs the new header's salt to ignore the file's old content.
+                spares.renameNext(name);
+            }
+            syncOrStop(() -> disk.syncFolder(FOLDER));
         } catch (IOException e) {
             close(fresh);
-            throw e;
-        }
-        try {
-            fresh.sync();
-            disk.syncFolder(FOLDER);
-        } catch (FileSystemException e) {
-            // The directory could not be opened, for example for lack of file descriptors. No fsync has failed.
-            close(fresh);
-            throw e;
-        } catch (IOException e) {
-            stop(e);
             throw e;
         }
         appender = fresh;
         segment = next;
+        segmentId = id;
         segments.add(next);
         syncedLength = fresh.size();
         validLength = syncedLength;
         counters.updateLogSegments(segments.size());
         onSegmentStarted.run();
         return fresh;
+    }
+
+    private interface Sync {
+        void run() throws IOException;
+    }
+
+    private void syncOrStop(Sync sync) throws IOException {
+        try {
+            sync.run();
+        } catch (FileSystemException e) {
+            // The directory could not be opened, for example for lack of file descriptors. No fsync has failed.
+            throw e;
+        } catch (IOException e) {
+            stop(e);
+            throw e;
+        }
     }
 
     /** Closes the current segment. The next append starts a new one, whose header records this one's length. */
@@ -342,7 +379,8 @@ public final class CommitLog {
                 try {
                     startSegment();
                 } catch (IOException ignored) {
-                    // The caller or the next append retries.
+                    // The caller or the next append retries, with a new file.
+                    spares.deleteAll();
                 }
             }
             if (!stopped) {
@@ -369,6 +407,11 @@ public final class CommitLog {
         executor.execute(this::deleteUnneeded);
     }
 
+    /** Schedules the deletion of the files that are kept for reuse. */
+    public void deleteSparesSoon() {
+        executor.execute(spares::deleteAll);
+    }
+
     private void deleteUnneeded() {
         if (stopped) {
             return;
@@ -376,11 +419,10 @@ public final class CommitLog {
         long oldest = Math.min(oldestNeededSegment.getAsLong(), segment);
         try {
             while (!segments.isEmpty() && segments.get(0) < oldest) {
-                disk.delete(nameOf(segments.get(0)));
-                // Sync each deletion, so that a gap between segments after a crash always means damage.
-                disk.syncFolder(FOLDER);
+                spares.retire(nameOf(segments.get(0)), salts != null);
                 segments.remove(0);
             }
+            spares.deleteIfShortOfSpace(disk.freeBytes());
         } catch (IOException ignored) {
             // Replaying a leftover segment is harmless, and the next cleanup deletes it.
         }
@@ -395,6 +437,7 @@ public final class CommitLog {
             close(current);
             appender = null;
         }
+        spares.deleteAll();
         stopped = true;
     }
 

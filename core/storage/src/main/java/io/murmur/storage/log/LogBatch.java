@@ -166,12 +166,12 @@ public final class LogBatch {
     }
 
     /** Appends this batch to the buffer as one log record. */
-    void writeRecord(ByteBuffer buffer, long intoSegment, long syncedLength) {
+    void writeRecord(ByteBuffer buffer, long segmentId, long syncedLength) {
         int length = bytes.length();
         int from = buffer.position();
         buffer.position(from + LogFormat.RECORD_HEADER_BYTES);
         bytes.copyTo(buffer);
-        LogFormat.writeRecordHeader(buffer, from, length, intoSegment, syncedLength, promised);
+        LogFormat.writeRecordHeader(buffer, from, length, segmentId, syncedLength, promised);
     }
 
     /** Records that the log has stored this batch in the given segment. */

@@ -10,6 +10,7 @@ import io.murmur.protocol.wire.WireWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongPredicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -17,16 +18,21 @@ import org.jspecify.annotations.Nullable;
  * Defines the format of a commit log segment: a header followed by records, each a batch of writes. Sizes are in bytes:
  *
  * <pre>
- *   header: magic 8 | segment 8 | valid length of the previous segment, or -1 if none 8
+ *   header: magic 8 | segment ID 8 | valid length of the previous segment, or -1 if none 8
  *           | highest timestamp promised in earlier segments 8 | CRC32C of these 4
- *   record: magic 4 | length of the writes 4 | segment 8 | synced length 8 | highest promised timestamp, or 0 8
- *           | CRC32C of length, segment, synced length, timestamp and writes 4 | writes: (key, cell) ...
+ *   record: magic 4 | length of the writes 4 | segment ID 8 | synced length 8 | highest promised timestamp, or 0 8
+ *           | CRC32C of length, segment ID, synced length, timestamp and writes 4 | writes: (key, cell) ...
+ *   segment ID: salt 4 | segment number 4
  * </pre>
  *
  * <p>The lengths distinguish a torn tail from damage. An unsynced tail was never acknowledged as durable, and can be
  * truncated. It may have reached the disk out of order, so valid records can follow a corrupt one. But each record
  * stores how much of its segment was synced before it, and each header stores the previous segment's length. A corrupt
  * record below these offsets had been synced, so acknowledged data is lost.
+ *
+ * <p>A segment may overwrite the file of an older one ({@link SpareSegments}), whose remaining bytes then follow its
+ * records. They count as a torn tail, because they lack the segment's ID. The random salt keeps a client from forging
+ * that ID in a value, as in SQLite's write-ahead log. It is 0 until files are reused, which 0.2.0-rc.1 requires.
  *
  * <p>Only the highest promise ({@link io.murmur.cluster.Storage#promise}) matters. Each header carries it forward, so
  * it survives the deletion of its segment.
@@ -41,10 +47,19 @@ final class LogFormat {
 
     private LogFormat() {}
 
-    static ByteBuffer header(long segment, long previousSegmentLength, long promised) {
+    static long segmentId(long segment, int salt) {
+        return (long) salt << Integer.SIZE | Integer.toUnsignedLong((int) segment);
+    }
+
+    /** Returns whether an ID has the given segment number, with any salt. */
+    static boolean hasNumber(long segmentId, long segment) {
+        return (int) segmentId == (int) segment;
+    }
+
+    static ByteBuffer header(long segmentId, long previousSegmentLength, long promised) {
         ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
         header.putLong(SEGMENT_MAGIC)
-                .putLong(segment)
+                .putLong(segmentId)
                 .putLong(previousSegmentLength)
                 .putLong(promised);
         header.putInt(checksum(header.array(), 0, 32));
@@ -57,7 +72,7 @@ final class LogFormat {
      * @param previousSegmentLength valid length of the previous segment, or -1 if there is none
      * @param promised highest timestamp promised in earlier segments
      */
-    record Header(long previousSegmentLength, long promised) {}
+    record Header(long segmentId, long previousSegmentLength, long promised) {}
 
     /** Decodes a segment's header, or returns null if it is corrupt. */
     static @Nullable Header headerOf(byte[] bytes, long segment) {
@@ -66,9 +81,9 @@ final class LogFormat {
         }
         ByteBuffer header = ByteBuffer.wrap(bytes);
         boolean isValid = header.getLong(0) == SEGMENT_MAGIC
-                && header.getLong(8) == segment
+                && hasNumber(header.getLong(8), segment)
                 && header.getInt(32) == checksum(bytes, 0, 32);
-        return isValid ? new Header(header.getLong(16), header.getLong(24)) : null;
+        return isValid ? new Header(header.getLong(8), header.getLong(16), header.getLong(24)) : null;
     }
 
     static void writeEntry(WireWriter out, Key key, Cell cell) {
@@ -80,10 +95,10 @@ final class LogFormat {
      * Writes a record header at offset {@code from}. The record's writes must already follow the space reserved for it.
      */
     static void writeRecordHeader(
-            ByteBuffer buffer, int from, int length, long segment, long syncedLength, long promised) {
+            ByteBuffer buffer, int from, int length, long segmentId, long syncedLength, long promised) {
         buffer.putInt(from, RECORD_MAGIC);
         buffer.putInt(from + 4, length);
-        buffer.putLong(from + 8, segment);
+        buffer.putLong(from + 8, segmentId);
         buffer.putLong(from + 16, syncedLength);
         buffer.putLong(from + 24, promised);
         CRC32C crc = new CRC32C();
@@ -100,8 +115,8 @@ final class LogFormat {
      */
     record DecodedRecord(int end, long syncedLength, long promised, List<KeyedCell> writes) {}
 
-    /** Decodes the record at an offset, or returns null if it is incomplete or corrupt. */
-    static @Nullable DecodedRecord recordAt(byte[] bytes, int at, long segment) {
+    /** Decodes the record at an offset, or returns null if it is incomplete, corrupt or of another segment. */
+    static @Nullable DecodedRecord recordAt(byte[] bytes, int at, LongPredicate isSegmentId) {
         if (at > bytes.length - RECORD_HEADER_BYTES) {
             return null;
         }
@@ -110,7 +125,7 @@ final class LogFormat {
         if (buffer.getInt(at) != RECORD_MAGIC
                 || length < 0
                 || length > bytes.length - RECORD_HEADER_BYTES - at
-                || buffer.getLong(at + 8) != segment) {
+                || !isSegmentId.test(buffer.getLong(at + 8))) {
             return null;
         }
         CRC32C crc = new CRC32C();
@@ -135,11 +150,11 @@ final class LogFormat {
     }
 
     /** Returns the highest synced length in any valid record from this offset on, or 0. */
-    static long maxSyncedLengthAfter(byte[] bytes, int from, long segment) {
+    static long maxSyncedLengthAfter(byte[] bytes, int from, LongPredicate isSegmentId) {
         long max = 0;
         for (int at = from; at <= bytes.length - RECORD_HEADER_BYTES; at++) {
             if (bytes[at] == (byte) (RECORD_MAGIC >>> 24)) {
-                DecodedRecord found = validRecordAt(bytes, at, segment);
+                DecodedRecord found = validRecordAt(bytes, at, isSegmentId);
                 if (found != null) {
                     max = Math.max(max, found.syncedLength());
                     at = found.end() - 1;
@@ -149,10 +164,12 @@ final class LogFormat {
         return max;
     }
 
-    private static @Nullable DecodedRecord validRecordAt(byte[] bytes, int at, long segment) {
+    /** Like {@link #recordAt}, but also returns null for a malformed record. */
+    static @Nullable DecodedRecord validRecordAt(byte[] bytes, int at, LongPredicate isSegmentId) {
         try {
-            return recordAt(bytes, at, segment);
+            return recordAt(bytes, at, isSegmentId);
         } catch (MalformedException e) {
+            // A malformed record with a valid checksum was written by another version. Treat it as damaged.
             return null;
         }
     }

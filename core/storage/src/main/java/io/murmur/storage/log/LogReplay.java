@@ -2,7 +2,6 @@ package io.murmur.storage.log;
 
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.Storage.KeyedCell;
-import io.murmur.protocol.wire.MalformedException;
 import io.murmur.storage.cell.Timestamps;
 import io.murmur.storage.file.DiskFiles;
 import io.murmur.storage.file.Quarantine;
@@ -12,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +60,7 @@ public final class LogReplay {
 
     private Replayed replay(Disk disk) throws IOException {
         Set<Long> damaged = new HashSet<>();
+        SpareSegments.deleteLeftovers(disk);
         List<Long> segments = segments(disk);
         if (!segments.isEmpty()) {
             // The previous process may have deleted a segment without syncing. It must not reappear after later
@@ -149,32 +150,36 @@ public final class LogReplay {
     private int replaySegment(long segment, byte[] bytes, @Nullable Long lengthInNextHeader) throws IOException {
         int at = LogFormat.HEADER_BYTES;
         LogFormat.Header header = LogFormat.headerOf(bytes, segment);
+        // A reused file gets its name only after its new header is durable. A bad header thus means damage, or a new
+        // file without records, and both are told apart without the salt.
+        LongPredicate isSegmentId =
+                header == null ? id -> LogFormat.hasNumber(id, segment) : id -> id == header.segmentId();
         if (header == null) {
             at = 0;
         } else {
             promised = Timestamps.max(promised, header.promised());
-            for (LogFormat.DecodedRecord found = next(bytes, at, segment);
+            for (LogFormat.DecodedRecord found = LogFormat.validRecordAt(bytes, at, isSegmentId);
                     found != null;
-                    found = next(bytes, at, segment)) {
+                    found = LogFormat.validRecordAt(bytes, at, isSegmentId)) {
                 replayRecord(segment, found);
                 at = found.end();
             }
         }
         long durableLength = lengthInNextHeader == null ? 0 : lengthInNextHeader;
-        durableLength = Math.max(durableLength, LogFormat.maxSyncedLengthAfter(bytes, at, segment));
+        durableLength = Math.max(durableLength, LogFormat.maxSyncedLengthAfter(bytes, at, isSegmentId));
         if (at < durableLength) {
             damage.add(
                     "log segment " + segment + " is damaged at byte " + at + " of " + durableLength + " synced bytes");
-            replayAfterDamage(segment, bytes, at);
+            replayAfterDamage(segment, isSegmentId, bytes, at);
         }
         return at;
     }
 
     /** Replays the valid records that follow a damaged region. */
-    private void replayAfterDamage(long segment, byte[] bytes, int from) throws IOException {
+    private void replayAfterDamage(long segment, LongPredicate isSegmentId, byte[] bytes, int from) throws IOException {
         int at = from;
         while (at < bytes.length) {
-            LogFormat.DecodedRecord found = next(bytes, at, segment);
+            LogFormat.DecodedRecord found = LogFormat.validRecordAt(bytes, at, isSegmentId);
             if (found == null) {
                 at++;
             } else {
@@ -188,15 +193,6 @@ public final class LogReplay {
         promised = Timestamps.max(promised, record.promised());
         for (KeyedCell write : record.writes()) {
             sink.replay(segment, write);
-        }
-    }
-
-    private static LogFormat.@Nullable DecodedRecord next(byte[] bytes, int at, long segment) {
-        try {
-            return LogFormat.recordAt(bytes, at, segment);
-        } catch (MalformedException e) {
-            // A malformed record with a valid checksum was written by another version. Treat it as damaged.
-            return null;
         }
     }
 

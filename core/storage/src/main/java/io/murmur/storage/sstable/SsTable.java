@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -50,7 +51,8 @@ public final class SsTable {
     private final DB db;
     private final BlockedBloomFilter filter;
     private final AtomicInteger references = new AtomicInteger(1);
-    private final AtomicInteger lookupsUntilMapping;
+    private final AtomicLong lookups = new AtomicLong();
+    private final boolean isMappable;
     private volatile @Nullable DB mapped;
     private volatile BTreeMap<byte[], byte[]> cells;
 
@@ -63,8 +65,7 @@ public final class SsTable {
         this.cells = cellsOf(db);
         this.filter = filter;
         // The pages of large cells are read only once or twice. Mapping them costs three times as much as reading them.
-        boolean isMappable = disk.path(fileOf(number)).isPresent() && !LargeCells.mayBeSplit(stats.largestCellBytes());
-        this.lookupsUntilMapping = new AtomicInteger(isMappable ? LOOKUPS_BEFORE_MAPPING : 0);
+        this.isMappable = disk.path(fileOf(number)).isPresent() && !LargeCells.mayBeSplit(stats.largestCellBytes());
     }
 
     /**
@@ -126,7 +127,7 @@ public final class SsTable {
 
     /** Counts a lookup, and returns the B-tree to search. The caller must hold a reference. */
     private BTreeMap<byte[], byte[]> cellsForLookup() {
-        if (lookupsUntilMapping.get() > 0 && lookupsUntilMapping.decrementAndGet() == 0) {
+        if (lookups.incrementAndGet() == LOOKUPS_BEFORE_MAPPING && isMappable) {
             try {
                 DB opened = SsTableImage.open(disk, fileOf(number), true);
                 mapped = opened;
@@ -136,6 +137,11 @@ public final class SsTable {
             }
         }
         return cells;
+    }
+
+    /** Returns how often the B-tree has been searched since the SSTable was opened. */
+    public long lookups() {
+        return lookups.get();
     }
 
     boolean isMapped() {

@@ -16,6 +16,7 @@ import java.util.function.Consumer;
 public final class SsTableReads {
 
     private static final int MAX_IN_FLIGHT = 4096;
+    private static final int READS_PER_NOTIFICATION = 1024;
 
     private final int shard;
     private final SsTableSet tables;
@@ -24,6 +25,8 @@ public final class SsTableReads {
     private final DamageHandler damage;
     private int inFlight;
     private long lostTables;
+    private long started;
+    private Runnable onManyReads = () -> {};
 
     /** A blocking read of the live SSTables. */
     @FunctionalInterface
@@ -46,6 +49,11 @@ public final class SsTableReads {
      */
     public boolean isFull(int expected) {
         return inFlight + expected >= MAX_IN_FLIGHT;
+    }
+
+    /** Registers a callback that runs after every {@value #READS_PER_NOTIFICATION} reads. */
+    public void onManyReads(Runnable callback) {
+        onManyReads = callback;
     }
 
     /** Describes the backlog, for the error message of a rejected request. */
@@ -73,6 +81,9 @@ public final class SsTableReads {
             return;
         }
         inFlight++;
+        if (++started % READS_PER_NOTIFICATION == 0) {
+            onManyReads.run();
+        }
         threads.reads().execute(() -> {
             Runnable completion;
             try {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,26 @@ class FileDiskTest {
                 .hasMessageContaining("cannot be written")
                 .message()
                 .doesNotContain("\n");
+    }
+
+    @Test
+    void overwritesFromTheStartAndTruncatesOnClose() throws IOException {
+        Random random = new Random(1);
+        byte[] old = new byte[100_000];
+        byte[] appended = new byte[60_000];
+        random.nextBytes(old);
+        random.nextBytes(appended);
+        Path path = Files.write(folder.resolve("file"), old);
+        try (FileDisk disk = FileDisk.open(folder);
+                Disk.Appender file = disk.overwrite("file")) {
+            for (int at = 0; at < appended.length; at = (int) file.size()) {
+                file.expectSmallSyncs();
+                file.append(ByteBuffer.wrap(appended, at, Math.min(random.nextInt(6_000), appended.length - at)));
+            }
+            assertThat(Files.readAllBytes(path)).startsWith(appended);
+        }
+
+        assertThat(path).hasBinaryContent(appended);
     }
 
     @Test

@@ -1,0 +1,79 @@
+package io.murmur.storage;
+
+import static io.murmur.storage.StorageContract.key;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.model.Cell;
+import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
+import io.murmur.model.Version;
+import io.murmur.storage.runtime.StoreCounter;
+import java.io.IOException;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** Verifies that SSTables of similar size are compacted when that pays off, and not before. */
+class CompactionTiersTest {
+
+    private static final TypedValue VALUE = TypedValue.string(new byte[32_000]);
+    /** Gives SSTables just above the smallest tier. */
+    private static final int KEYS_PER_TABLE = 110;
+
+    private final SeededStore bench = new SeededStore(new StoreSettings(
+            1, slot -> 0, KEYS_PER_TABLE * 32_000, 4 << 10, 1 << 20, 16, Duration.ofMillis(100), 1 << 20, 0.05));
+    private long timestamp;
+
+    CompactionTiersTest() throws IOException {}
+
+    @Test
+    void rewritesUnreadNewKeysOnlyWhenTierIsFull() {
+        for (int table = 0; table < 31; table++) {
+            writeTable(table);
+        }
+        assertThat(bench.store.counters().tables()).isEqualTo(31);
+
+        writeTable(31);
+
+        assertThat(bench.store.counters().tables()).isOne();
+        assertThat(bench.store.counters().get(StoreCounter.COMPACTIONS)).isOne();
+    }
+
+    @Test
+    void compactsFourTablesThatOverwriteEachOther() {
+        for (int table = 0; table < 4; table++) {
+            writeTable(table % 2);
+        }
+
+        assertThat(bench.store.counters().get(StoreCounter.FLUSHES)).isEqualTo(4);
+        assertThat(bench.store.counters().tables()).isOne();
+    }
+
+    @Test
+    void compactsFourTablesOnceTheyAreSearchedOften() {
+        for (int table = 0; table < 4; table++) {
+            writeTable(table);
+        }
+        read(4_000);
+        assertThat(bench.store.counters().tables()).isEqualTo(4);
+
+        read(10_000);
+
+        assertThat(bench.store.counters().tables()).isOne();
+    }
+
+    private void writeTable(int range) {
+        for (int number = 0; number < KEYS_PER_TABLE; number++) {
+            bench.write(
+                    key(range * KEYS_PER_TABLE + number),
+                    new Cell.Live(new Version(++timestamp, new NodeId(1, 1)), Cell.NEVER, VALUE));
+        }
+        bench.threads.runUntilIdle();
+    }
+
+    private void read(int count) {
+        for (int read = 0; read < count; read++) {
+            bench.read(key(read % (4 * KEYS_PER_TABLE)));
+        }
+        bench.threads.runUntilIdle();
+    }
+}
