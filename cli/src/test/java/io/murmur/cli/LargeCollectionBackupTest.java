@@ -68,6 +68,8 @@ class LargeCollectionBackupTest {
             "SMEMBERS set",
             "ZRANGE zset 0 -1 WITHSCORES",
             "PEXPIRETIME hash",
+            "DIGEST string",
+            "BITRANGEINTARRAY bitmap 0 -1",
             "XINFO STREAM stream FULL COUNT 0");
 
     @TempDir
@@ -219,6 +221,8 @@ class LargeCollectionBackupTest {
         try (OriginalRedis original = OriginalRedis.start(folder);
                 RespClient source = original.client()) {
             assertThat(source.execute("EVAL", fill, "0")).isEqualTo("nil");
+            source.run("SETBIT bitmap 800000000 1");
+            source.execute("SETRANGE", "bitmap", "5000000", member.repeat(100));
             source.run("EXPIRE hash 1000");
             source.run("XGROUP CREATE stream group 0");
             source.run("XREADGROUP GROUP group worker COUNT 3 STREAMS stream >");
@@ -232,6 +236,9 @@ class LargeCollectionBackupTest {
                     "XPENDING stream group",
                     "XINFO GROUPS stream",
                     "XADD stream 10000-* field value",
+                    "STRLEN bitmap",
+                    "BITCOUNT bitmap",
+                    "GETRANGE bitmap 4999990 5100000",
                     "HLEN hash",
                     "HMGET hash 1 5000 10000",
                     "PEXPIRETIME hash",
@@ -315,6 +322,8 @@ class LargeCollectionBackupTest {
             redis.run("SADD set " + element(i));
             redis.run("ZADD zset " + i % 7 + " " + element(i));
             redis.run("XADD stream * field " + element(i));
+            redis.run("APPEND string " + element(i));
+            redis.run("SETBIT bitmap " + i * 4_000_000L + " 1");
         }
         redis.run("XGROUP CREATE stream group" + first + " 0");
         redis.run("XREADGROUP GROUP group" + first + " worker COUNT 3 STREAMS stream >");

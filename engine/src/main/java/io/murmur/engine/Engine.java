@@ -28,6 +28,7 @@ import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.cluster.message.VersionMessage;
 import io.murmur.cluster.message.WritesStored;
+import io.murmur.datatypes.operation.PagedStringReplies;
 import io.murmur.datatypes.page.PageStore;
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.datatypes.waiting.KeyWatcher;
@@ -651,6 +652,19 @@ public final class Engine implements Receiver {
         } else {
             router.call(request, sinceNanos, requester, callerLoop, reply);
         }
+    }
+
+    /** Runs a request for a client that cannot read pages; see {@link PagedStringReplies}. */
+    public void callWithWholeStrings(
+            ClientRequest request, long sinceNanos, Executor callerLoop, Consumer<ClientReply> reply) {
+        call(request, sinceNanos, callerLoop, response -> {
+            if (PagedStringReplies.hasRoot(response)) {
+                new PagedStringReplies(pages, settings.membership().caches(), callerLoop)
+                        .complete(request, sinceNanos, response, reply);
+            } else {
+                reply.accept(response);
+            }
+        });
     }
 
     private Consumer<ClientReply.Result> replyTo(

@@ -56,7 +56,7 @@ final class RequestDispatcher implements Receiver {
             return;
         }
         if (!(request instanceof ClientRequest.ManageCache manage)) {
-            engine.call(request, sinceNanos, callerLoop, response -> {
+            engine.callWithWholeStrings(request, sinceNanos, callerLoop, response -> {
                 onReply.accept(request, response);
                 reply.accept(response);
             });

@@ -1,10 +1,14 @@
 package io.murmur.cli.backup;
 
 import io.murmur.datatypes.collection.ExpiringValue;
+import io.murmur.datatypes.collection.StringPages;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.MemoryPages;
+import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.TreeShape;
+import io.murmur.model.Limits;
+import io.murmur.model.TypedValue;
 import io.murmur.redis.rdb.RedisValue;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.value.RdbValueConverter;
@@ -65,7 +69,11 @@ public final class RdbImporter implements AutoCloseable {
             if (partFailure != null) {
                 throw partFailure;
             }
-            if (merger == null) {
+            if (value instanceof RedisValue.Text text && text.bytes().length > Limits.VALUE_CEILING_BYTES) {
+                if (expiresAtMillis > System.currentTimeMillis()) {
+                    writer.upload(cache, key, upload -> new ExpiringValue(addPages(text, upload), expiresAtMillis));
+                }
+            } else if (merger == null) {
                 ExpiringValue stored =
                         ExpiringValue.of(RdbValueConverter.fromRedis(value, PAGED_IF_LARGE), expiresAtMillis);
                 writer.write(cache, key, stored.value(), stored.expiresAtMillis(), BackupPageSource.NONE);
@@ -77,6 +85,17 @@ public final class RdbImporter implements AutoCloseable {
             writer.recordRejected(key, String.valueOf(e.getMessage()));
         }
         discardParts();
+    }
+
+    /** Adds the pages of a large string to an upload, and returns its root. */
+    private static TypedValue addPages(RedisValue.Text text, CollectionUpload upload) throws InterruptedException {
+        StringPages pages = new StringPages(text.bytes(), PAGED.shape(), PAGED.newId());
+        while (pages.hasNext()) {
+            for (Page page : pages.next()) {
+                upload.add(page);
+            }
+        }
+        return pages.root();
     }
 
     /** Discards the leading parts of the next value. */

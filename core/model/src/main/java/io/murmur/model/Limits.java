@@ -11,7 +11,10 @@ public record Limits(int maxKeyBytes, int maxValueBytes) {
     /** The highest configurable key size limit. */
     public static final int KEY_CEILING_BYTES = 64 << 10;
 
-    /** The highest configurable value size limit. */
+    /** The highest configurable value size limit, and the maximum length of a string, as in Redis. */
+    public static final int STRING_CEILING_BYTES = 512 << 20;
+
+    /** The maximum size of a value that is stored in one piece. A longer string is stored in pages. */
     public static final int VALUE_CEILING_BYTES = 8 << 20;
 
     /** The size of the largest value in a cell: a transaction's intent, which holds two values and a short header. */
@@ -23,9 +26,14 @@ public record Limits(int maxKeyBytes, int maxValueBytes) {
         if (maxKeyBytes < 1 || maxKeyBytes > KEY_CEILING_BYTES) {
             throw new IllegalArgumentException("max key bytes must be 1.." + KEY_CEILING_BYTES + ": " + maxKeyBytes);
         }
-        if (maxValueBytes < 0 || maxValueBytes > VALUE_CEILING_BYTES) {
+        if (maxValueBytes < 0 || maxValueBytes > STRING_CEILING_BYTES) {
             throw new IllegalArgumentException(
-                    "max value bytes must be 0.." + VALUE_CEILING_BYTES + ": " + maxValueBytes);
+                    "max value bytes must be 0.." + STRING_CEILING_BYTES + ": " + maxValueBytes);
         }
+    }
+
+    /** Returns the size limit of anything but a paged string. */
+    public int maxFlatBytes() {
+        return Math.min(maxValueBytes, VALUE_CEILING_BYTES);
     }
 }

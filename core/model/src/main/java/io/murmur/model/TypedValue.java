@@ -53,7 +53,9 @@ public record TypedValue(Kind kind, byte[] bytes) implements Comparable<TypedVal
         /** An {@link ExpiredStub}. */
         EXPIRED_STUB(17, Group.INTERNAL),
         /** An {@linkplain Cell#evictionTombstoneExpiry eviction tombstone}. */
-        EVICTED(18, Group.INTERNAL);
+        EVICTED(18, Group.INTERNAL),
+        /** A large string. Since cluster version 5. */
+        PAGED_STRING(19, Group.ROOT);
 
         private static final @Nullable Kind[] BY_CODE = new @Nullable Kind[1 << KIND_BITS];
 
@@ -94,7 +96,7 @@ public record TypedValue(Kind kind, byte[] bytes) implements Comparable<TypedVal
         STRING,
         /** A collection whose value contains all its elements. */
         FLAT_COLLECTION,
-        /** The root of a collection or stream, which may refer to pages. */
+        /** The root of a collection, stream or large string, which may refer to pages. */
         ROOT,
         /** Stored by the Java client instead of a value. Applications see the key as absent. */
         PLACEHOLDER,
@@ -144,16 +146,21 @@ public record TypedValue(Kind kind, byte[] bytes) implements Comparable<TypedVal
         return isPaged() && bytes.length >= Long.BYTES ? ByteBuffer.wrap(bytes).getLong() : bytes.length;
     }
 
+    /** Returns whether this value's bytes are a string, which is not the case for a {@link Kind#PAGED_STRING}. */
     public boolean isString() {
         return kind == Kind.STRING;
     }
 
-    /** Returns whether this is a collection or a stream, whether flat or paged. */
-    public boolean isCollection() {
-        return kind.group == Group.FLAT_COLLECTION || isPaged();
+    public boolean isPagedString() {
+        return kind == Kind.PAGED_STRING;
     }
 
-    /** Returns whether this is the root of a paged collection or stream. */
+    /** Returns whether this is a collection or a stream, whether flat or paged. */
+    public boolean isCollection() {
+        return kind.group == Group.FLAT_COLLECTION || (isPaged() && !isPagedString());
+    }
+
+    /** Returns whether this is the root of a paged collection, stream or string. */
     public boolean isPaged() {
         return kind.group == Group.ROOT;
     }

@@ -274,7 +274,7 @@ public final class ConfigurationReader {
                 maxBytes(),
                 new Limits(
                         bytes(Setting.MAX_KEY_BYTES, 1, Limits.KEY_CEILING_BYTES),
-                        bytes(Setting.MAX_VALUE_BYTES, 0, Limits.VALUE_CEILING_BYTES)),
+                        bytes(Setting.MAX_VALUE_BYTES, 0, Limits.STRING_CEILING_BYTES)),
                 duration(Setting.READ_TIMEOUT),
                 duration(Setting.WRITE_TIMEOUT),
                 duration(Setting.MAX_CLOCK_DRIFT),

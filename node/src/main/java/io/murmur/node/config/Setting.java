@@ -151,7 +151,10 @@ public enum Setting {
                     + " in addition to their credentials"),
     USERS("users", "", "YAML file with the users and their permissions per cache; './murmur user' creates entries"),
     MAX_KEY_BYTES("limits.max-key-bytes", "64KiB", "maximum key size; larger keys are rejected; at most 64KiB"),
-    MAX_VALUE_BYTES("limits.max-value-bytes", "8MiB", "maximum value size; larger values are rejected; at most 8MiB"),
+    MAX_VALUE_BYTES(
+            "limits.max-value-bytes",
+            "8MiB",
+            "maximum size of a value that a client sends; at most 512MiB; only Redis strings may exceed 8MiB"),
     READ_TIMEOUT("timeouts.read", "20s", "maximum duration of a read; clients may set a shorter timeout"),
     WRITE_TIMEOUT("timeouts.write", "20s", "maximum duration of a write; clients may set a shorter timeout"),
     DRAIN_TIMEOUT("timeouts.drain", "10s", "how long a stopping node waits for requests in flight"),

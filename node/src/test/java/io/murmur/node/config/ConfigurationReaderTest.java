@@ -187,7 +187,7 @@ class ConfigurationReaderTest {
             caches                    | a:max-bytes=0B | omit it for no limit
             caches                    | a!            | 1 to 64 characters from a-z
             limits.max-key-bytes      | 65KiB     | from 1 to 65536 bytes
-            limits.max-value-bytes    | 9MiB      | from 0 to 8388608 bytes
+            limits.max-value-bytes    | 513MiB    | from 0 to 536870912 bytes
             limits.max-value-bytes    | many      | a size is a number with
             timeouts.read             | 500       | a duration is a number with
             timeouts.write            | 0s        | from 1ms to 365d

@@ -94,10 +94,10 @@ public final class CallLimits {
 
     /** Returns a failure if a value in its stored form exceeds the size limit, otherwise null. */
     public @Nullable Failure rejection(TypedValue value) {
-        return value.length() <= settings.limits().maxValueBytes()
+        return value.length() <= settings.limits().maxFlatBytes()
                 ? null
                 : new Failure.BadRequest("value too large: " + value.length() + " bytes; at most "
-                        + settings.limits().maxValueBytes() + " are allowed (limits.max-value-bytes)");
+                        + settings.limits().maxFlatBytes() + " are allowed (limits.max-value-bytes)");
     }
 
     /** Returns whether a value expired so recently that a node with a lagging clock may still consider it live. */
@@ -126,6 +126,7 @@ public final class CallLimits {
      */
     public Cell.Live updatedCell(Key key, Cell.@Nullable Live previous, Cell.Live next) {
         if (previous == null
+                || next.isRewrite()
                 || next.expiresAtMillis() == Cell.NEVER
                 || next.expiresAtMillis() != previous.expiresAtMillis()) {
             return next;
@@ -153,7 +154,7 @@ public final class CallLimits {
         Failure rejection = switch (value.kind().group()) {
             case STRING, PLACEHOLDER, FLAT_COLLECTION -> rejection(value);
             case ROOT ->
-                new Failure.BadRequest("the raw value of a stream or a large collection lacks its elements;"
+                new Failure.BadRequest("the raw value of a stream, or of a large collection or string, lacks its elements;"
                         + " copy the key with COPY, or with DUMP and RESTORE");
             case INTERNAL -> new Failure.BadRequest("only nodes may write a value of kind " + value.kind());
         };

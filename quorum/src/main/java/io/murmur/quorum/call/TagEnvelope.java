@@ -24,7 +24,7 @@ public final class TagEnvelope {
 
     private TagEnvelope() {}
 
-    /** Returns the stored form of a value. A value without tags and a Redis collection are returned unmodified. */
+    /** Returns the stored form of a value. A value without tags and a collection or root are returned unmodified. */
     public static TypedValue wrap(TypedValue value, List<TagGeneration> tags) {
         if (tags.isEmpty() || !(value.isString() || value.isPlaceholder())) {
             return value;
@@ -57,8 +57,9 @@ public final class TagEnvelope {
         return cell instanceof Cell.Live live ? unwrap(live) : cell;
     }
 
-    private static boolean isEnvelope(Cell.Live cell) {
-        return cell.kind() == TypedValue.Kind.TAG_ENVELOPE;
+    /** Returns whether a stored cell has tags. */
+    public static boolean isEnvelope(@Nullable Cell cell) {
+        return cell instanceof Cell.Live live && live.kind() == TypedValue.Kind.TAG_ENVELOPE;
     }
 
     private static WireReader content(Cell.Live cell) {

@@ -165,7 +165,9 @@ public final class CasCall<R> {
 
     /** Applies the function to the value without its tags, and adds the tags to the result. */
     private UpdateFunction.Update<R> applyToValue(Cell current, long wallMillis) {
-        UpdateFunction.Update<R> step = change.applyToCell(TagEnvelope.unwrap(current), wallMillis);
+        UpdateFunction.Update<R> step = TagEnvelope.isEnvelope(current)
+                ? change.applyToTagged(TagEnvelope.unwrap(current), wallMillis)
+                : change.applyToCell(current, wallMillis);
         if (!(step instanceof UpdateFunction.Update.Put<R> put)) {
             return step;
         }

@@ -26,14 +26,14 @@ import org.jspecify.annotations.Nullable;
  * @param defaultTtl the cache's default TTL, or null if it has none
  * @param tags the tags of the request
  */
-record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl, List<TagGeneration> tags)
+public record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl, List<TagGeneration> tags)
         implements UpdateFunction<ClientOperation.OperationOutcome> {
 
     /** Maximum length of a {@code long} in decimal, including the sign. */
     private static final int MAX_DIGITS = 20;
 
     /** The outcome of the operation. */
-    sealed interface OperationOutcome {
+    public sealed interface OperationOutcome {
 
         /**
          * Returns the result to send to the client.
@@ -64,11 +64,13 @@ record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl,
     @Override
     public Update<OperationOutcome> apply(Cell.@Nullable Live current, long wallMillis) {
         Update<OperationOutcome> step = applyOperation(current, wallMillis);
-        return !tags.isEmpty()
-                        && step instanceof Update.Put<OperationOutcome> put
-                        && put.value().isCollection()
-                ? invalid(TagEnvelope.COLLECTION_REJECTION.detail())
-                : step;
+        if (tags.isEmpty() || !(step instanceof Update.Put<OperationOutcome> put)) {
+            return step;
+        }
+        if (put.value().isPagedString()) {
+            return invalid("a string that is stored in pages cannot get tags; write it again with its tags");
+        }
+        return put.value().isCollection() ? invalid(TagEnvelope.COLLECTION_REJECTION.detail()) : step;
     }
 
     private Update<OperationOutcome> applyOperation(Cell.@Nullable Live current, long wallMillis) {
@@ -106,6 +108,21 @@ record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl,
                 expire(entry, it.timeToLiveMillis(), wallMillis, new OperationOutcome.Completed(true, currentValue));
             case AtomicOperation.Increment it -> increment(it, entry, wallMillis);
         };
+    }
+
+    /** Returns whether the operation's condition depends on the bytes of the current value. */
+    public boolean isComparison() {
+        return operation instanceof AtomicOperation.CompareAndSet
+                || operation instanceof AtomicOperation.CompareAndRemove;
+    }
+
+    /** A comparison that has met a paged string is submitted again, by a caller that can read its pages. */
+    @Override
+    public boolean isFinal(OperationOutcome outcome) {
+        return !(isComparison()
+                && outcome instanceof OperationOutcome.Completed completed
+                && completed.value() != null
+                && completed.value().isPagedString());
     }
 
     @Override

@@ -326,6 +326,11 @@ final class ExecutionPhase {
         }
 
         @Override
+        public boolean hasTags(Key key) {
+            return TagEnvelope.isEnvelope(Cell.visible(stored(key), wallMillis));
+        }
+
+        @Override
         public void dropTags(Key key) {
             untagged.add(key);
         }

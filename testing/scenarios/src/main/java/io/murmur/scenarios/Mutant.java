@@ -1676,6 +1676,22 @@ enum Mutant {
         }
     },
 
+    /** A string is converted to pages while nodes of the previous release may be running. */
+    PAGE_STRINGS_BEFORE_UPGRADE("PagedStringRulesTest#stringStaysFlatUntilTheUpgradeIsFinalized") {
+        @Override
+        Ring mutatePageRing(Ring ring) {
+            return ring.withVersion(ClusterVersion.V5);
+        }
+    },
+
+    /** A string with tags is converted to pages, which drops its tags. */
+    PAGE_TAGGED_STRING("PagedStringRulesTest#stringWithTagsStaysFlat") {
+        @Override
+        <R> UpdateFunction<R> mutatePagedChange(UpdateFunction<R> function) {
+            return (UpdateFunction.OfCell<R>) function::applyToCell;
+        }
+    },
+
     /** A region changes a root whose pages it cannot reach. */
     CHANGE_ROOT_WITHOUT_PAGES("RegionalPagesTest#regionContinuesWithoutPagesThatHaveNotArrived") {
         @Override

@@ -28,6 +28,9 @@ public interface TransactionView {
      */
     void put(Key key, Cell cell);
 
+    /** Returns whether a key that this run has {@linkplain #get read} had tags before the run. */
+    boolean hasTags(Key key);
+
     /** Stores the value that this run has {@linkplain #put put} without the key's tags, which it otherwise keeps. */
     void dropTags(Key key);
 

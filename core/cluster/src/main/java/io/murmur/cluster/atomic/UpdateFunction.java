@@ -28,6 +28,11 @@ public interface UpdateFunction<R> {
         return apply(Cell.visible(current, wallMillis), wallMillis);
     }
 
+    /** Like {@link #applyToCell}, for a value whose tags have been removed. They are added to the result again. */
+    default Update<R> applyToTagged(Cell current, long wallMillis) {
+        return applyToCell(current, wallMillis);
+    }
+
     /**
      * Returns whether this function only {@linkplain Cell#isRewrite rewrites} the key's cell with a new version, which
      * clients do not see as a change.

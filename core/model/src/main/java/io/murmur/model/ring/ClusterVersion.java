@@ -11,9 +11,9 @@ public final class ClusterVersion {
     public static final int V4 = 4;
 
     /**
-     * The version of release 0.2.0. It adds the cluster-mode Redis ports to gossip, the listing of scripts, and the
-     * fallbacks of large collections. Promises also carry a replica's acknowledged cells, and prepare requests a
-     * priority.
+     * The version of release 0.2.0. It adds the cluster-mode Redis ports to gossip, the listing of scripts, paged
+     * strings, and the fallbacks of large collections. Promises also carry a replica's acknowledged cells, and prepare
+     * requests a priority.
      */
     public static final int V5 = 5;
 

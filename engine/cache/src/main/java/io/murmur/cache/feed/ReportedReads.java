@@ -117,6 +117,8 @@ final class ReportedReads {
         Cell cell = keyReports == null ? null : keyReports.cell();
         if (keyReports == null
                 || cell == null
+                // The consumer's own read replaces the root with the string.
+                || (cell instanceof Cell.Live live && live.value().isPagedString())
                 || !keyReports.isPlannedFor(ring)
                 || keyReports.plan().isJoint()
                 || (invalidatedByReport != null && invalidatedByReport[key.slot()] >= keyReports.firstReportNumber())) {

@@ -80,7 +80,7 @@ public final class ViewCoordinator {
                 && (request.level() == null || !request.level().isSerial())) {
             return new Failure.BadRequest("changing a collection needs level SERIAL or LOCAL_SERIAL");
         }
-        int maxBytes = settings.limits().maxValueBytes();
+        int maxBytes = settings.limits().maxFlatBytes();
         for (ViewElement element : request.operation().elements()) {
             int bytes = element.name().length + element.valueBytes();
             if (bytes > maxBytes) {

@@ -213,6 +213,12 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
         }
 
         @Override
+        public Update<Object> applyToTagged(Cell current, long wallMillis) {
+            operation.onTagsFound(key);
+            return applyToCell(current, wallMillis);
+        }
+
+        @Override
         public Update<Object> applyToCell(Cell current, long wallMillis) {
             if (postponed != null
                     && current instanceof Cell.Live live
@@ -377,6 +383,9 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
                 throw new RunResult.NeedKey(key).toException();
             }
             Cell cell = view.get(key);
+            if (view.hasTags(key)) {
+                operation.onTagsFound(key);
+            }
             operation.store().fallbacks().requireResolved(key, cell, level);
             return cell;
         }

@@ -22,8 +22,10 @@ import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -68,6 +70,12 @@ public final class AtomicExecutor implements PageSource {
     private @Nullable PinnedPages pinned;
     private @Nullable FreshIds ids;
     private @Nullable CollectionCopies copies;
+    private @Nullable StringUploads uploads;
+    private Consistency changeLevel = Consistency.SERIAL;
+
+    /** The keys at which a run has found tags. A root cannot carry them, so their strings stay flat. */
+    private Set<Key> taggedKeys = Set.of();
+
     private int maxElements = UNLIMITED;
     private int lookups;
 
@@ -100,7 +108,7 @@ public final class AtomicExecutor implements PageSource {
 
             @Override
             public TreeShape shape() {
-                return store.settings().shape();
+                return hasTags(key) ? store.shape().withFlatStrings() : store.shape();
             }
 
             @Override
@@ -118,6 +126,22 @@ public final class AtomicExecutor implements PageSource {
                 if (maxElements != UNLIMITED) {
                     throw new RunResult.NeedWorker().toException();
                 }
+            }
+
+            @Override
+            public void releasePages() {
+                // On an event loop, a missing page reruns the whole transaction, which needs all its pages again.
+                if (maxElements == UNLIMITED) {
+                    unpin();
+                }
+            }
+
+            @Override
+            public TypedValue upload(byte[] content) {
+                if (uploads == null) {
+                    uploads = new StringUploads(AtomicExecutor.this);
+                }
+                return uploads.upload(key, content, changeLevel);
             }
 
             @Override
@@ -143,6 +167,7 @@ public final class AtomicExecutor implements PageSource {
             @Nullable IdempotencyKey origin,
             UpdateFunction<R> function,
             Consumer<CasOutcome<R>> callback) {
+        changeLevel = level;
         AtomicRequest.OneKey<R> request =
                 new AtomicRequest.OneKey<>(key, level, sinceNanos, deadlineNanos, origin, function);
         new AtomicAttempt.OneKey<>(this, request, callback).submit();
@@ -164,6 +189,7 @@ public final class AtomicExecutor implements PageSource {
             Key key = keys.getFirst();
             update(key, level, sinceNanos, deadlineNanos, null, new OneKeyTask<>(key, task), callback);
         } else {
+            changeLevel = level;
             new AtomicAttempt.Transaction<>(this, keys, level, sinceNanos, deadlineNanos, task, callback).submit();
         }
     }
@@ -363,6 +389,24 @@ public final class AtomicExecutor implements PageSource {
 
     boolean isClientWaiting() {
         return caller != null && caller.isClientWaiting();
+    }
+
+    /** Ends a task that may outlive the deadline with a {@link PageException} if its client has left. */
+    void requireWaitingClient() {
+        if (mayOutliveDeadline() && !isClientWaiting()) {
+            throw new PageException(Failure.Timeout.of(Failure.Timeout.Cause.PAGES));
+        }
+    }
+
+    void onTagsFound(Key key) {
+        if (taggedKeys.isEmpty()) {
+            taggedKeys = new HashSet<>();
+        }
+        taggedKeys.add(key);
+    }
+
+    boolean hasTags(Key key) {
+        return !taggedKeys.isEmpty() && taggedKeys.contains(key);
     }
 
     PageRequests requestsBetweenRuns(long deadlineNanos) {

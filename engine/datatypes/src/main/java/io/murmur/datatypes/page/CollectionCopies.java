@@ -11,7 +11,6 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
 import io.murmur.model.TypedValue;
-import io.murmur.protocol.Failure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -92,9 +91,7 @@ final class CollectionCopies {
             if (batch.isEmpty()) {
                 return completedFuture(null);
             }
-            if (operation.mayOutliveDeadline() && !operation.isClientWaiting()) {
-                throw new PageException(Failure.Timeout.of(Failure.Timeout.Cause.PAGES));
-            }
+            operation.requireWaitingClient();
             return retainSource()
                     .thenCompose(done ->
                             operation.newRequests().readFirst(source, List.copyOf(batch), Limits.VALUE_CEILING_BYTES))

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * because the root can reach that region without them. {@link FallbackResolver} removes or restores it. The nested
  * types are its atomic operations, which return whether the root still had the expected fallback.
  *
- * @param value the earlier value, or null if the key held no collection
+ * @param value the earlier value, or null if the key is deleted instead
  * @param expiresAtMillis the expiry time of that value
  * @param quorumId the {@link PageQuorum} that holds all pages of the root
  * @param stamp changes whenever the root starts to need further pages that some region may lack
@@ -39,14 +39,18 @@ public record Fallback(@Nullable TypedValue value, long expiresAtMillis, String 
         }
     }
 
-    /** Returns the fallback for a root that replaces a cell. */
-    static Fallback replacing(Cell replaced, PageQuorum quorum) {
+    /**
+     * Returns the fallback for a root that replaces a cell.
+     *
+     * @param keepsString whether the key can return to a flat string
+     */
+    static Fallback replacing(Cell replaced, boolean keepsString, PageQuorum quorum) {
         Fallback earlier = of(replaced);
         if (earlier != null) {
             return earlier;
         }
         return replaced instanceof Cell.Live live
-                        && live.value().isCollection()
+                        && (live.value().isString() ? keepsString : live.value().isCollection() || live.value().isPaged())
                         && live.value().length() <= MAX_VALUE_BYTES
                 ? new Fallback(live.value(), live.expiresAtMillis(), quorum.id(), 0)
                 : new Fallback(null, Cell.NEVER, quorum.id(), 0);

@@ -5,10 +5,13 @@ import com.google.common.util.concurrent.AtomicLongMap;
 import io.murmur.cluster.CellObserver;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.PageName;
+import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.model.Clock;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.protocol.Failure;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,6 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Stores the pages of large collections in the cluster. Each node has one. Thread-safe. */
 public final class PageStore {
     private final PageSettings settings;
+    private final TreeShape flatStringShape;
     private final AtomicBackend cluster;
     private final Clock clock;
     private final PageCache cache;
@@ -34,6 +38,7 @@ public final class PageStore {
     /** Creates the store of the node {@code self}. */
     public PageStore(PageSettings settings, AtomicBackend cluster, Clock clock, NodeId self) {
         this.settings = settings;
+        this.flatStringShape = settings.shape().withFlatStrings();
         this.cluster = cluster;
         this.clock = clock;
         this.self = self;
@@ -90,6 +95,23 @@ public final class PageStore {
     /** Returns the replicas that must hold the pages of this node's changes at a level. */
     PageQuorum quorum(Consistency level) {
         return PageQuorum.of(cluster.ring(), self, level);
+    }
+
+    /** Returns the shape of new pages, which converts no string while older nodes could not read it. */
+    TreeShape shape() {
+        return hasPagedStrings() ? settings.shape() : flatStringShape;
+    }
+
+    private boolean hasPagedStrings() {
+        return cluster.ring().version() >= ClusterVersion.V5;
+    }
+
+    /** Throws a {@link PageException} if the cluster's version has no paged strings. */
+    void requirePagedStrings() {
+        if (!hasPagedStrings()) {
+            throw new PageException(new Failure.BadRequest(
+                    ClusterVersion.notFinalized("storing a large string in pages", ClusterVersion.V5)));
+        }
     }
 
     FallbackResolver fallbacks() {

@@ -154,6 +154,10 @@ final class RootAdmission {
          * @param previous the root with the same id before the change, or null if there was none
          */
         private TypedValue admit(Placed next, Cell replaced, @Nullable Placed previous) {
+            boolean isString = next.root.value().isPagedString();
+            if (isString) {
+                store.requirePagedStrings();
+            }
             if (store.cluster().isFull(next.key) && grows(next.root, replaced, previous)) {
                 throw new PageException(new Failure.CacheFull(next.key.cache()));
             }
@@ -188,7 +192,9 @@ final class RootAdmission {
             boolean mayLackPages = !regional.isEmpty() || (previous == null && !operation.hasCreated(id));
             Fallback fallback = previous == null ? null : Fallback.of(replaced);
             if (mayLackPages && keepsFallbacks()) {
-                fallback = Fallback.replacing(replaced, quorum).restamped(root, regional);
+                // A restored string would have lost its tags.
+                boolean keepsString = isString && !operation.hasTags(next.key);
+                fallback = Fallback.replacing(replaced, keepsString, quorum).restamped(root, regional);
             }
             return fallback == null ? root.withFallback(null) : fallback.attachTo(root);
         }

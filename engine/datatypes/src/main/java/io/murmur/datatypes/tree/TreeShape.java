@@ -9,18 +9,31 @@ package io.murmur.datatypes.tree;
  * @param edgeBytes the size up to which the first and the last leaf stay in the root
  * @param largeValueBytes the size above which a value gets its own page
  * @param maxChildren the maximum number of children of a branch page; at least 4
+ * @param flatStringBytes the length above which changing a part of a string converts it to pages
  */
 public record TreeShape(
-        int flatBytes, int pageBytes, int rootBufferBytes, int edgeBytes, int largeValueBytes, int maxChildren) {
+        int flatBytes,
+        int pageBytes,
+        int rootBufferBytes,
+        int edgeBytes,
+        int largeValueBytes,
+        int maxChildren,
+        int flatStringBytes) {
 
-    public static final TreeShape DEFAULT = new TreeShape(4096, 4096, 1536, 768, 1024, 16);
+    public static final TreeShape DEFAULT = new TreeShape(4096, 4096, 1536, 768, 1024, 16, 32 << 10);
 
     /** Gives a few dozen elements a tree of several levels, for tests. */
-    public static final TreeShape TINY = new TreeShape(48, 64, 32, 24, 24, 4);
+    public static final TreeShape TINY = new TreeShape(48, 64, 32, 24, 24, 4, 64);
 
     /** Returns a shape that converts collections above another size. */
     public TreeShape withFlatBytes(int bytes) {
-        return new TreeShape(bytes, pageBytes, rootBufferBytes, edgeBytes, largeValueBytes, maxChildren);
+        return new TreeShape(bytes, pageBytes, rootBufferBytes, edgeBytes, largeValueBytes, maxChildren, flatStringBytes);
+    }
+
+    /** Returns a shape in which no change converts a string to pages. */
+    public TreeShape withFlatStrings() {
+        return new TreeShape(
+                flatBytes, pageBytes, rootBufferBytes, edgeBytes, largeValueBytes, maxChildren, Integer.MAX_VALUE);
     }
 
     /** Returns how many adjacent subtrees of equal height move from the root to a new branch page. */

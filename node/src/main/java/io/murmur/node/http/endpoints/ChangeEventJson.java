@@ -3,6 +3,7 @@ package io.murmur.node.http.endpoints;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Utf8;
+import io.murmur.model.Limits;
 import io.murmur.model.TypedValue;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -21,6 +22,9 @@ public final class ChangeEventJson {
     public static String put(byte[] key, TypedValue stored, Instant writtenAt, Optional<Instant> expiresAt) {
         if (stored.isPlaceholder()) {
             return removed(key);
+        }
+        if (stored.isPagedString()) {
+            return unreadable(key, "this key holds a string of more than " + Limits.VALUE_CEILING_BYTES + " bytes");
         }
         if (stored.isCollection()) {
             return unreadable(key, "this key holds a hash, a set, a list or a stream");

@@ -12,6 +12,7 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
 import io.murmur.model.KeyKind;
+import io.murmur.model.Limits;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Ring;
@@ -326,15 +327,23 @@ public final class ClusterKeyspace implements Keyspace {
 
     @Override
     public void put(CommandCall call, byte[] key, byte[] value, long timeToLiveMillis, Runnable callback) {
-        if (KeyEvent.needPreviousValue(call.cache().events())) {
-            // The enabled notifications depend on the previous value, which only an atomic operation can provide.
+        boolean isPaged = value.length > Limits.VALUE_CEILING_BYTES;
+        if (isPaged || KeyEvent.needPreviousValue(call.cache().events())) {
+            // Only an atomic operation can commit a root, or provide the previous value for notifications.
             long expiresAtMillis = StagedKeyspace.expiresAtMillis(call, timeToLiveMillis, wallMillis());
             call.session().tracking().wrote(key(call, key), timeToLiveMillis, clock);
-            TypedValue string = TypedValue.string(value);
             boolean hasTtl = timeToLiveMillis > 0;
-            UpdateFunction<KeyChange> replace = (current, now) -> new UpdateFunction.Update.Put<>(
-                    string, expiresAtMillis, KeyChange.written(current, string, hasTtl, List.of()), false);
-            update(call, key, unconditionalLevel(call), replace, done -> callback.run());
+            UpdateFunction<KeyChange> replace = (current, now) -> {
+                TypedValue string = encodeString(call, key, value);
+                return new UpdateFunction.Update.Put<>(
+                        string,
+                        // The upload of the pages does not count towards the TTL.
+                        isPaged ? StagedKeyspace.expiresAtMillis(call, timeToLiveMillis, now) : expiresAtMillis,
+                        KeyChange.written(current, string, hasTtl, List.of()),
+                        false);
+            };
+            Consistency level = isPaged ? call.levels().atomic() : unconditionalLevel(call);
+            update(call, key, level, replace, done -> callback.run());
             return;
         }
         Key to = key(call, key);
@@ -431,7 +440,8 @@ public final class ClusterKeyspace implements Keyspace {
     }
 
     private void putEach(CommandCall call, List<byte[]> pairs, long timeToLiveMillis, Runnable callback) {
-        if (KeyEvent.needPreviousValue(call.cache().events()) && !pairs.isEmpty()) {
+        boolean hasPagedValue = pairs.stream().anyMatch(bytes -> bytes.length > Limits.VALUE_CEILING_BYTES);
+        if (hasPagedValue || (KeyEvent.needPreviousValue(call.cache().events()) && !pairs.isEmpty())) {
             Runnable others = () -> putEach(call, pairs.subList(2, pairs.size()), timeToLiveMillis, callback);
             put(call, pairs.get(0), pairs.get(1), timeToLiveMillis, others);
             return;

@@ -85,6 +85,16 @@ final class DetachedPages {
         }
 
         @Override
+        public void releasePages() {
+            current.releasePages();
+        }
+
+        @Override
+        public @Nullable TypedValue upload(byte[] content) {
+            return current.upload(content);
+        }
+
+        @Override
         public CollectionId newId() {
             return current.newId();
         }

@@ -1,12 +1,15 @@
 package io.murmur.redis.keyspace;
 
 import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.datatypes.collection.StringValue;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.Limits;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
@@ -68,11 +71,25 @@ public interface Keyspace {
      */
     PageContext pages(CommandCall call, byte[] key);
 
+    /**
+     * Returns the value that stores an argument of a command at a key, in pages if it is too large for a cell. Call it
+     * only within a function passed to {@link #update} or {@link #transact}, which then may run again.
+     */
+    default TypedValue encodeString(CommandCall call, byte[] key, byte[] string) {
+        if (string.length <= Limits.VALUE_CEILING_BYTES) {
+            return TypedValue.string(string);
+        }
+        PageContext pages = pages(call, key);
+        // Each run of a script creates its arguments again.
+        TypedValue uploaded = call.isFromScript() ? null : pages.upload(string);
+        return uploaded != null ? uploaded : StringValue.encode(string, pages);
+    }
+
     /** Counts the keys that exist. A repeated key is counted each time. */
     void count(CommandCall call, List<byte[]> keys, LongConsumer callback);
 
     /**
-     * Writes a string unconditionally, and drops the tags of its key.
+     * Writes a string unconditionally, and drops the tags of its key. One that needs pages uses the serial level.
      *
      * @param timeToLiveMillis as in {@link ClientRequest.Put}: milliseconds, {@link ClientRequest#TTL_CACHE_DEFAULT} or
      *     {@link ClientRequest#TTL_NONE}

@@ -6,7 +6,7 @@ import io.murmur.redis.resp.Reply;
  * The elements of a collection that make up a reply. They have positions from 0, and can be read in parts.
  *
  * @param size the number of elements
- * @param positions the number of positions; more than {@code size} if the reader skips some
+ * @param positions the number of positions; differs from {@code size} if the reader skips or groups elements
  * @param <C> the collection type
  */
 public record Selection<C>(int size, int positions, Reader<C> reader) {

@@ -370,7 +370,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
 
     @Override
     public void put(CommandCall call, byte[] key, byte[] string, long timeToLiveMillis, Runnable callback) {
-        TypedValue value = TypedValue.string(string);
+        TypedValue value = encodeString(call, key, string);
         Key used = use(call, key);
         // Without notifications, the write does not depend on the previous value.
         if (!call.cache().events().isEmpty()) {

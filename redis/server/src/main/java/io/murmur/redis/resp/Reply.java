@@ -104,15 +104,15 @@ public sealed interface Reply {
     record Series(List<? extends Reply> replies) implements Reply {}
 
     /**
-     * An aggregate that is too large to build in memory, and is read in parts while it is sent.
+     * An aggregate or string that is too large to build in memory, and is read in parts while it is sent.
      *
-     * @param size the total number of items, pairs or rows in all parts
+     * @param size the total number of items, pairs, rows or bytes in all parts
      */
     record Streamed(long size, Parts parts) implements Reply {}
 
     /**
-     * The parts of a {@link Streamed} reply. They all have the same type: {@link Array}, {@link Distinct},
-     * {@link Pairs}, or {@link Rows} with two columns. Confined to the connection's event loop.
+     * The parts of a {@link Streamed} reply. They all have the same type: {@link Bulk}, {@link Array},
+     * {@link Distinct}, {@link Pairs}, or {@link Rows} with two columns. Confined to the connection's event loop.
      */
     interface Parts {
         boolean hasNext();

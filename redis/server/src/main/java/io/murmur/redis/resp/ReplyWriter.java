@@ -234,6 +234,10 @@ public final class ReplyWriter {
 
     /** Encodes the header of a streamed reply, whose type is that of its first part. */
     public void writeHeader(Reply.Streamed streamed, Reply firstPart, int protocol) {
+        if (firstPart instanceof Reply.Bulk) {
+            header('$', streamed.size());
+            return;
+        }
         boolean isFlattened = firstPart instanceof Reply.Pairs || (firstPart instanceof Reply.Rows && protocol < 3);
         writeHeader(firstPart, isFlattened ? 2 * streamed.size() : streamed.size(), protocol);
     }
@@ -251,6 +255,11 @@ public final class ReplyWriter {
 
     private void string(char typeByte, byte[] text) {
         header(typeByte, text.length);
+        writePart(text, true);
+    }
+
+    /** Encodes the next bytes of a string whose header has been written. */
+    public void writePart(byte[] text, boolean isLast) {
         if (text.length >= LARGE_STRING_BYTES) {
             flush();
             bytes += text.length;
@@ -258,7 +267,9 @@ public final class ReplyWriter {
         } else {
             out().writeBytes(text);
         }
-        out().writeShort(CRLF);
+        if (isLast) {
+            out().writeShort(CRLF);
+        }
     }
 
     /** Writes a single-line reply, replacing CR and LF with spaces. */

@@ -1,6 +1,7 @@
 package io.murmur.redis.server;
 
 import io.murmur.model.CacheSettings;
+import io.murmur.model.Limits;
 import io.murmur.redis.command.CommandPermissions;
 import io.murmur.redis.command.Commands;
 import io.murmur.redis.command.LevelOptions;
@@ -16,12 +17,18 @@ import io.murmur.redis.session.ResolvedCommand;
 import io.murmur.security.User;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves a request to its command, cache and consistency levels, and checks that the client may run it on this node.
  */
 final class CommandResolver {
+
+    /** The commands whose values may be too large for a cell. */
+    private static final Set<String> STRING_WRITES = Set.of(
+            "set", "setnx", "setex", "psetex", "getset", "mset", "msetnx", "msetex", "append", "setrange", "restore",
+            "restore-asking");
 
     private final RespServer server;
     private final ClientSession session;
@@ -58,6 +65,9 @@ final class CommandResolver {
                 throw new CommandException("ERR MURMUR WITH cannot be nested");
             }
         }
+        if (inner.bytes() > Limits.VALUE_CEILING_BYTES && !STRING_WRITES.contains(command.name())) {
+            checkFlatArguments(inner);
+        }
         List<byte[]> keys = command.keys().of(inner);
         CacheSettings cache = CommandPermissions.cache(server.host(), session, command, inner, keys);
         checkPermissions(command, cache, false);
@@ -79,6 +89,15 @@ final class CommandResolver {
             hashes[i] = Arrays.hashCode(keys.get(i));
         }
         return new ResolvedCommand(command, inner, levels, cache, hashes);
+    }
+
+    private static void checkFlatArguments(CommandRequest request) {
+        for (byte[] argument : request.arguments(1)) {
+            if (argument.length > Limits.VALUE_CEILING_BYTES) {
+                throw new CommandException("ERR bad request: value too large: " + argument.length + " bytes; at most "
+                        + Limits.VALUE_CEILING_BYTES + " are allowed, except in commands that store a string");
+            }
+        }
     }
 
     /** Returns the {@code MOVED} error for a command, or null if the command should run on this node. */

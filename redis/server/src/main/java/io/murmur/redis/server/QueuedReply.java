@@ -176,6 +176,10 @@ final class QueuedReply {
             heapBytes += current.parts().heapBytes();
         }
         partBytes = ReplyWriter.bytesOf(part);
-        open.push(Objects.requireNonNull(ReplyWriter.elementsOf(part, protocol)).iterator());
+        if (part instanceof Reply.Bulk bulk) {
+            writer.writePart(bulk.bytes(), !current.parts().hasNext());
+        } else {
+            open.push(Objects.requireNonNull(ReplyWriter.elementsOf(part, protocol)).iterator());
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.murmur.redis.server;
 
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.Limits;
 import io.murmur.redis.backend.ChangeBackend;
 import io.murmur.redis.command.CommandPermissions;
 import io.murmur.redis.command.Commands;
@@ -86,6 +87,10 @@ public final class RespServer implements Clients {
 
     /** Maximum request size, which fits the largest transaction. */
     private static final long MAX_REQUEST_BYTES = TransactionFunction.MAX_WRITTEN_BYTES;
+
+    /** The size of the largest string that this node's heap can receive. */
+    private static final long MAX_STRING_BYTES =
+            Math.max(Limits.VALUE_CEILING_BYTES, Runtime.getRuntime().maxMemory() / 4);
 
     /**
      * The limit for unread large replies, as a multiple of the request budget. Most replies refer to values that are in
@@ -354,9 +359,9 @@ public final class RespServer implements Clients {
                 : new RequestDecoder.Bounds(
                         MAX_ARGUMENTS,
                         host.maxValueBytes(),
-                        Math.min(
-                                MAX_REQUEST_BYTES,
-                                Math.max(requestBytes.maxBytes(), host.maxValueBytes() + (1 << 20))));
+                        Math.max(
+                                Math.min(MAX_REQUEST_BYTES, requestBytes.maxBytes()),
+                                Math.min(MAX_STRING_BYTES, host.maxValueBytes()) + (1 << 20)));
     }
 
     /** Whether a new connection is accepted, or why it is rejected. */

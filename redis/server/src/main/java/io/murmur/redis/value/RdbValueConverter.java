@@ -6,6 +6,7 @@ import io.murmur.datatypes.collection.HashFields;
 import io.murmur.datatypes.collection.MemberSet;
 import io.murmur.datatypes.collection.ScoredMembers;
 import io.murmur.datatypes.collection.StoredCollection;
+import io.murmur.datatypes.collection.StringValue;
 import io.murmur.datatypes.stream.EntryStream;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
@@ -27,7 +28,7 @@ public final class RdbValueConverter {
      */
     public static TypedValue fromRedis(RedisValue dumped, PageContext pages) {
         return switch (dumped) {
-            case RedisValue.Text text -> TypedValue.string(text.bytes());
+            case RedisValue.Text text -> StringValue.encode(text.bytes(), pages);
             case RedisValue.Elements elements -> {
                 ElementList list = ElementList.empty(pages);
                 elements.elements().forEach(element -> list.push(new BinaryString(element), false));
@@ -69,6 +70,10 @@ public final class RdbValueConverter {
     public static RedisValue toRedis(Cell.Live cell, long nowMillis, PageContext pages) {
         return switch (cell.kind()) {
             case STRING -> new RedisValue.Text(cell.bytes());
+            case PAGED_STRING -> {
+                StringValue string = StringValue.of(cell, pages);
+                yield new RedisValue.Text(string.read(0, string.size()));
+            }
             case LIST, PAGED_LIST ->
                 new RedisValue.Elements(
                         bytes(ElementList.of(cell, nowMillis, pages).elements()));

@@ -28,7 +28,7 @@ public final class ValueType {
     /** Returns the type name of a stored value. */
     public static String name(TypedValue value) {
         return switch (value.kind()) {
-            case STRING -> "string";
+            case STRING, PAGED_STRING -> "string";
             case HASH, PAGED_HASH -> "hash";
             case SET, EXPIRING_SET, PAGED_SET -> "set";
             case SORTED_SET, PAGED_SORTED_SET -> "zset";
@@ -39,10 +39,11 @@ public final class ValueType {
         };
     }
 
-    /** Returns the name that OBJECT ENCODING reports for a collection, or null for a string. */
+    /** Returns the name that OBJECT ENCODING reports for a value, or null for a flat string. */
     public static @Nullable String encoding(Cell.Live found, PageContext pages) {
         return switch (found.kind()) {
             case STRING -> null;
+            case PAGED_STRING -> "raw";
             case HASH -> isSmall(HashFields.of(found, 0, pages).size(), found) ? "listpack" : "hashtable";
             case SET, EXPIRING_SET -> isSmall(MemberSet.of(found, 0, pages).size(), found) ? "listpack" : "hashtable";
             case SORTED_SET -> isSmall(ScoredMembers.of(found, 0, pages).size(), found) ? "listpack" : "skiplist";

@@ -31,6 +31,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.provider.redis.spring.RedisLockProvider;
@@ -44,6 +45,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.redisson.Redisson;
+import org.redisson.api.RBitSet;
+import org.redisson.api.RBloomFilter;
 import org.redisson.api.RLock;
 import org.redisson.api.RMap;
 import org.redisson.api.RMapCache;
@@ -184,6 +187,27 @@ class LibrariesTest {
         });
         cache.put("mortal", 1, 200, TimeUnit.MILLISECONDS);
         Await.until("the entry expires", WAIT_TIMEOUT, () -> cache.get("mortal") == null);
+    }
+
+    @Test
+    void redissonBloomFilterAndBitSetAreLarge() {
+        RedissonClient client = redisson();
+        RBloomFilter<Integer> filter = client.getBloomFilter("bloom");
+        assertThat(filter.tryInit(400_000_000, 0.01)).isTrue();
+        List<Integer> added = IntStream.range(0, 200).boxed().toList();
+        assertThat(filter.add(added)).isEqualTo(200);
+        assertThat(filter.add(200)).isTrue();
+        assertThat(filter.contains(added)).isEqualTo(200);
+        assertThat(filter.contains(201)).isFalse();
+        assertThat(filter.count()).isEqualTo(201);
+
+        RBitSet bits = client.getBitSet("bits");
+        bits.set(4_000_000_000L);
+        bits.set(10, 20);
+        client.getBitSet("other").set(3_000_000_000L);
+        bits.or("other");
+        assertThat(bits.get(3_000_000_000L)).isTrue();
+        assertThat(bits.cardinality()).isEqualTo(12);
     }
 
     @Test

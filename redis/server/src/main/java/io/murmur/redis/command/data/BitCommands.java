@@ -1,11 +1,8 @@
 package io.murmur.redis.command.data;
 
-import static io.murmur.redis.command.data.StringUpdates.bytes;
 import static io.murmur.redis.resp.CommandException.check;
 
-import io.murmur.cluster.atomic.UpdateFunction.Update;
-import io.murmur.model.Cell;
-import io.murmur.model.TypedValue;
+import io.murmur.datatypes.collection.StringValue;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.data.Bits.Operation;
 import io.murmur.redis.keyspace.Keyspace;
@@ -16,8 +13,8 @@ import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.KeyPositions;
+import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Implements the bitmap commands, such as SETBIT, BITCOUNT and BITFIELD. */
 public final class BitCommands implements CommandGroup {
@@ -25,11 +22,18 @@ public final class BitCommands implements CommandGroup {
     private static final KeyPositions BITOP_KEYS = new KeyPositions(2, -1, 1);
 
     private static final int MAX_SOURCES = 1024;
-    /** Limit on BITOP's source count times its largest source, in bytes. Bounds both memory use and event-loop time. */
-    private static final long MAX_BITOP_BYTES = 64 << 20;
+    /** Limits BITOP's source count times its longest source, which determines its CPU time. */
+    private static final long MAX_BITOP_BYTES = 8L << 30;
+
+    /** The same product, up to which BITOP runs on an event loop. */
+    private static final int MAX_FAST_BITOP_BYTES = 1 << 20;
+
+    /** A multiple of the block size of paged strings. */
+    private static final int BITOP_PART_BYTES = 64 << 10;
 
     private final Keyspace keyspace;
-    private final int maxBytes;
+    private final CollectionAccessor<StringValue> strings;
+    private final int maxLength;
 
     /**
      * Creates the bitmap commands.
@@ -38,7 +42,8 @@ public final class BitCommands implements CommandGroup {
      */
     public BitCommands(Keyspace keyspace, int maxBytes) {
         this.keyspace = keyspace;
-        this.maxBytes = maxBytes;
+        this.strings = new CollectionAccessor<>(keyspace, StringKey.DECODER);
+        this.maxLength = StringUpdates.maxLength(maxBytes);
     }
 
     @Override
@@ -74,7 +79,7 @@ public final class BitCommands implements CommandGroup {
     }
 
     private long offset(CommandRequest request) {
-        return BitField.offset(request.argument(2), 0, maxBytes);
+        return BitField.offset(request.argument(2), 0, maxLength);
     }
 
     private void set(CommandCall call) {
@@ -85,14 +90,30 @@ public final class BitCommands implements CommandGroup {
         if (bit != 0 && bit != 1) {
             throw new CommandException(error);
         }
-        Expiry defaultExpiry = Expiry.of(call.cache());
-        keyspace.update(call, request.argument(1), Bits.set(offset, (int) bit, defaultExpiry), call::reply);
+        int index = (int) (offset >> 3);
+        strings.update(call, string -> {
+            StringUpdates.checkLength(string, index, 1, maxLength);
+            string.extendTo(index + 1);
+            byte[] part = string.read(index, index + 1);
+            int previous = Bits.get(part, offset & 7);
+            if (previous != bit) {
+                Bits.set(part, offset & 7, (int) bit);
+                string.write(index, part);
+            }
+            return Reply.number(previous);
+        });
     }
 
     private void get(CommandCall call) {
         long offset = offset(call.request());
-        keyspace.get(
-                call, call.request().argument(1), found -> call.reply(Reply.number(Bits.get(bytes(found), offset))));
+        int index = (int) (offset >> 3);
+        strings.read(call, string -> Reply.number(Bits.get(string.read(index, index + 1), offset & 7)));
+    }
+
+    private void scan(CommandCall call, BitScan scan, Reply ifAbsent) {
+        byte[] key = call.request().argument(1);
+        keyspace.read(
+                call, key, found -> found == null ? ifAbsent : scan.run(found, keyspace.pages(call, key)), call::reply);
     }
 
     private void count(CommandCall call) {
@@ -103,7 +124,7 @@ public final class BitCommands implements CommandGroup {
         Bits.Range part = request.size() == 2
                 ? Bits.Range.WHOLE
                 : new Bits.Range(request.integer(2), request.integer(3), isInBits(request, 4), true);
-        keyspace.get(call, request.argument(1), found -> call.reply(Reply.number(Bits.count(bytes(found), part))));
+        scan(call, new BitScan(part.isReversed() ? Bits.Range.EMPTY : part, false, Bits.Count::new), Reply.ZERO);
     }
 
     private static boolean isInBits(CommandRequest request, int index) {
@@ -131,10 +152,8 @@ public final class BitCommands implements CommandGroup {
                 hasEnd ? request.integer(4) : -1,
                 isInBits(request, 5),
                 hasEnd);
-        keyspace.get(call, request.argument(1), found -> {
-            long none = bit == 1 ? -1 : 0;
-            call.reply(Reply.number(found == null ? none : Bits.position(bytes(found), (int) bit, part)));
-        });
+        BitScan scan = new BitScan(part, bit == 0, () -> new Bits.Position((int) bit, part));
+        scan(call, scan, Reply.number(bit == 1 ? -1 : 0));
     }
 
     private void positions(CommandCall call) {
@@ -154,10 +173,8 @@ public final class BitCommands implements CommandGroup {
         Bits.Range part = new Bits.Range(request.integer(2), request.integer(3), inBits, true);
         int bit = wanted;
         long limit = max;
-        keyspace.get(
-                call,
-                request.argument(1),
-                found -> call.reply(new Reply.Array(Bits.positions(bytes(found), bit, part, limit))));
+        Bits.Range range = part.isReversed() ? Bits.Range.EMPTY : part;
+        scan(call, new BitScan(range, bit == 0, () -> new Bits.Positions(bit, range, limit)), Reply.EMPTY_ARRAY);
     }
 
     private static Operation operation(CommandRequest request) {
@@ -178,51 +195,69 @@ public final class BitCommands implements CommandGroup {
         if (operation.needsTwoSources() && request.size() < 5) {
             throw new CommandException("ERR BITOP " + operation + " must be called with at least two source keys.");
         }
-        Expiry defaultExpiry = Expiry.of(call.cache());
         if (request.size() - 3 > MAX_SOURCES) {
             throw new CommandException("ERR BITOP takes at most " + MAX_SOURCES + " source keys");
         }
-        keyspace.getAll(call, request.arguments(3), (List<Cell.@Nullable Live> found) -> {
-            List<byte[]> strings = found.stream().map(StringUpdates::bytes).toList();
-            long longest =
-                    strings.stream().mapToInt(source -> source.length).max().orElse(0);
-            if (strings.size() * longest > MAX_BITOP_BYTES) {
-                throw new CommandException("ERR BITOP of " + strings.size() + " strings of up to " + longest
+        byte[] target = request.argument(2);
+        List<byte[]> keys = request.arguments(3);
+        strings.replace(call, target, keys, staged -> {
+            List<StringValue> sources = strings.readAllStaged(staged, call, keys);
+            int longest = sources.stream().mapToInt(StringValue::size).max().orElse(0);
+            long bytes = (long) sources.size() * longest;
+            if (bytes > MAX_BITOP_BYTES) {
+                throw new CommandException("ERR BITOP of " + sources.size() + " strings of up to " + longest
                         + " bytes exceeds the limit of " + MAX_BITOP_BYTES + " bytes in total");
             }
-            TypedValue result = TypedValue.string(operation.apply(strings));
-            Reply length = Reply.number(result.length());
-            keyspace.update(
-                    call,
-                    request.argument(2),
-                    (current, now) -> result.length() > 0
-                            ? new Update.Put<>(result, defaultExpiry.expiresAtMillis(null, now), length)
-                            : current == null ? new Update.Keep<>(length) : new Update.Remove<>(length),
-                    call::reply);
+            if (bytes > MAX_FAST_BITOP_BYTES) {
+                staged.requireWorkerThread();
+            }
+            sources.forEach(StringValue::prefetch);
+            // Reading the target shows whether it has tags, in which case the result stays flat.
+            staged.get(call, target, ignored -> {});
+            StringValue result = StringValue.of(null, staged.pages(call, target));
+            if (longest > 0) {
+                StringUpdates.checkLength(result, 0, longest, maxLength);
+                result.extendTo(longest);
+                combine(operation, sources, result);
+            }
+            return result;
         });
     }
 
+    /** Writes the result of BITOP in parts into a string of zeros, and skips the parts that no source stores. */
+    private static void combine(Operation operation, List<StringValue> sources, StringValue result) {
+        for (int offset = 0; offset < result.size(); offset += BITOP_PART_BYTES) {
+            int from = offset;
+            int length = Math.min(BITOP_PART_BYTES, result.size() - from);
+            if (operation != Operation.NOT && sources.stream().allMatch(each -> isBlank(each, from, length))) {
+                continue;
+            }
+            int to = from + Math.ceilDiv(length, Long.BYTES) * Long.BYTES;
+            byte[] part = operation.apply(sources.stream().map(each -> each.read(from, to)).toList());
+            result.write(from, part.length == length ? part : Arrays.copyOf(part, length));
+            if (result.addedBytes() > Keyspace.MAX_VALUE_BYTES) {
+                throw new CommandException("ERR the result of BITOP needs more than " + (Keyspace.MAX_VALUE_BYTES >> 20)
+                        + " MiB of storage; split the bitmaps into several keys");
+            }
+        }
+    }
+
+    private static boolean isBlank(StringValue string, int from, int length) {
+        return string.skipZeros(from) >= Math.min(string.size(), from + length);
+    }
+
     private void field(CommandCall call) {
-        List<BitField.Operation> operations = BitField.operations(call.request(), maxBytes);
+        List<BitField.Operation> operations = BitField.operations(call.request(), maxLength);
         if (BitField.isReadOnly(operations)) {
-            read(call, operations);
+            strings.read(call, string -> BitField.execute(operations, string, maxLength));
         } else {
-            Expiry defaultExpiry = Expiry.of(call.cache());
-            keyspace.update(
-                    call,
-                    call.request().argument(1),
-                    BitField.updateFunction(operations, defaultExpiry, maxBytes),
-                    call::reply);
+            strings.update(call, string -> BitField.execute(operations, string, maxLength));
         }
     }
 
     private void fieldReadOnly(CommandCall call) {
-        List<BitField.Operation> operations = BitField.operations(call.request(), maxBytes);
+        List<BitField.Operation> operations = BitField.operations(call.request(), maxLength);
         check(BitField.isReadOnly(operations), BitField.READ_ONLY);
-        read(call, operations);
-    }
-
-    private void read(CommandCall call, List<BitField.Operation> operations) {
-        keyspace.get(call, call.request().argument(1), found -> call.reply(BitField.read(found, operations)));
+        strings.read(call, string -> BitField.execute(operations, string, maxLength));
     }
 }

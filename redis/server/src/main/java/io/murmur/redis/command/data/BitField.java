@@ -1,12 +1,8 @@
 package io.murmur.redis.command.data;
 
-import static io.murmur.redis.command.data.StringUpdates.bytes;
-import static io.murmur.redis.command.data.StringUpdates.putKeepingTtl;
 import static io.murmur.redis.resp.CommandException.check;
 
-import io.murmur.cluster.atomic.UpdateFunction;
-import io.murmur.cluster.atomic.UpdateFunction.Update;
-import io.murmur.model.Cell;
+import io.murmur.datatypes.collection.StringValue;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
@@ -120,41 +116,46 @@ record BitField(long offset, int bits, boolean signed) {
         return operations.stream().allMatch(operation -> operation instanceof Operation.Get);
     }
 
-    /** Evaluates GET operations and returns their results. */
-    static Reply read(Cell.@Nullable Live current, List<Operation> operations) {
-        byte[] string = bytes(current);
-        return Reply.arrayOf(
-                operations, operation -> Reply.number(operation.field().readFrom(string)));
-    }
-
     /**
-     * Returns a function that applies the operations in order, extending the string to cover all written fields.
+     * Applies the operations in order and returns their results, after extending the string to all written fields.
      *
-     * @param defaultExpiry the lifetime of a newly created key
-     * @param maxBytes the maximum size of a value
+     * @param maxBytes the maximum length of a string
      */
-    static UpdateFunction<Reply> updateFunction(List<Operation> operations, Expiry defaultExpiry, int maxBytes) {
-        int length = (int) operations.stream()
+    static Reply execute(List<Operation> operations, StringValue string, int maxBytes) {
+        if (operations.size() > 1) {
+            string.prefetch(operations.stream().mapToInt(each -> each.field().firstByte()).toArray());
+        }
+        operations.stream()
                 .filter(operation -> !(operation instanceof Operation.Get))
-                .mapToLong(operation -> (operation.field().offset + operation.field().bits - 1) / 8 + 1)
+                .mapToInt(operation -> operation.field().endByte())
                 .max()
-                .orElse(0);
-        return (current, now) -> {
-            if (length > maxBytes) {
-                return new Update.Keep<>(Reply.error(StringUpdates.TOO_LONG));
-            }
-            byte[] previous = bytes(current);
-            byte[] next = Arrays.copyOf(previous, Math.max(previous.length, length));
-            List<Reply> replies = operations.stream()
-                    .map(operation -> execute(operation, next))
-                    .toList();
-            Reply reply = new Reply.Array(replies);
-            return current != null && Arrays.equals(previous, next)
-                    ? new Update.Keep<>(reply)
-                    : putKeepingTtl(current, now, defaultExpiry, next, reply);
-        };
+                .ifPresent(length -> {
+                    StringUpdates.checkLength(string, 0, length, maxBytes);
+                    string.extendTo(length);
+                });
+        return Reply.arrayOf(operations, operation -> execute(operation, string));
     }
 
+    private static Reply execute(Operation operation, StringValue string) {
+        BitField field = operation.field();
+        byte[] before = string.read(field.firstByte(), field.endByte());
+        byte[] after = before.clone();
+        Reply reply = execute(operation, after);
+        if (!Arrays.equals(before, after)) {
+            string.write(field.firstByte(), after);
+        }
+        return reply;
+    }
+
+    private int firstByte() {
+        return (int) (offset >> 3);
+    }
+
+    private int endByte() {
+        return (int) ((offset + bits - 1) >> 3) + 1;
+    }
+
+    /** Applies an operation to the bytes that contain its field. */
     private static Reply execute(Operation operation, byte[] string) {
         BitField field = operation.field();
         long previous = field.readFrom(string);
@@ -211,14 +212,14 @@ record BitField(long offset, int bits, boolean signed) {
     private long readFrom(byte[] string) {
         long number = 0;
         for (int i = 0; i < bits; i++) {
-            number = number << 1 | Bits.get(string, offset + i);
+            number = number << 1 | Bits.get(string, (offset & 7) + i);
         }
         return truncate(number);
     }
 
     private void write(byte[] string, long number) {
         for (int i = 0; i < bits; i++) {
-            Bits.set(string, offset + i, (int) (number >>> (bits - 1 - i)) & 1);
+            Bits.set(string, (offset & 7) + i, (int) (number >>> (bits - 1 - i)) & 1);
         }
     }
 }

@@ -1,21 +1,20 @@
 package io.murmur.redis.command.data;
 
-import static io.murmur.redis.command.data.StringUpdates.bytes;
-import static io.murmur.redis.command.data.StringUpdates.putKeepingTtl;
-
-import io.murmur.cluster.atomic.UpdateFunction;
-import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.Reply;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.function.IntBinaryOperator;
+import java.util.function.LongBinaryOperator;
 
 /** Bit operations on strings. Bit 0 is the most significant bit of the first byte. */
 final class Bits {
 
     private static final int MAX_POSITIONS = 1 << 20;
+
+    private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
 
     private Bits() {}
 
@@ -28,15 +27,16 @@ final class Bits {
     record Range(long start, long end, boolean inBits, boolean hasEnd) {
 
         static final Range WHOLE = new Range(0, -1, false, false);
+        static final Range EMPTY = new Range(1, 0, false, true);
 
         /** Returns whether both indexes are negative and in reverse order. BITPOS skips this check. */
-        private boolean isReversed() {
+        boolean isReversed() {
             return start < 0 && end < 0 && start > end;
         }
 
         /** Returns the offsets of the first and last bits. For an empty range, the first is greater than the last. */
-        private long[] bounds(byte[] string) {
-            long length = inBits ? string.length * 8L : string.length;
+        long[] bounds(int stringBytes) {
+            long length = inBits ? stringBytes * 8L : stringBytes;
             long first = Math.max(0, start < 0 ? start + length : start);
             long last = Math.min(length - 1, Math.max(0, end < 0 ? end + length : end));
             if (first > last) {
@@ -46,69 +46,121 @@ final class Bits {
         }
     }
 
-    /** Counts the set bits in a range. */
-    static long count(byte[] string, Range range) {
-        if (range.isReversed()) {
-            return 0;
-        }
-        long[] ends = range.bounds(string);
-        long count = 0;
-        for (long bit = ends[0]; bit <= ends[1]; ) {
-            if ((bit & 7) == 0 && bit + 7 <= ends[1]) {
-                count += Integer.bitCount(string[(int) (bit >> 3)] & 0xFF);
-                bit += 8;
-            } else {
-                count += get(string, bit++);
+    /** Counts the set bits. */
+    static final class Count implements BitScan.Visitor {
+
+        private long count;
+
+        @Override
+        public boolean visit(byte[] part, long start, long first, long last) {
+            for (long bit = first; bit <= last; ) {
+                if (isWord(bit, last)) {
+                    count += Long.bitCount(word(part, (int) (bit >> 3)));
+                    bit += Long.SIZE;
+                } else {
+                    count += get(part, bit++);
+                }
             }
+            return true;
         }
-        return count;
+
+        @Override
+        public Reply reply(long first, long last) {
+            return Reply.number(count);
+        }
     }
 
-    /** Returns the offset of the first bit with the given value, or -1 if there is none. */
-    static long position(byte[] string, int bitValue, Range range) {
-        long[] ends = range.bounds(string);
-        int skippedByte = bitValue == 1 ? 0 : 0xFF;
-        for (long bit = ends[0]; bit <= ends[1]; ) {
-            if ((bit & 7) == 0 && bit + 7 <= ends[1] && (string[(int) (bit >> 3)] & 0xFF) == skippedByte) {
-                bit += 8;
+    /** Finds the offset of the first bit with a value, or -1 if there is none. */
+    static final class Position implements BitScan.Visitor {
+
+        private final int bitValue;
+        private final Range range;
+        private long position = -1;
+
+        Position(int bitValue, Range range) {
+            this.bitValue = bitValue;
+            this.range = range;
+        }
+
+        @Override
+        public boolean visit(byte[] part, long start, long first, long last) {
+            long bit = find(part, bitValue, first, last);
+            position = bit > last ? -1 : start + bit;
+            return position < 0;
+        }
+
+        @Override
+        public Reply reply(long first, long last) {
+            boolean isInPadding = position < 0 && first <= last && bitValue == 0 && !range.hasEnd();
+            return Reply.number(isInPadding ? last + 1 : position);
+        }
+    }
+
+    /** Lists the offsets of the bits with a value, in ascending order. Fails if there are too many for one reply. */
+    static final class Positions implements BitScan.Visitor {
+
+        private final int bitValue;
+        private final Range range;
+        private final long max;
+        private final List<Reply> found = new ArrayList<>();
+        private long lastByte = -1;
+
+        /**
+         * Creates an empty list.
+         *
+         * @param max the result limit; a byte range may exceed it to complete the last byte
+         */
+        Positions(int bitValue, Range range, long max) {
+            this.bitValue = bitValue;
+            this.range = range;
+            this.max = max;
+        }
+
+        @Override
+        public boolean visit(byte[] part, long start, long first, long last) {
+            for (long bit = find(part, bitValue, first, last); bit <= last; bit = find(part, bitValue, bit + 1, last)) {
+                if (found.size() >= max && (range.inBits() || (start + bit) >> 3 != lastByte)) {
+                    return false;
+                }
+                if (found.size() == MAX_POSITIONS) {
+                    throw new CommandException(
+                            "ERR more than " + MAX_POSITIONS + " bits; ask for fewer at a time with LIMIT");
+                }
+                found.add(Reply.number(start + bit));
+                lastByte = (start + bit) >> 3;
+            }
+            return found.size() < max;
+        }
+
+        @Override
+        public Reply reply(long first, long last) {
+            return new Reply.Array(found);
+        }
+    }
+
+    /** Returns the first bit with a value from {@code first} to {@code last}, or a higher offset if there is none. */
+    private static long find(byte[] string, int bitValue, long first, long last) {
+        long skippedWord = bitValue == 1 ? 0 : -1;
+        long bit = first;
+        while (bit <= last) {
+            if (isWord(bit, last) && word(string, (int) (bit >> 3)) == skippedWord) {
+                bit += Long.SIZE;
             } else if (get(string, bit) == bitValue) {
-                return bit;
+                break;
             } else {
                 bit++;
             }
         }
-        return ends[0] <= ends[1] && bitValue == 0 && !range.hasEnd() ? ends[1] + 1 : -1;
+        return bit;
     }
 
-    /**
-     * Returns the offsets of the bits with the given value, in ascending order.
-     *
-     * @param max the result limit; a byte range may exceed it to complete the last byte
-     * @throws CommandException if there are too many offsets for one reply
-     */
-    static List<Reply> positions(byte[] string, int bitValue, Range range, long max) {
-        if (range.isReversed()) {
-            return List.of();
-        }
-        long[] ends = range.bounds(string);
-        int skippedByte = bitValue == 1 ? 0 : 0xFF;
-        List<Reply> found = new ArrayList<>();
-        for (long bit = ends[0]; bit <= ends[1]; bit++) {
-            boolean isByte = (bit & 7) == 0;
-            if (found.size() >= max && (range.inBits() || isByte)) {
-                break;
-            }
-            if (isByte && (string[(int) (bit >> 3)] & 0xFF) == skippedByte) {
-                bit += 7;
-            } else if (get(string, bit) == bitValue) {
-                found.add(Reply.number(bit));
-            }
-            if (found.size() > MAX_POSITIONS) {
-                throw new CommandException(
-                        "ERR more than " + MAX_POSITIONS + " bits; ask for fewer at a time with LIMIT");
-            }
-        }
-        return found;
+    /** Returns whether a bit starts eight bytes that end at or before the bit {@code last}. */
+    private static boolean isWord(long bit, long last) {
+        return (bit & 7) == 0 && bit + Long.SIZE - 1 <= last;
+    }
+
+    private static long word(byte[] string, int index) {
+        return (long) WORDS.get(string, index);
     }
 
     /** Returns the bit at an offset, or 0 if the offset is past the end. */
@@ -122,25 +174,6 @@ final class Bits {
         int index = (int) (bit >> 3);
         int mask = 1 << (7 - (bit & 7));
         string[index] = (byte) (value == 1 ? string[index] | mask : string[index] & ~mask);
-    }
-
-    /**
-     * Returns the SETBIT function, which pads the string with zeros as needed and replies with the previous bit.
-     *
-     * @param defaultExpiry the lifetime of a newly created key
-     */
-    static UpdateFunction<Reply> set(long bit, int value, Expiry defaultExpiry) {
-        return (current, now) -> {
-            byte[] previous = bytes(current);
-            int previousBit = get(previous, bit);
-            int length = (int) (bit >> 3) + 1;
-            if (current != null && length <= previous.length && previousBit == value) {
-                return new Update.Keep<>(Reply.number(previousBit));
-            }
-            byte[] next = Arrays.copyOf(previous, Math.max(previous.length, length));
-            set(next, bit, value);
-            return putKeepingTtl(current, now, defaultExpiry, next, Reply.number(previousBit));
-        };
     }
 
     /** The operators of BITOP. */
@@ -164,11 +197,9 @@ final class Bits {
             return this == DIFF || this == DIFF1 || this == ANDOR;
         }
 
-        /** Applies the operator, padding shorter sources with zeros to the length of the longest. */
+        /** Applies the operator to arrays of equal length, which is a multiple of eight. Overwrites the first. */
         byte[] apply(List<byte[]> strings) {
-            int longest =
-                    strings.stream().mapToInt(string -> string.length).max().orElse(0);
-            byte[] result = Arrays.copyOf(strings.get(0), longest);
+            byte[] result = strings.getFirst();
             List<byte[]> others = strings.subList(1, strings.size());
             switch (this) {
                 case AND -> others.forEach(other -> combine(result, other, (a, b) -> a & b));
@@ -179,9 +210,9 @@ final class Bits {
                 case DIFF1 -> combine(result, OR.apply(others), (a, b) -> ~a & b);
                 case ANDOR -> combine(result, OR.apply(others), (a, b) -> a & b);
                 case ONE -> {
-                    byte[] duplicates = new byte[longest];
+                    byte[] duplicates = new byte[result.length];
                     for (byte[] other : others) {
-                        combine(duplicates, AND.apply(List.of(result, other)), (a, b) -> a | b);
+                        combine(duplicates, AND.apply(List.of(result.clone(), other)), (a, b) -> a | b);
                         combine(result, other, (a, b) -> a | b);
                     }
                     combine(result, duplicates, (a, b) -> a & ~b);
@@ -190,9 +221,9 @@ final class Bits {
             return result;
         }
 
-        private static void combine(byte[] into, byte[] other, IntBinaryOperator operator) {
-            for (int i = 0; i < into.length; i++) {
-                into[i] = (byte) operator.applyAsInt(into[i], i < other.length ? other[i] : 0);
+        private static void combine(byte[] into, byte[] other, LongBinaryOperator operator) {
+            for (int i = 0; i < into.length; i += Long.BYTES) {
+                WORDS.set(into, i, operator.applyAsLong(word(into, i), word(other, i)));
             }
         }
     }

@@ -4,6 +4,7 @@ import static io.murmur.redis.resp.CommandException.check;
 
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
+import io.murmur.datatypes.collection.StringValue;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
@@ -29,8 +30,8 @@ import java.util.Optional;
 public final class DumpCommands implements CommandGroup {
 
     /**
-     * The maximum size of a decoded payload: twice the value limit, because some encodings double the size of small
-     * elements.
+     * The size to which a smaller payload may expand: twice the value limit, because some encodings double the size of
+     * small elements.
      */
     private static final int MAX_DECODED_BYTES = 2 * Limits.VALUE_CEILING_BYTES;
 
@@ -75,7 +76,8 @@ public final class DumpCommands implements CommandGroup {
     private record Loaded(RedisValue value, long bytes) {}
 
     private Loaded load(CommandCall call, Cell.Live cell) {
-        long bytes = cell.value().totalBytes();
+        TypedValue value = cell.value();
+        long bytes = value.isPagedString() ? StringValue.lengthOf(value) : value.totalBytes();
         check(
                 bytes <= AtomicExecutor.MAX_BYTES,
                 "ERR DUMP is limited to values of " + (AtomicExecutor.MAX_BYTES >> 20)
@@ -138,8 +140,9 @@ public final class DumpCommands implements CommandGroup {
             CommandRequest request = call.request();
             long millis = request.integer(2);
             check(millis >= 0, "ERR Invalid TTL value, must be >= 0");
+            byte[] payload = request.argument(3);
             TypedValue value = RdbValueConverter.fromRedis(
-                    DumpPayload.read(request.argument(3), MAX_DECODED_BYTES),
+                    DumpPayload.read(payload, Math.clamp(payload.length, MAX_DECODED_BYTES, AtomicExecutor.MAX_BYTES)),
                     keyspace.pages(call, request.argument(1)));
             Expiry expiry = millis == 0
                     ? Expiry.of(call.cache())

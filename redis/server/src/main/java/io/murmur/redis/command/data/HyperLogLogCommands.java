@@ -153,7 +153,7 @@ final class HyperLogLogCommands implements CommandGroup {
     }
 
     private static HyperLogLog decode(Cell.@Nullable Live cell) {
-        HyperLogLog sketch = cell == null ? HyperLogLog.empty() : HyperLogLog.decode(StringUpdates.bytes(cell));
+        HyperLogLog sketch = cell == null ? HyperLogLog.empty() : HyperLogLog.decode(StringUpdates.flatBytes(cell));
         if (sketch == null) {
             throw new CommandException("WRONGTYPE Key is not a valid HyperLogLog string value.");
         }

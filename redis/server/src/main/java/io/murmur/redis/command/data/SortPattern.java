@@ -70,7 +70,7 @@ final class SortPattern {
     /** Extracts the referenced string or hash field from a cell. Returns null if it is absent or has the wrong type. */
     byte @Nullable [] value(Cell.Live found, long nowMillis, PageContext pages) {
         if (field == null) {
-            return found.value().isString() ? found.bytes() : null;
+            return StringUpdates.isStringOrAbsent(found) ? StringKey.bytes(found, () -> pages) : null;
         }
         return HashFields.isHash(found) ? HashFields.of(found, nowMillis, pages).value(field) : null;
     }

@@ -1,10 +1,10 @@
 package io.murmur.redis.command.data;
 
-import static io.murmur.redis.command.data.StringUpdates.bytes;
 import static io.murmur.redis.resp.CommandException.check;
 
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
+import io.murmur.datatypes.collection.StringValue;
 import io.murmur.model.Cell;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.redis.command.CommandGroup;
@@ -12,6 +12,7 @@ import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
+import io.murmur.redis.resp.ReplyWriter;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
@@ -40,7 +41,9 @@ public final class StringCommands implements CommandGroup {
     private static final long MAX_MILLIS_TO_LIVE = 36_500L * 24 * 60 * 60 * 1000;
 
     private final Keyspace keyspace;
+    private final CollectionAccessor<StringValue> strings;
     private final int maxBytes;
+    private final int maxLength;
 
     /**
      * Creates the string commands.
@@ -49,7 +52,9 @@ public final class StringCommands implements CommandGroup {
      */
     public StringCommands(Keyspace keyspace, int maxBytes) {
         this.keyspace = keyspace;
+        this.strings = new CollectionAccessor<>(keyspace, StringKey.DECODER);
         this.maxBytes = maxBytes;
+        this.maxLength = StringUpdates.maxLength(maxBytes);
     }
 
     @Override
@@ -92,7 +97,7 @@ public final class StringCommands implements CommandGroup {
                                 one,
                                 "6.2.0",
                                 "Deletes a key and returns its value.",
-                                call -> update(call, StringUpdates.getAndDelete()))
+                                call -> update(call, StringUpdates.getAndDelete(key(call))))
                         .with(Flag.FAST),
                 Command.readWrite(
                                 "getex",
@@ -129,7 +134,7 @@ public final class StringCommands implements CommandGroup {
                                 one,
                                 "2.2.0",
                                 "Returns the length of a key's value.",
-                                reading(found -> Reply.number(bytes(found).length)))
+                                call -> strings.read(call, string -> Reply.number(string.size())))
                         .with(Flag.FAST),
                 Command.reading("getrange", 4, one, "2.4.0", "Returns a substring of a key's value.", this::range),
                 Command.reading("substr", 4, one, "1.0.0", "Returns a substring of a key's value.", this::range),
@@ -211,12 +216,12 @@ public final class StringCommands implements CommandGroup {
         keyspace.update(call, call.request().argument(1), change, call::reply);
     }
 
-    private Command.Handler reading(Function<Cell.@Nullable Live, Reply> toReply) {
-        return call -> read(call, toReply);
+    private StringKey key(CommandCall call) {
+        return new StringKey(keyspace, call, call.request().argument(1));
     }
 
     private void read(CommandCall call, Function<Cell.@Nullable Live, Reply> toReply) {
-        keyspace.get(call, call.request().argument(1), found -> call.reply(toReply.apply(found)));
+        keyspace.read(call, call.request().argument(1), toReply, call::reply);
     }
 
     private static Expiry defaultExpiry(CommandCall call) {
@@ -231,7 +236,13 @@ public final class StringCommands implements CommandGroup {
     // ---- GET and SET
 
     private void get(CommandCall call) {
-        read(call, StringUpdates::bulk);
+        keyspace.get(call, call.request().argument(1), found -> {
+            if (StringUpdates.isPaged(found)) {
+                read(call, key(call)::bulk);
+            } else {
+                call.reply(StringUpdates.flatBulk(found));
+            }
+        });
     }
 
     private void set(CommandCall call) {
@@ -244,18 +255,18 @@ public final class StringCommands implements CommandGroup {
         Expiry requested = options.lifetime(request, keyspace);
         Expiry lifetime = requested == null ? defaultExpiry(call) : requested;
         if (options.keepsExpiry()) {
-            update(call, set(value, new Expiry.KeepTtl(lifetime), options));
+            update(call, set(key(call), value, new Expiry.KeepTtl(lifetime), options));
         } else if (!options.condition().equals(Condition.ALWAYS) || options.returnsPrevious()) {
-            update(call, set(value, lifetime, options));
+            update(call, set(key(call), value, lifetime, options));
         } else {
             write(call, value, requested);
         }
     }
 
-    private static UpdateFunction<Reply> set(byte[] value, Expiry lifetime, SetOptions options) {
+    private static UpdateFunction<Reply> set(StringKey key, byte[] value, Expiry lifetime, SetOptions options) {
         return options.returnsPrevious()
-                ? StringUpdates.getAndSet(value, lifetime, options.condition())
-                : StringUpdates.set(value, lifetime, options.condition(), Reply.OK, Reply.NIL);
+                ? StringUpdates.getAndSet(key, value, lifetime, options.condition())
+                : StringUpdates.set(key, value, lifetime, options.condition(), Reply.OK, Reply.NIL);
     }
 
     private static void requireRead(CommandCall call) {
@@ -277,7 +288,7 @@ public final class StringCommands implements CommandGroup {
                         ? in.millis()
                         : ClientRequest.TTL_NONE;
         if (lifetime != null && timeToLive == ClientRequest.TTL_NONE) {
-            UpdateFunction<Reply> set = StringUpdates.set(value, lifetime, Condition.ALWAYS, Reply.OK, Reply.NIL);
+            UpdateFunction<Reply> set = StringUpdates.set(key(call), value, lifetime, Condition.ALWAYS, Reply.OK, Reply.NIL);
             update(call, (current, now) -> withoutTags(set.apply(current, now)));
         } else {
             keyspace.put(call, call.request().argument(1), value, timeToLive, () -> call.reply(Reply.OK));
@@ -292,7 +303,7 @@ public final class StringCommands implements CommandGroup {
 
     private void setIfAbsent(CommandCall call) {
         byte[] value = value(call.request().argument(2));
-        update(call, StringUpdates.set(value, defaultExpiry(call), Condition.IF_ABSENT, Reply.ONE, Reply.ZERO));
+        update(call, StringUpdates.set(key(call), value, defaultExpiry(call), Condition.IF_ABSENT, Reply.ONE, Reply.ZERO));
     }
 
     private Command.Handler setWithExpiry(ExpiryOption expiry) {
@@ -303,14 +314,15 @@ public final class StringCommands implements CommandGroup {
     }
 
     private void getAndSet(CommandCall call) {
-        update(call, StringUpdates.getAndSet(value(call.request().argument(2)), defaultExpiry(call), Condition.ALWAYS));
+        byte[] value = value(call.request().argument(2));
+        update(call, StringUpdates.getAndSet(key(call), value, defaultExpiry(call), Condition.ALWAYS));
     }
 
     private void getAndExpire(CommandCall call) {
         SetOptions options = SetOptions.parseGetex(call.request());
         Expiry requested = options.persists() ? new Expiry.At(Cell.NEVER) : options.lifetime(call.request(), keyspace);
         if (requested != null) {
-            update(call, StringUpdates.getAndExpire(requested));
+            update(call, StringUpdates.getAndExpire(key(call), requested));
         } else {
             get(call);
         }
@@ -319,8 +331,31 @@ public final class StringCommands implements CommandGroup {
     // ---- multiple keys
 
     private void getAll(CommandCall call) {
-        keyspace.getAll(
-                call, call.request().arguments(1), found -> call.reply(Reply.arrayOf(found, StringUpdates::bulkOrNil)));
+        List<byte[]> keys = call.request().arguments(1);
+        keyspace.getAll(call, keys, (List<Cell.@Nullable Live> found) -> {
+            if (found.stream().anyMatch(StringUpdates::isPaged)) {
+                keyspace.readAll(call, keys, cells -> bulks(call, keys, cells), call::reply);
+            } else {
+                call.reply(bulks(call, keys, found));
+            }
+        });
+    }
+
+    /** Returns the reply to MGET, which has nil for a value that is not a string. */
+    private Reply bulks(CommandCall call, List<byte[]> keys, List<Cell.@Nullable Live> cells) {
+        List<Reply> replies = new ArrayList<>(keys.size());
+        long pagedBytes = 0;
+        for (int i = 0; i < keys.size(); i++) {
+            Cell.Live cell = cells.get(i);
+            if (StringUpdates.isPaged(cell)) {
+                replies.add(new StringKey(keyspace, call, keys.get(i)).bulk(cell));
+                pagedBytes += ReplyWriter.bytesOf(replies.getLast());
+                check(pagedBytes <= Keyspace.MAX_VALUE_BYTES, "ERR too many large strings; request fewer keys");
+            } else {
+                replies.add(StringUpdates.isStringOrAbsent(cell) ? StringUpdates.flatBulk(cell) : Reply.NIL);
+            }
+        }
+        return new Reply.Array(replies);
     }
 
     /** Parses key-value pairs and sorts them by key. For a duplicate key, the last value wins. */
@@ -355,19 +390,31 @@ public final class StringCommands implements CommandGroup {
     // ---- ranges
 
     private void append(CommandCall call) {
-        update(call, StringUpdates.append(call.request().argument(2), defaultExpiry(call), maxBytes));
+        byte[] tail = call.request().argument(2);
+        strings.update(call, string -> StringUpdates.write(string, string.size(), tail, maxLength));
     }
 
     private void range(CommandCall call) {
         long start = call.request().integer(2);
         long end = call.request().integer(3);
-        read(call, found -> new Reply.Bulk(StringUpdates.range(bytes(found), start, end)));
+        strings.read(call, string -> {
+            int length = string.size();
+            long first = Math.max(0, start < 0 ? start + length : start);
+            long last = Math.min(length - 1L, Math.max(0, end < 0 ? end + length : end));
+            boolean isEmpty = first > last || (start < 0 && end < 0 && start > end);
+            return isEmpty ? Reply.bulk("") : key(call).bulk(string, (int) first, (int) last + 1);
+        });
     }
 
     private void setRange(CommandCall call) {
         long offset = call.request().integer(2);
         check(offset >= 0, "ERR offset is out of range");
-        update(call, StringUpdates.setRange(offset, call.request().argument(3), defaultExpiry(call), maxBytes));
+        byte[] part = call.request().argument(3);
+        strings.update(
+                call,
+                string -> part.length == 0
+                        ? Reply.number(string.size())
+                        : StringUpdates.write(string, offset, part, maxLength));
     }
 
     // ---- numbers
@@ -424,32 +471,25 @@ public final class StringCommands implements CommandGroup {
         }
         boolean lengthOnly = wantsLength;
         LcsMatchesReply matches = wantsMatches ? new LcsMatchesReply(minLength, withLengths) : null;
-        keyspace.getAll(call, request.arguments(1).subList(0, 2), found -> {
+        Function<List<Cell.@Nullable Live>, Reply> toReply = found -> {
             if (!found.stream().allMatch(StringUpdates::isStringOrAbsent)) {
                 throw new CommandException("ERR The specified keys must contain string values");
             }
-            byte[] first = bytes(found.get(0));
-            byte[] second = bytes(found.get(1));
-            if (CommonSubsequence.isTooLarge(first, second)) {
-                call.fail(CommonSubsequence.TOO_LONG);
-                return;
-            }
+            byte[] first = key(call).bytes(found.get(0));
+            byte[] second = new StringKey(keyspace, call, request.argument(2)).bytes(found.get(1));
+            check(!CommonSubsequence.isTooLarge(first, second), CommonSubsequence.TOO_LONG);
             CommonSubsequence common = CommonSubsequence.of(first, second);
-            call.reply(
-                    matches != null
-                            ? matches.of(common)
-                            : lengthOnly ? Reply.number(common.length()) : new Reply.Bulk(common.bytes()));
-        });
+            return matches != null
+                    ? matches.of(common)
+                    : lengthOnly ? Reply.number(common.length()) : new Reply.Bulk(common.bytes());
+        };
+        keyspace.readAll(call, request.arguments(1).subList(0, 2), toReply, call::reply);
     }
 
     // ---- digests, conditional deletes, MSETEX and INCREX
 
     private void digest(CommandCall call) {
-        keyspace.get(
-                call,
-                call.request().argument(1),
-                found -> call.reply(
-                        found == null ? Reply.NIL : new Reply.Bulk(StringDigests.of(StringUpdates.bytes(found)))));
+        read(call, found -> found == null ? Reply.NIL : new Reply.Bulk(StringDigests.of(key(call).bytes(found))));
     }
 
     private void deleteIf(CommandCall call) {
@@ -462,16 +502,16 @@ public final class StringCommands implements CommandGroup {
         if (condition == null) {
             throw CommandException.arity("delex");
         }
-        delete(call, current -> {
+        delete(call, (current, key) -> {
             if (!StringUpdates.isStringOrAbsent(current)) {
                 throw new CommandException("ERR Key should be of string type if conditions are specified");
             }
-            return condition.isMetBy(current);
+            return condition.isMetBy(current, key);
         });
     }
 
     private void delete(CommandCall call, Condition condition) {
-        UpdateFunction<Reply> change = (current, now) -> current != null && condition.isMetBy(current)
+        UpdateFunction<Reply> change = (current, now) -> current != null && condition.isMetBy(current, key(call))
                 ? new Update.Remove<>(Reply.ONE)
                 : new Update.Keep<>(Reply.ZERO);
         keyspace.update(call, call.request().argument(1), change, call::reply);
@@ -504,15 +544,18 @@ public final class StringCommands implements CommandGroup {
         keyspace.transact(call, keys, staged -> {
             List<Cell.Live> found = new ArrayList<>();
             staged.getAll(call, keys, found::addAll);
-            if (!found.stream().allMatch(options.condition()::isMetBy)) {
-                return Reply.ZERO;
+            List<StringKey> targets = keys.stream().map(key -> new StringKey(staged, call, key)).toList();
+            for (int i = 0; i < keys.size(); i++) {
+                if (!options.condition().isMetBy(found.get(i), targets.get(i))) {
+                    return Reply.ZERO;
+                }
             }
             for (int i = 0; i < keys.size(); i++) {
                 byte[] value = request.argument(2 * i + 3);
                 staged.update(
                         call,
                         keys.get(i),
-                        StringUpdates.set(value, lifetime, Condition.ALWAYS, Reply.OK, Reply.OK),
+                        StringUpdates.set(targets.get(i), value, lifetime, Condition.ALWAYS, Reply.OK, Reply.OK),
                         done -> {});
             }
             return Reply.ONE;

@@ -2,13 +2,15 @@ package io.murmur.redis.command.data;
 
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
+import io.murmur.datatypes.collection.StringValue;
 import io.murmur.model.Cell;
+import io.murmur.model.Limits;
 import io.murmur.model.TypedValue;
+import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** Pure functions that implement the effect of the string commands on a value. */
@@ -18,41 +20,45 @@ final class StringUpdates {
     static final String WOULD_OVERFLOW = "ERR increment or decrement would overflow";
     static final String NAN_OR_INFINITY = "ERR increment would produce NaN or Infinity";
 
+    private static final String TOO_LONG_FOR_CELL =
+            "ERR string exceeds maximum allowed size: it may have 8 MiB while it has tags, or until the cluster's"
+                    + " upgrade is finalized";
+    private static final String PART_TOO_LONG =
+            "ERR APPEND and SETRANGE write at most " + (Keyspace.MAX_VALUE_BYTES >> 20) + " MiB; split the command";
+
     private static final byte[] EMPTY = {};
 
     private StringUpdates() {}
 
     /**
-     * Returns a cell's string value, or an empty array if the key is absent.
+     * Returns a cell's flat string, or an empty array if the key is absent. A paged string is empty too, because it is
+     * too long for a number or a HyperLogLog; {@link StringKey} reads it.
      *
      * @throws CommandException if the value is not a string
      */
-    static byte[] bytes(Cell.@Nullable Live current) {
-        if (current == null) {
-            return EMPTY;
-        }
-        if (!current.value().isString()) {
+    static byte[] flatBytes(Cell.@Nullable Live current) {
+        if (!isStringOrAbsent(current)) {
             throw CommandException.wrongType();
         }
-        return current.bytes();
+        return current == null || isPaged(current) ? EMPTY : current.bytes();
     }
 
     /**
-     * Returns the GET reply for a cell.
+     * Returns the GET reply for a cell that holds no paged string.
      *
      * @throws CommandException if the value is not a string
      */
-    static Reply bulk(Cell.@Nullable Live current) {
-        return current == null ? Reply.NIL : new Reply.Bulk(bytes(current));
-    }
-
-    /** Returns the MGET reply for a cell, which is nil if the value is not a string. */
-    static Reply bulkOrNil(Cell.@Nullable Live current) {
-        return isStringOrAbsent(current) ? bulk(current) : Reply.NIL;
+    static Reply flatBulk(Cell.@Nullable Live current) {
+        return current == null ? Reply.NIL : new Reply.Bulk(flatBytes(current));
     }
 
     static boolean isStringOrAbsent(Cell.@Nullable Live current) {
-        return current == null || current.value().isString();
+        return current == null || current.value().isString() || isPaged(current);
+    }
+
+    /** Returns whether a cell holds a paged string. */
+    static boolean isPaged(Cell.@Nullable Live current) {
+        return current != null && current.value().isPagedString();
     }
 
     /** Returns a step that stores a value, or that deletes the key if the expiry time has already passed. */
@@ -69,82 +75,67 @@ final class StringUpdates {
      * @param failureReply the reply if the condition is not met
      */
     static UpdateFunction<Reply> set(
-            byte[] value, Expiry lifetime, Condition condition, Reply successReply, Reply failureReply) {
-        return (current, now) -> condition.isMetBy(current)
-                ? put(TypedValue.string(value), lifetime.expiresAtMillis(current, now), now, successReply)
+            StringKey key, byte[] value, Expiry lifetime, Condition condition, Reply successReply, Reply failureReply) {
+        return (current, now) -> condition.isMetBy(current, key)
+                ? put(key.encode(value), lifetime.expiresAtMillis(current, now), now, successReply)
                 : new Update.Keep<>(failureReply);
     }
 
     /** Returns a function like {@link #set} that replies with the previous value. */
-    static UpdateFunction<Reply> getAndSet(byte[] value, Expiry lifetime, Condition condition) {
-        return (current, now) -> condition.isMetBy(current)
-                ? put(TypedValue.string(value), lifetime.expiresAtMillis(current, now), now, bulk(current))
-                : new Update.Keep<>(bulk(current));
+    static UpdateFunction<Reply> getAndSet(StringKey key, byte[] value, Expiry lifetime, Condition condition) {
+        return (current, now) -> {
+            Reply previous = key.bulk(current);
+            return set(key, value, lifetime, condition, previous, previous).apply(current, now);
+        };
     }
 
-    static UpdateFunction<Reply> getAndDelete() {
-        return (current, now) -> current == null ? new Update.Keep<>(Reply.NIL) : new Update.Remove<>(bulk(current));
+    static UpdateFunction<Reply> getAndDelete(StringKey key) {
+        return (current, now) ->
+                current == null ? new Update.Keep<>(Reply.NIL) : new Update.Remove<>(key.bulk(current));
     }
 
-    static UpdateFunction<Reply> getAndExpire(Expiry lifetime) {
+    static UpdateFunction<Reply> getAndExpire(StringKey key, Expiry lifetime) {
         return (current, now) -> {
             if (current == null) {
                 return new Update.Keep<>(Reply.NIL);
             }
             long expiresAt = lifetime.expiresAtMillis(current, now);
             return expiresAt == Cell.NEVER && current.expiresAtMillis() == Cell.NEVER
-                    ? new Update.Keep<>(bulk(current))
-                    : put(current.value(), expiresAt, now, bulk(current));
+                    ? new Update.Keep<>(key.bulk(current))
+                    : put(current.value(), expiresAt, now, key.bulk(current));
         };
     }
 
     /**
-     * Returns the function for APPEND.
-     *
-     * @param defaultExpiry the lifetime of a newly created key
-     * @param maxBytes the maximum size of a value
+     * Returns the length to which commands can extend a string. Its pages are not subject to the limit on the size of
+     * a value, unless that was lowered.
      */
-    static UpdateFunction<Reply> append(byte[] tail, Expiry defaultExpiry, int maxBytes) {
-        return (current, now) -> {
-            byte[] head = bytes(current);
-            if ((long) head.length + tail.length > maxBytes) {
-                return new Update.Keep<>(Reply.error(TOO_LONG));
-            }
-            Reply length = Reply.number(head.length + tail.length);
-            if (current != null && tail.length == 0) {
-                return new Update.Keep<>(length);
-            }
-            byte[] joined = Arrays.copyOf(head, head.length + tail.length);
-            System.arraycopy(tail, 0, joined, head.length, tail.length);
-            return putKeepingTtl(current, now, defaultExpiry, joined, length);
-        };
+    static int maxLength(int maxValueBytes) {
+        return maxValueBytes < Limits.VALUE_CEILING_BYTES ? maxValueBytes : Limits.STRING_CEILING_BYTES;
     }
 
     /**
-     * Returns the function for SETRANGE.
+     * Checks that a string may have {@code length} bytes at a non-negative offset.
      *
-     * @param offset a non-negative byte offset
-     * @param defaultExpiry the lifetime of a newly created key
+     * @throws CommandException if it would become too long
      */
-    static UpdateFunction<Reply> setRange(long offset, byte[] part, Expiry defaultExpiry, int maxBytes) {
-        return (current, now) -> {
-            byte[] previous = bytes(current);
-            if (part.length == 0) {
-                return new Update.Keep<>(Reply.number(previous.length));
-            }
-            if (offset > maxBytes - part.length) {
-                return new Update.Keep<>(Reply.error(TOO_LONG));
-            }
-            byte[] next = Arrays.copyOf(previous, Math.max(previous.length, (int) offset + part.length));
-            System.arraycopy(part, 0, next, (int) offset, part.length);
-            return putKeepingTtl(current, now, defaultExpiry, next, Reply.number(next.length));
-        };
+    static void checkLength(StringValue string, long offset, int length, int maxLength) {
+        CommandException.check(offset <= maxLength - length, TOO_LONG);
+        CommandException.check(offset <= string.maxSize() - length, TOO_LONG_FOR_CELL);
+    }
+
+    /** Implements APPEND and SETRANGE, and returns the string's new length. */
+    static Reply write(StringValue string, long offset, byte[] part, int maxLength) {
+        checkLength(string, offset, part.length, maxLength);
+        CommandException.check(part.length <= Keyspace.MAX_VALUE_BYTES, PART_TOO_LONG);
+        string.write((int) offset, part);
+        return Reply.number(string.size());
     }
 
     static UpdateFunction<Reply> increment(long delta, Expiry defaultExpiry) {
         return (current, now) -> {
             long previous =
-                    current == null ? 0 : CommandRequest.integer(bytes(current), CommandException.NOT_AN_INTEGER);
+                    current == null ? 0 : CommandRequest.integer(flatBytes(current), CommandException.NOT_AN_INTEGER);
             if (delta > 0 ? previous > Long.MAX_VALUE - delta : previous < Long.MIN_VALUE - delta) {
                 throw new CommandException(WOULD_OVERFLOW);
             }
@@ -155,7 +146,7 @@ final class StringUpdates {
 
     static UpdateFunction<Reply> increment(LongDouble delta, Expiry defaultExpiry) {
         return (current, now) -> {
-            LongDouble previous = current == null ? LongDouble.ZERO : LongDouble.parse(bytes(current));
+            LongDouble previous = current == null ? LongDouble.ZERO : LongDouble.parse(flatBytes(current));
             if (previous == null) {
                 throw new CommandException(CommandException.NOT_A_FLOAT);
             }
@@ -177,15 +168,5 @@ final class StringUpdates {
             Cell.@Nullable Live current, long now, Expiry defaultExpiry, byte[] next, R reply) {
         return new Update.Put<>(
                 TypedValue.string(next), new Expiry.KeepTtl(defaultExpiry).expiresAtMillis(current, now), reply);
-    }
-
-    /** Returns the bytes in an inclusive range. Negative indexes count from the end. */
-    static byte[] range(byte[] bytes, long start, long end) {
-        if (start < 0 && end < 0 && start > end) {
-            return EMPTY;
-        }
-        long first = Math.max(0, start < 0 ? start + bytes.length : start);
-        long last = Math.min(bytes.length - 1L, Math.max(0, end < 0 ? end + bytes.length : end));
-        return first > last ? EMPTY : Arrays.copyOfRange(bytes, (int) first, (int) last + 1);
     }
 }

@@ -2,6 +2,7 @@ package io.murmur.redis.command.data;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.murmur.model.Limits;
 import org.junit.jupiter.api.Test;
 
 final class BitCommandsTest {
@@ -232,15 +233,12 @@ final class BitCommandsTest {
 
     @Test
     void rejectsOversizedBitop() {
-        CommandLine line = new CommandLine();
-        line.execute("SETBIT k 8388607 1");
-        assertEquals("1048576", line.execute("BITOP OR d" + " k".repeat(64)));
+        CommandLine line = new CommandLine(Limits.DEFAULT.maxValueBytes());
+        line.execute("SETBIT k 4294967295 1");
+        assertEquals("536870912", line.execute("BITOP OR d" + " k".repeat(16)));
         assertEquals(
-                "(error) ERR BITOP of 65 strings of up to 1048576 bytes exceeds the limit of 67108864 bytes in total",
-                line.execute("BITOP OR d" + " k".repeat(65)));
-        assertEquals(
-                "(error) ERR BITOP of 1024 strings of up to 1048576 bytes exceeds the limit of 67108864 bytes in total",
-                line.execute("BITOP OR d k" + " none".repeat(1023)));
+                "(error) ERR BITOP of 17 strings of up to 536870912 bytes exceeds the limit of 8589934592 bytes in total",
+                line.execute("BITOP OR d k" + " none".repeat(16)));
         assertEquals("0", line.execute("BITOP OR d" + " none".repeat(1024)));
         assertEquals(
                 "(error) ERR BITOP takes at most 1024 source keys", line.execute("BITOP OR d" + " none".repeat(1025)));

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableListMultimap;
+import com.google.common.primitives.Bytes;
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.ring.Caches;
@@ -63,15 +64,20 @@ public final class CommandLine {
     }
 
     public CommandLine(CacheSettings cache) {
-        this(new InMemoryKeyspace(), cache);
+        this(new InMemoryKeyspace(), cache, MAX_BYTES);
+    }
+
+    /** Creates a session with another limit on the size of a value. */
+    public CommandLine(int maxBytes) {
+        this(new InMemoryKeyspace(), CacheSettings.named("test"), maxBytes);
     }
 
     /** Creates another session on an existing keyspace. */
     public CommandLine(InMemoryKeyspace keyspace) {
-        this(keyspace, CacheSettings.named("test"));
+        this(keyspace, CacheSettings.named("test"), MAX_BYTES);
     }
 
-    private CommandLine(InMemoryKeyspace keyspace, CacheSettings cache) {
+    private CommandLine(InMemoryKeyspace keyspace, CacheSettings cache, int maxBytes) {
         this.keyspace = keyspace;
         Databases databases = new Databases(
                 Caches.of(Map.of(cache.name(), cache)),
@@ -83,7 +89,7 @@ public final class CommandLine {
         commands = new Commands(ImmutableListMultimap.<CommandFamily, CommandGroup>builder()
                 .put(CommandFamily.TRANSACTION, new TransactionCommands(keys))
                 .put(CommandFamily.SCRIPT, ScriptCommands.withoutLibraryCache(keys))
-                .putAll(DataCommands.of(keys, databases, MAX_BYTES, waiters, key -> -1, new Random(3)))
+                .putAll(DataCommands.of(keys, databases, maxBytes, waiters, key -> -1, new Random(3)))
                 .put(CommandFamily.STREAM, new StreamCommands(keys, waiters, MAX_BYTES))
                 .build());
         DefaultEventLoop loop = new DefaultEventLoop(new DefaultThreadFactory("command-line", true));
@@ -211,6 +217,11 @@ public final class CommandLine {
         while (streamed.parts().hasNext()) {
             streamed.parts().next(parts::add);
             assertThat(parts.getLast()).isNotInstanceOf(Reply.Failed.class);
+        }
+        if (parts.getFirst() instanceof Reply.Bulk) {
+            byte[] whole = Bytes.concat(parts.stream().map(part -> ((Reply.Bulk) part).bytes()).toArray(byte[][]::new));
+            assertThat(whole.length).isEqualTo(streamed.size());
+            return quoted(whole);
         }
         List<? extends Reply> items = parts.stream()
                 .flatMap(part -> Objects.requireNonNull(ReplyWriter.elementsOf(part, 2)).stream())

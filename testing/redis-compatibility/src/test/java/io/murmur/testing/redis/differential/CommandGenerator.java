@@ -116,6 +116,8 @@ final class CommandGenerator {
                 Double.toString((random.nextDouble() - 0.5) * StrictMath.pow(10, random.nextInt(-12, 26)));
             case "$anyDouble" -> Double.toString(Math.scalb(random.nextDouble(), random.nextInt(-1070, 1024)));
             case "$member" -> Integer.toString(random.nextInt(150) * 1001);
+            case "$byte" -> Integer.toString(random.nextInt(1500));
+            case "$bit" -> Integer.toString(random.nextInt(8 * 1500));
             case "$rank" -> Integer.toString(random.nextInt(60));
             case "$longitude" -> coordinate(180);
             case "$latitude" -> coordinate(85.05);
