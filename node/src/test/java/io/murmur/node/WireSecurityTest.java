@@ -268,7 +268,7 @@ public class WireSecurityTest {
             assertThat(silent.isClosedByPeer()).isTrue();
             halfway.awaitClosed();
         }
-        log.await("rejected 127.0.0.1", "no handshake received within 5 s");
+        log.await("rejected 127.0.0.1", "no handshake received within 10 s");
     }
 
     // Node certificates, validated by clients.

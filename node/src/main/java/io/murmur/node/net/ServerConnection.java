@@ -42,7 +42,9 @@ import org.slf4j.LoggerFactory;
 final class ServerConnection extends ChannelInboundHandlerAdapter {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerConnection.class);
-    private static final long HANDSHAKE_TIMEOUT_SECONDS = 5;
+
+    /** As long as a connecting node waits. Its repeated attempts would make a slow node still slower. */
+    private static final long HANDSHAKE_TIMEOUT_SECONDS = 10;
 
     private final Server server;
     private final Receiver receiver;
