@@ -218,7 +218,8 @@ final class PagedCluster {
     <T extends @Nullable Object> T inProcess(NodeId node, BiConsumer<MurmurProcess, Consumer<T>> task) {
         List<T> results = new ArrayList<>();
         world.runInProcess(node, process -> task.accept((MurmurProcess) process, results::add));
-        assertThat(world.runUntil(() -> !results.isEmpty(), TIMEOUT.multipliedBy(3)))
+        // A request outlives its deadline while it waits for another region, for up to the node's timeout.
+        assertThat(world.runUntil(() -> !results.isEmpty(), Duration.ofMinutes(1)))
                 .as("%s", world.violations())
                 .isTrue();
         return results.getFirst();
@@ -269,6 +270,20 @@ final class PagedCluster {
 
     void append(NodeId node, Key key, int count) {
         resultOf(edit(node, key, list -> list.insert(list.size(), elements(count))));
+    }
+
+    /** Appends one element for a client that stays connected, like a Redis client, and so may start late. */
+    void appendWithWaitingClient(NodeId node, Key key) {
+        CasOutcome<Boolean> outcome = inProcess(node, (process, callback) -> {
+            AtomicExecutor operation = process.newPageOperation(Duration.ZERO, () -> true);
+            UpdateFunction<Boolean> append = (cell, wallMillis) -> new UpdateFunction.Update.Put<>(
+                    encode(cell, operation.pages(key), list -> list.insert(list.size(), elements(1))),
+                    Cell.NEVER,
+                    true);
+            long now = process.monotonicNanos();
+            operation.update(key, level, now, now + TIMEOUT.toNanos(), null, append, callback);
+        });
+        resultOf(outcome);
     }
 
     void apply(NodeId node, Key key, RegisterAction action) {

@@ -174,6 +174,19 @@ class RegionalPagesTest {
     }
 
     @Test
+    void regionWaitsForThePagesOfASlowRegion() {
+        startWithList(Mutant.NONE, false);
+        cluster.dropBetweenRegions(RegionalPagesTest::carriesPages);
+        growInWest();
+        cluster.dropBetweenRegions(message -> false);
+        westNodes.forEach(node -> cluster.world().stall(node, Duration.ofSeconds(6)));
+
+        cluster.appendWithWaitingClient(east, A);
+
+        assertThat(resultOf(cluster.read(east, A))).isEqualTo(71);
+    }
+
+    @Test
     void regionFetchesPagesThatHaveNotArrivedIfItCan() {
         startWithList(Mutant.NONE, true);
         cluster.dropBetweenRegions(RegionalPagesTest::carriesPages);
@@ -269,7 +282,7 @@ class RegionalPagesTest {
         growInWest();
         cluster.recoverWithout(westNodes.subList(0, 2));
         cluster.drop((to, message) -> false);
-        cluster.append(survivor, A, 1);
+        cluster.appendWithWaitingClient(survivor, A);
         cluster.dropBetweenRegions(message -> false);
 
         assertThat(cluster.audit()).isEmpty();

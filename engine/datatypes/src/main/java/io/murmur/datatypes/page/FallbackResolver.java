@@ -26,8 +26,8 @@ final class FallbackResolver {
 
     private static final Logger LOG = LoggerFactory.getLogger(FallbackResolver.class);
 
-    /** How long a request waits for a sign of life from regions that its level does not need. */
-    private static final Duration REMOTE_TIMEOUT = Duration.ofSeconds(1);
+    /** Defers to {@code timeouts.read} and {@code timeouts.write}, so that a slow region does not seem lost. */
+    private static final Duration TIMEOUT = Duration.ofHours(1);
 
     private final PageStore store;
 
@@ -81,7 +81,7 @@ final class FallbackResolver {
         StoredRoot root = StoredRoot.of(cell.value());
         long first = fallback.firstUncertainPage(root);
         PageQuorum own = store.quorum(level);
-        CompletableFuture<Optional<PageQuorum>> found = findIn(own, key, root, first, requests(key))
+        CompletableFuture<Optional<PageQuorum>> found = findIn(own, key, root, first)
                 .thenCompose(holders -> holders.isPresent() || own.isInAllRegions()
                         ? completedFuture(holders)
                         : findInOtherRegions(key, root, first));
@@ -108,19 +108,16 @@ final class FallbackResolver {
 
     /** Treats unreachable pages as missing, because the request's level continues without other regions' changes. */
     private CompletableFuture<Optional<PageQuorum>> findInOtherRegions(Key key, StoredRoot root, long first) {
-        long deadlineNanos = store.clock().monotonicNanos() + REMOTE_TIMEOUT.toNanos();
-        PageRequests probe = new PageRequests(store, store.cluster().loopOf(key), deadlineNanos);
-        return findIn(PageQuorum.ALL_REGIONS, key, root, first, probe).exceptionally(thrown -> Optional.empty());
+        return findIn(PageQuorum.ALL_REGIONS, key, root, first).exceptionally(thrown -> Optional.empty());
     }
 
     /** Returns the quorum if it now holds the owner record and the root's pages from the number {@code first} on. */
-    private CompletableFuture<Optional<PageQuorum>> findIn(
-            PageQuorum quorum, Key key, StoredRoot root, long first, PageRequests ownerRequests) {
+    private CompletableFuture<Optional<PageQuorum>> findIn(PageQuorum quorum, Key key, StoredRoot root, long first) {
         PageWalk walk = root.walk();
         List<PageName> batch = walk.next(PageRequests.MAX_BATCH, first);
         CompletableFuture<Boolean> isHeld = batch.isEmpty()
                 ? completedFuture(true)
-                : ownerRequests
+                : requests(key)
                         .hasOwner(key.cache(), root.id(), quorum)
                         .thenCompose(has -> has ? holds(quorum, key, walk, batch, first) : completedFuture(false));
         return isHeld.thenApply(held -> held ? Optional.of(quorum) : Optional.empty());
@@ -143,6 +140,7 @@ final class FallbackResolver {
     }
 
     private PageRequests requests(Key key) {
-        return PageRequests.inBackground(store, store.cluster().loopOf(key));
+        long deadlineNanos = store.clock().monotonicNanos() + TIMEOUT.toNanos();
+        return new PageRequests(store, store.cluster().loopOf(key), deadlineNanos);
     }
 }
