@@ -49,11 +49,6 @@ class RespBlockingOutageTest {
             cluster.start("b");
             cluster.start("c");
             cluster.awaitConnected();
-            // The other nodes may have coordinated all writes so far, while this node's shards were still reconnecting.
-            for (String key : List.of("popped", "moved", "stream")) {
-                Await.until(
-                        "the quorum is back", () -> !run(client, "TYPE " + key).contains("CLUSTERDOWN"));
-            }
             assertThat(client.run("RPUSH popped job")).isEqualTo("1");
             assertThat(client.run("RPUSH moved job")).isEqualTo("1");
             assertThat(client.run("XADD stream 1 field job")).contains("1-0");

@@ -13,6 +13,7 @@ import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import io.murmur.node.config.ConfigurationReader;
 import io.murmur.node.config.NodeConfiguration;
+import io.murmur.node.net.ConnectionSnapshot;
 import io.murmur.node.net.FreePorts;
 import io.murmur.transport.SystemClock;
 import java.io.IOException;
@@ -160,8 +161,8 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Waits until the running nodes are ring members, see each other alive and replicate writes to each other. Leaves
-     * the keys {@code connected-0} to {@code connected-63} in the default cache.
+     * Waits until the running nodes are ring members, see each other alive, are connected on every shard and replicate
+     * writes to each other. Leaves the keys {@code connected-0} to {@code connected-63} in the default cache.
      */
     public void awaitConnected() throws InterruptedException {
         Await.until("the nodes see each other alive", this::gossipWithUnseenNodes);
@@ -176,6 +177,9 @@ public final class TestCluster implements AutoCloseable {
                 () -> nodes().stream()
                         .allMatch(node -> running.size() == 1
                                 || node.engine().clockStatus().equals(ClockStatus.TRUSTED)));
+        Await.until(
+                "every shard is connected to the other nodes",
+                () -> running.keySet().stream().allMatch(this::areAllShardsConnected));
         try (MurmurClient client = client()) {
             Cache<String, String> cache = client.cache("default", Codec.string(), Codec.string());
             Await.until(
@@ -212,6 +216,17 @@ public final class TestCluster implements AutoCloseable {
                     .join();
         }
         return allSeen;
+    }
+
+    private boolean areAllShardsConnected(String name) {
+        List<String> others =
+                running.keySet().stream().filter(other -> !other.equals(name)).toList();
+        return node(name).shardLinks().snapshot().join().stream()
+                .allMatch(links -> links.stream()
+                        .filter(ConnectionSnapshot::isWritable)
+                        .map(ConnectionSnapshot::name)
+                        .toList()
+                        .containsAll(others));
     }
 
     private CompletableFuture<Boolean> reachesAll(Cache<String, String> cache, String key) {
