@@ -44,9 +44,6 @@ import org.jspecify.annotations.Nullable;
  * {@link #unpin} afterwards.
  */
 public final class AtomicExecutor implements PageSource {
-    /** Maximum size of the pages that one command reads. */
-    public static final int MAX_BYTES = 64 << 20;
-
     /** The failure of a command whose pages do not fit into the node's budget. It has no effect. */
     public static final Failure BUDGET_EXHAUSTED = PageBudget.EXHAUSTED;
 
@@ -274,7 +271,7 @@ public final class AtomicExecutor implements PageSource {
         return copies.copy(root, source, target, serial);
     }
 
-    /** Releases the pages used so far, which then no longer count towards {@link #MAX_BYTES} or the node's budget. */
+    /** Releases the pages used so far, which then no longer count towards the command's limits or the node's budget. */
     public void unpin() {
         if (pinned != null) {
             pinned.close();

@@ -13,6 +13,8 @@ import java.time.Duration;
  * @param uploadLease the maximum time between two steps of an upload
  */
 public record PageSettings(TreeShape shape, long cacheBytes, int maxInlineBytes, Duration grace, Duration uploadLease) {
+    private static final long MIN_BUDGET_BYTES = 64 << 20;
+
     /** Returns the production settings for a page shape and a cache size. */
     public static PageSettings of(TreeShape shape, long cacheBytes) {
         return new PageSettings(shape, cacheBytes, 1 << 20, Duration.ofSeconds(30), Duration.ofMinutes(10));
@@ -25,9 +27,9 @@ public record PageSettings(TreeShape shape, long cacheBytes, int maxInlineBytes,
         return Math.max(1 << 20, cacheBytes / 64);
     }
 
-    /** Returns the memory for the pages that all running commands hold. */
+    /** Returns the memory for the pages that all running commands hold. One command may read all of it. */
     long budgetBytes() {
-        return Math.max(AtomicExecutor.MAX_BYTES, cacheBytes);
+        return Math.max(MIN_BUDGET_BYTES, cacheBytes);
     }
 
     /** Returns how many large fetches may be in flight. Their replies need at most about {@link #budgetBytes}. */

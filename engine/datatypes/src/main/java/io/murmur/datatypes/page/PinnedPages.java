@@ -59,7 +59,7 @@ final class PinnedPages {
     }
 
     private boolean isWithinLimits(byte[] content) {
-        return bytes + content.length <= AtomicExecutor.MAX_BYTES
+        return bytes + content.length <= store.settings().budgetBytes()
                 && elements + Page.elementCount(content) <= store.settings().maxElementsRead();
     }
 
@@ -100,9 +100,9 @@ final class PinnedPages {
     private void add(Page page) {
         if (!isWithinLimits(page.content())) {
             throw new PageException(new Failure.BadRequest(
-                    "the command reads more than " + (AtomicExecutor.MAX_BYTES >> 20) + " MiB or "
+                    "the command reads more than " + (store.settings().budgetBytes() >> 20) + " MiB or "
                             + store.settings().maxElementsRead() + " elements of '" + keyOf(page.name())
-                            + "'; use a scan or smaller ranges"));
+                            + "'; use a scan or smaller ranges, or raise -Xmx"));
         }
         if (!tryPin(page.name(), page.content())) {
             // Release the memory now, or the competing commands would all fail too.

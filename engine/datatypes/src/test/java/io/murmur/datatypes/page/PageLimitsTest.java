@@ -41,6 +41,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the limits on the pages of one command, and of all commands of a node. */
 class PageLimitsTest {
@@ -53,8 +55,12 @@ class PageLimitsTest {
     private final List<Object> writes = new ArrayList<>();
     private final List<Failure> failures = new ArrayList<>();
     private final FakeNode node = new FakeNode();
-    private final PageStore store = new PageStore(PageSettings.of(TreeShape.DEFAULT, 0), node, node, new NodeId(1, 1));
+    private PageStore store = newStore(0);
     private int successes;
+
+    private PageStore newStore(long cacheBytes) {
+        return new PageStore(PageSettings.of(TreeShape.DEFAULT, cacheBytes), node, node, new NodeId(1, 1));
+    }
 
     @AfterEach
     void nothingIsWrittenOrLeaked() {
@@ -62,16 +68,18 @@ class PageLimitsTest {
         assertThat(store.reservedBytes()).isZero();
     }
 
-    @Test
-    void commandReadsAtMost64MiB() {
-        startRead(64);
+    @ParameterizedTest
+    @CsvSource({"0, 64", "100, 100"})
+    void commandReadsAtMostTheBudgetOfTheNode(long cacheMebibytes, int maxMebibytes) {
+        store = newStore(cacheMebibytes << 20);
+        startRead(maxMebibytes);
         completeFetches();
         assertThat(successes).isOne();
 
-        startRead(65);
+        startRead(maxMebibytes + 1);
         completeFetches();
-        change(operation -> TypedValue.string(new byte[usePages(operation, 65)]));
-        assertRejected(2, "reads more than 64 MiB");
+        change(operation -> TypedValue.string(new byte[usePages(operation, maxMebibytes + 1)]));
+        assertRejected(2, "reads more than " + maxMebibytes + " MiB");
     }
 
     @Test
@@ -83,7 +91,7 @@ class PageLimitsTest {
     @Test
     void exhaustedBudgetRejectsOnlyLargeCommands() {
         PageBudget.Reservation other = store.budget().newReservation();
-        assertThat(other.tryGrowTo(2L * AtomicExecutor.MAX_BYTES)).isTrue();
+        assertThat(other.tryGrowTo(2 * store.settings().budgetBytes())).isTrue();
 
         startRead(2);
         change(operation -> TypedValue.string(new byte[usePages(operation, 2)]));

@@ -5,7 +5,6 @@ import static io.murmur.redis.resp.CommandException.check;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.datatypes.collection.StringValue;
-import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
 import io.murmur.model.Limits;
@@ -79,8 +78,8 @@ public final class DumpCommands implements CommandGroup {
         TypedValue value = cell.value();
         long bytes = value.isPagedString() ? StringValue.lengthOf(value) : value.totalBytes();
         check(
-                bytes <= AtomicExecutor.MAX_BYTES,
-                "ERR DUMP is limited to values of " + (AtomicExecutor.MAX_BYTES >> 20)
+                bytes <= Keyspace.MAX_VALUE_BYTES,
+                "ERR DUMP is limited to values of " + (Keyspace.MAX_VALUE_BYTES >> 20)
                         + " MiB; read the elements in ranges, or use 'murmur backup'");
         // Use a time at which the cell was live, so that at least one field has not expired.
         long now = Math.min(keyspace.wallMillis(), cell.expiresAtMillis() - 1);
@@ -142,7 +141,8 @@ public final class DumpCommands implements CommandGroup {
             check(millis >= 0, "ERR Invalid TTL value, must be >= 0");
             byte[] payload = request.argument(3);
             TypedValue value = RdbValueConverter.fromRedis(
-                    DumpPayload.read(payload, Math.clamp(payload.length, MAX_DECODED_BYTES, AtomicExecutor.MAX_BYTES)),
+                    DumpPayload.read(
+                            payload, Math.clamp(payload.length, MAX_DECODED_BYTES, (int) Keyspace.MAX_VALUE_BYTES)),
                     keyspace.pages(call, request.argument(1)));
             Expiry expiry = millis == 0
                     ? Expiry.of(call.cache())
