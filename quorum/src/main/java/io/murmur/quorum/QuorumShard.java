@@ -233,6 +233,11 @@ public final class QuorumShard {
         }
     }
 
+    /** Returns the services that this shard's coordinators share, for tests. */
+    public CallContext context() {
+        return context;
+    }
+
     private static <T> Consumer<T> runFirst(Runnable task, Consumer<T> callback) {
         return result -> {
             task.run();

@@ -650,6 +650,7 @@ final class MurmurProcess implements SimulatedProcess {
             if (profile == SimulationProfile.OLD_MARKS) {
                 SuddenEvictions.evictBehindPurgeBoundary(key, ring, environment);
             }
+            mutant.beforeChange(key, engine.shardOf(key).quorum().context());
             long now = environment.clock().monotonicNanos();
             IdempotencyKey localOrigin = origin == null
                     ? null

@@ -88,6 +88,7 @@ import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation;
 import io.murmur.protocol.lock.Permits;
 import io.murmur.protocol.wire.ViewCodec;
+import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.RequestRouter;
 import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.quorum.paxos.TransactionLock;
@@ -1602,6 +1603,32 @@ enum Mutant {
         }
     },
 
+    /** The commands of a waiting client start at once, however many are in flight. */
+    BYPASS_ADMISSION_QUEUE("SlowNodesTest#commandsBeyondThePendingLimitWaitTheirTurn") {
+        @Override
+        Requester mutateRequester(Requester requester) {
+            return Requester.INTERNAL;
+        }
+    },
+
+    /** The timeouts of an operation ignore the round trips of earlier ones. */
+    FORGET_ROUND_TRIPS("SlowNodesTest#roundsAreNotRepeatedOnASlowNetwork") {
+        @Override
+        void beforeChange(Key key, CallContext context) {
+            // A sample has a weight of 1/8, so this one cancels the average.
+            context.times().recordRoundTrip(-7 * context.times().smoothedRoundTripNanos());
+        }
+    },
+
+    /** A coordinator's replica serves newer requests while the only other live replica decides on its proposal. */
+    IGNORE_HELD_KEYS("OverwrittenProposalTest#mutantWithoutHeldKeysCannotDetermineOutcomes") {
+        @Override
+        void beforeChange(Key key, CallContext context) {
+            // This hold delays nothing and never ends, and a key has only one hold.
+            context.replica().hold(key, new Version(Long.MAX_VALUE, Version.ZERO.node()));
+        }
+    },
+
     /** The sweeper deletes an owner record that has changed since it was read. */
     RETIRE_CHANGED_OWNER("PageRulesTest#commitOfAnUploadOvertakesTheSweeper") {
         @Override
@@ -2943,6 +2970,9 @@ enum Mutant {
     <R> UpdateFunction<R> mutateSweeperChange(UpdateFunction<R> function) {
         return function;
     }
+
+    /** Runs before the node coordinates a client's change of a key. */
+    void beforeChange(Key key, CallContext context) {}
 
     /** Runs when the engine has opened its store. */
     void onOpen(ReplicaStore store) {}

@@ -80,6 +80,12 @@ class OverwrittenProposalTest {
                 .isNotEmpty();
     }
 
+    @Test
+    void mutantWithoutHeldKeysCannotDetermineOutcomes() {
+        assertThat(new Run(1, Mutant.IGNORE_HELD_KEYS, ring(3), Faults.REPLICA_DOWN).failedAppends())
+                .isNotEmpty();
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"DENY_ACKNOWLEDGED_CELLS", "ACKNOWLEDGE_REJECTED_PROPOSAL"})
     void mutantIsNotLinearizable(Mutant mutant) {

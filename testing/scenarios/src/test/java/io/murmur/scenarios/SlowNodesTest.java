@@ -26,6 +26,9 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.scenarios.TransactionCluster.Hold;
 import io.murmur.scenarios.TransactionCluster.Pending;
+import io.murmur.simulation.NetworkConditions;
+import io.murmur.simulation.register.RegisterAction;
+import io.murmur.simulation.register.RegisterOperation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -196,16 +199,50 @@ class SlowNodesTest {
         cluster.finish();
     }
 
-    @Test
-    void commandsBeyondThePendingLimitWaitTheirTurn() {
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "BYPASS_ADMISSION_QUEUE"})
+    void commandsBeyondThePendingLimitWaitTheirTurn(Mutant applied) {
+        use(applied);
         // Each node has up to three shards, and one key has one shard.
         List<Pending<Boolean>> burst = IntStream.range(0, 20_000)
                 .mapToObj(index -> send(FIRST, Command.ATOMIC, A))
                 .toList();
 
-        burst.forEach(Pending::result);
-        assertThat(cluster.read(List.of(A))).containsExactly(burst.size());
+        int done = (int) burst.stream()
+                .filter(it -> it.outcome() instanceof CasOutcome.Done)
+                .count();
+        assertThat(done == burst.size()).as("%d succeed", done).isEqualTo(applied == Mutant.NONE);
+        assertThat(cluster.read(List.of(A))).containsExactly(done);
         cluster.finish();
+    }
+
+    /** The round trips exceed the initial timeout of a Paxos round. */
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "FORGET_ROUND_TRIPS"})
+    void roundsAreNotRepeatedOnASlowNetwork(Mutant applied) {
+        use(applied);
+        Duration roundTrip = Duration.ofMillis(600);
+        long micros = roundTrip.toMillis() * 1000 / 2;
+        cluster.world.conditions(new NetworkConditions(0, 0, micros, micros, 0, micros));
+        Duration latency = Duration.ZERO;
+
+        for (int operation = 0; operation < 20; operation++) {
+            Pending<Boolean> append = cluster.start(
+                    FIRST,
+                    (process, callback) -> process.change(
+                            A,
+                            new RegisterAction.Append("1"),
+                            TIMEOUT,
+                            null,
+                            result -> callback.accept(
+                                    new CasOutcome.Done<>(result instanceof RegisterOperation.Done, null, 0))));
+            assertThat(append.result()).isTrue();
+            latency = append.latency();
+        }
+
+        assertThat(latency.compareTo(roundTrip.multipliedBy(2)) < 0)
+                .as("the last operation takes %s", latency)
+                .isEqualTo(applied == Mutant.NONE);
     }
 
     @Test
