@@ -91,9 +91,9 @@ class DifferentialTest {
         assertThat(executable)
                 .as("run testing/redis-compatibility/install-servers first")
                 .isExecutable();
-        // A high timer frequency makes blocking commands time out promptly.
+        // A high timer frequency makes blocking commands time out promptly. The size limit is Murmur's for LCS.
         return OriginalRedis.start(
-                executable, folder, "--hz", "500", "--locale-collate", "C", "--proto-max-bulk-len", "8mb");
+                executable, folder, "--hz", "500", "--locale-collate", "C", "--proto-max-bulk-len", "32mb");
     }
 
     /** Runs the steps, and returns the comparable commands that never succeeded. */
