@@ -93,7 +93,10 @@ import org.slf4j.LoggerFactory;
 public final class Node implements NodeView, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
-    private static final int READING_THREADS = 2;
+
+    /** Also the number of reads that can wait for the disk at once. */
+    private static final int READING_THREADS = 8;
+
     private static final int BACKGROUND_THREADS = 3;
     private static final int CONNECT_TIMEOUT_MILLIS = 500;
 

@@ -62,6 +62,11 @@ public interface Disk {
     /** Returns the disk's capacity in bytes. */
     long totalBytes() throws IOException;
 
+    /** Returns an estimate of how many bytes of files the operating system can keep in memory. */
+    default long cacheBytes() {
+        return Long.MAX_VALUE;
+    }
+
     /** Returns the file's path for memory mapping, or empty if the file is not in a real file system. */
     Optional<Path> path(String name);
 

@@ -67,6 +67,11 @@ public abstract class ForwardingDisk implements Disk {
     }
 
     @Override
+    public long cacheBytes() {
+        return disk.cacheBytes();
+    }
+
+    @Override
     public Optional<Path> path(String name) {
         return disk.path(name);
     }

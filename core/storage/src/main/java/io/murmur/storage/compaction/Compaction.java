@@ -56,14 +56,7 @@ final class Compaction {
         this.purge = purge;
         this.expiryCutoffMillis = expiryCutoffMillis;
         this.counters = counters;
-        long expectedEntries = 0;
-        int largestCellBytes = 0;
-        for (SsTable table : inputs) {
-            expectedEntries += table.stats().entries();
-            largestCellBytes = Math.max(largestCellBytes, table.stats().largestCellBytes());
-        }
-        this.writer = new SsTableWriter(
-                tables.disk(), tables.nextNumber(), new SsTableWriter.SizeEstimate(expectedEntries, largestCellBytes));
+        this.writer = new SsTableWriter(tables.disk(), tables.nextNumber(), SsTableWriter.SizeEstimate.of(inputs));
         boolean isOpen = false;
         try {
             this.entries =

@@ -140,7 +140,7 @@ public final class Flush {
         SsTableWriter writer = new SsTableWriter(
                 tables.disk(),
                 tables.nextNumber(),
-                new SsTableWriter.SizeEstimate(memtable.size(), memtable.largestCellBytes()));
+                new SsTableWriter.SizeEstimate(memtable.size(), memtable.bytes(), memtable.largestCellBytes()));
         boolean written = false;
         try {
             for (Iterator<KeyedCell> entries = memtable.entries(); entries.hasNext(); ) {

@@ -115,8 +115,7 @@ public final class RangeRemoval {
         try {
             if (ranges.stream().anyMatch(input::hasCellsIn)) {
                 checkFreeSpace(input);
-                var size = new SsTableWriter.SizeEstimate(
-                        input.stats().entries(), input.stats().largestCellBytes());
+                var size = SsTableWriter.SizeEstimate.of(List.of(input));
                 rewrite = new Rewrite(
                         input, input.iterateAll(), new SsTableWriter(tables.disk(), tables.nextNumber(), size));
             }

@@ -1,7 +1,9 @@
 package io.murmur.storage.file;
 
+import com.sun.management.OperatingSystemMXBean;
 import io.murmur.cluster.Disk;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -178,6 +180,14 @@ public final class FileDisk implements Disk, AutoCloseable {
     @Override
     public long totalBytes() throws IOException {
         return store.getTotalSpace();
+    }
+
+    /** Returns the memory of the machine or container, less the current heap. */
+    @Override
+    public long cacheBytes() {
+        return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
+                ? system.getTotalMemorySize() - Runtime.getRuntime().totalMemory()
+                : Long.MAX_VALUE;
     }
 
     @Override

@@ -78,7 +78,7 @@ public final class Memtable {
     }
 
     /** Returns the approximate memory size. */
-    long bytes() {
+    public long bytes() {
         return bytes;
     }
 

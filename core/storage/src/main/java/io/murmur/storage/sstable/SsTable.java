@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -35,6 +36,8 @@ import org.mapdb.Serializer;
  *
  * <p>The file is memory-mapped only after many lookups. While the row cache serves the reads, an SSTable is read just
  * once, by compaction. Mapping it would add it to the process's resident memory until a later garbage collection.
+ * Mappings are not used while the data is larger than the memory: each page fault would make the kernel read hundreds
+ * of kilobytes around the page.
  */
 public final class SsTable {
 
@@ -53,8 +56,11 @@ public final class SsTable {
     private final AtomicInteger references = new AtomicInteger(1);
     private final AtomicLong lookups = new AtomicLong();
     private final boolean isMappable;
+    private final BTreeMap<byte[], byte[]> cells;
+    private final AtomicBoolean hasTriedMapping = new AtomicBoolean();
     private volatile @Nullable DB mapped;
-    private volatile BTreeMap<byte[], byte[]> cells;
+    private volatile @Nullable BTreeMap<byte[], byte[]> mappedCells;
+    private volatile boolean fitsInMemory = true;
 
     private SsTable(Disk disk, long number, Stats stats, boolean verified, DB db, BlockedBloomFilter filter) {
         this.disk = disk;
@@ -127,16 +133,24 @@ public final class SsTable {
 
     /** Counts a lookup, and returns the B-tree to search. The caller must hold a reference. */
     private BTreeMap<byte[], byte[]> cellsForLookup() {
-        if (lookups.incrementAndGet() == LOOKUPS_BEFORE_MAPPING && isMappable) {
+        if (lookups.incrementAndGet() < LOOKUPS_BEFORE_MAPPING || !isMappable || !fitsInMemory) {
+            return cells;
+        }
+        if (!hasTriedMapping.get() && !hasTriedMapping.getAndSet(true)) {
             try {
                 DB opened = SsTableImage.open(disk, fileOf(number), true);
                 mapped = opened;
-                cells = cellsOf(opened);
+                mappedCells = cellsOf(opened);
             } catch (IOException | RuntimeException ignored) {
                 // For example, compaction has deleted the file. The open channel can still read it.
             }
         }
-        return cells;
+        return Objects.requireNonNullElse(mappedCells, cells);
+    }
+
+    /** Sets whether all SSTables together fit in memory. */
+    void setFitsInMemory(boolean fits) {
+        fitsInMemory = fits;
     }
 
     /** Returns how often the B-tree has been searched since the SSTable was opened. */
@@ -145,7 +159,7 @@ public final class SsTable {
     }
 
     boolean isMapped() {
-        return mapped != null;
+        return mapped != null && fitsInMemory;
     }
 
     /** A file's length and the CRC32C over it. */

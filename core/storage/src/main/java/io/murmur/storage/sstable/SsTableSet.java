@@ -53,7 +53,7 @@ public final class SsTableSet {
         this.counters = counters;
         this.tables = tables;
         this.lastNumber = lastNumber;
-        updateMetrics();
+        onTablesChanged();
     }
 
     /**
@@ -292,7 +292,7 @@ public final class SsTableSet {
         }
         manifest.commit();
         tables = List.copyOf(next);
-        updateMetrics();
+        onTablesChanged();
         for (SsTable table : inputs) {
             discard(table);
         }
@@ -314,7 +314,7 @@ public final class SsTableSet {
         manifest.prepare(next.stream().map(SsTable::number).toList());
         manifest.commit();
         tables = List.copyOf(next);
-        updateMetrics();
+        onTablesChanged();
         damaged.release();
         quarantineFiles(disk, damaged.number());
     }
@@ -342,10 +342,11 @@ public final class SsTableSet {
         return new SavedFile(fileName, sum.bytes(), sum.checksum());
     }
 
-    private void updateMetrics() {
-        counters.updateTables(
-                tables.size(),
-                tables.stream().mapToLong(table -> table.stats().fileBytes()).sum());
+    private void onTablesChanged() {
+        long bytes = tables.stream().mapToLong(table -> table.stats().fileBytes()).sum();
+        boolean fitsInMemory = bytes <= disk.cacheBytes();
+        tables.forEach(table -> table.setFitsInMemory(fitsInMemory));
+        counters.updateTables(tables.size(), bytes);
     }
 
     public synchronized void close() {

@@ -8,6 +8,7 @@ import io.murmur.storage.cell.Timestamps;
 import io.murmur.storage.cell.TombstoneTimes;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
 import org.mapdb.DB;
 import org.mapdb.DBException;
 import org.mapdb.Serializer;
@@ -24,13 +25,31 @@ public final class SsTableWriter {
      */
     static final int LARGE_CELL_BYTES = 16 << 10;
 
+    /** Cells are also stored outside the leaves if they are larger than this on average. */
+    private static final int LARGE_AVERAGE_BYTES = 1 << 10;
+
     /**
      * Size estimates for a new SSTable.
      *
      * @param entries number of entries for which the Bloom filter is sized
+     * @param bytes approximate size of all keys and cells
      * @param largestCellBytes upper bound on the size of any cell
      */
-    public record SizeEstimate(long entries, int largestCellBytes) {}
+    public record SizeEstimate(long entries, long bytes, int largestCellBytes) {
+
+        /** Returns the estimate for a merge of these SSTables. */
+        public static SizeEstimate of(List<SsTable> inputs) {
+            List<SsTable.Stats> all = inputs.stream().map(SsTable::stats).toList();
+            return new SizeEstimate(
+                    all.stream().mapToLong(SsTable.Stats::entries).sum(),
+                    all.stream().mapToLong(stats -> stats.sample().totalBytes()).sum(),
+                    all.stream().mapToInt(SsTable.Stats::largestCellBytes).max().orElse(0));
+        }
+
+        private boolean hasLargeCells() {
+            return largestCellBytes > LARGE_CELL_BYTES || bytes > entries * LARGE_AVERAGE_BYTES;
+        }
+    }
 
     private final Disk disk;
     private final long number;
@@ -57,7 +76,7 @@ public final class SsTableWriter {
         this.image = SsTableImage.create(disk, temporary(SsTable.fileOf(number)));
         DB.TreeMapMaker<byte[], byte[]> maker =
                 image.db().treeMap(SsTable.MAP, Serializer.BYTE_ARRAY, Serializer.BYTE_ARRAY);
-        this.sink = (expected.largestCellBytes() > LARGE_CELL_BYTES ? maker.valuesOutsideNodesEnable() : maker)
+        this.sink = (expected.hasLargeCells() ? maker.valuesOutsideNodesEnable() : maker)
                 .createFromSink();
     }
 

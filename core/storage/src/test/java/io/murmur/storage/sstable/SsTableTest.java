@@ -2,7 +2,11 @@ package io.murmur.storage.sstable;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
+import com.sun.management.ThreadMXBean;
+import io.murmur.cluster.Disk;
+import io.murmur.cluster.Fatal;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.model.Cell;
@@ -11,13 +15,18 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.simulation.ForwardingDisk;
 import io.murmur.storage.file.FileDisk;
+import io.murmur.storage.runtime.StoreCounters;
+import io.murmur.storage.slot.SlotMetadata;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,7 +41,7 @@ class SsTableTest {
         Key key = Key.of("default", "key");
         Cell cell = new Cell.Live(new Version(7, new NodeId(1, 2)), Cell.NEVER, TypedValue.string(new byte[10]));
         try (FileDisk disk = FileDisk.open(folder)) {
-            SsTableWriter writer = new SsTableWriter(disk, 1, new SsTableWriter.SizeEstimate(1, 100));
+            SsTableWriter writer = new SsTableWriter(disk, 1, new SsTableWriter.SizeEstimate(1, 100, 100));
             writer.add(new KeyedCell(key, cell));
             SsTable table = writer.finish();
             if (isDeleted) {
@@ -47,6 +56,63 @@ class SsTableTest {
             assertThat(table.isMapped()).isEqualTo(!isDeleted);
             table.release();
             assertThat(disk.list(SsTable.FOLDER)).hasSize(isDeleted ? 0 : 2);
+        }
+    }
+
+    @Test
+    void mapsFilesOnlyWhileAllOfThemFitInMemory(@TempDir Path folder) throws IOException {
+        KeyedCell entry = new KeyedCell(Key.of("default", "key"), new Cell.Tombstone(new Version(7, new NodeId(1, 2))));
+        try (FileDisk files = FileDisk.open(folder)) {
+            Disk disk = new ForwardingDisk(files) {
+                @Override
+                public long cacheBytes() {
+                    return 3 << 20;
+                }
+            };
+            Fatal fatal = (reason, cause) -> fail(reason);
+            Manifest manifest = new Manifest(disk, fatal);
+            SlotMetadata slots = SlotMetadata.open(disk, fatal, manifest.checkVersion());
+            SsTableSet tables = SsTableSet.open(disk, manifest, new StoreCounters(), slots);
+            for (int count = 0; count < 2; count++) {
+                SsTableWriter writer =
+                        new SsTableWriter(disk, tables.nextNumber(), new SsTableWriter.SizeEstimate(1, 100, 100));
+                writer.add(entry);
+                tables.replace(List.of(), writer.finish());
+            }
+            SsTable table = tables.tables().getFirst();
+            for (int i = 0; i < SsTable.LOOKUPS_BEFORE_MAPPING; i++) {
+                table.get(entry.key());
+            }
+            assertThat(table.isMapped()).isFalse();
+
+            tables.replace(List.of(tables.tables().getLast()), null);
+
+            assertThat(table.get(entry.key())).isEqualTo(entry.cell());
+            assertThat(table.isMapped()).isTrue();
+            tables.close();
+        }
+    }
+
+    @Test
+    void lookupOfMediumValueDoesNotLoadItsNeighbours(@TempDir Path folder) throws IOException {
+        int valueBytes = 8_000;
+        Cell cell = new Cell.Live(new Version(7, new NodeId(1, 2)), Cell.NEVER, TypedValue.string(new byte[valueBytes]));
+        try (FileDisk disk = FileDisk.open(folder)) {
+            SsTableWriter writer =
+                    new SsTableWriter(disk, 1, new SsTableWriter.SizeEstimate(90, 90L * valueBytes, valueBytes));
+            for (int number = 10; number < 100; number++) {
+                writer.add(new KeyedCell(Key.of("default", "{slot}" + number), cell));
+            }
+            SsTable table = writer.finish();
+            table.get(Key.of("default", "{slot}10"));
+            ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+            long before = threads.getCurrentThreadAllocatedBytes();
+
+            Cell found = table.get(Key.of("default", "{slot}50"));
+
+            assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(10L * valueBytes);
+            assertThat(found).isEqualTo(cell);
+            table.release();
         }
     }
 
@@ -95,7 +161,7 @@ class SsTableTest {
     void keyOutOfOrderAndSecondReleaseFailChecks(@TempDir Path folder) throws IOException {
         KeyedCell entry = new KeyedCell(Key.of("default", "key"), new Cell.Tombstone(new Version(7, new NodeId(1, 2))));
         try (FileDisk disk = FileDisk.open(folder)) {
-            SsTableWriter writer = new SsTableWriter(disk, 1, new SsTableWriter.SizeEstimate(1, 100));
+            SsTableWriter writer = new SsTableWriter(disk, 1, new SsTableWriter.SizeEstimate(1, 100, 100));
             writer.add(entry);
             assertThatThrownBy(() -> writer.add(entry)).isInstanceOf(InvariantError.class);
 
@@ -110,7 +176,7 @@ class SsTableTest {
     void keysOutOfOrderInFileAreDamage(@TempDir Path folder) throws IOException {
         Cell cell = new Cell.Tombstone(new Version(7, new NodeId(1, 2)));
         try (FileDisk disk = FileDisk.open(folder)) {
-            SsTableWriter writer = new SsTableWriter(disk, 1, new SsTableWriter.SizeEstimate(2, 100));
+            SsTableWriter writer = new SsTableWriter(disk, 1, new SsTableWriter.SizeEstimate(2, 200, 100));
             writer.add(new KeyedCell(Key.of("default", "{slot}1"), cell));
             writer.add(new KeyedCell(Key.of("default", "{slot}2"), cell));
             writer.finish().release();
