@@ -31,7 +31,7 @@ import redis.clients.jedis.Jedis;
         footer = {"", "Example: ./murmur bench collections --baseline ../murmur-before"})
 public final class CollectionsCommand extends Subcommand {
     private static final double MAX_RATIO_TO_SMALL = 3;
-    private static final double MAX_RATIO_TO_BASELINE = 1.0 / 20;
+    private static final double MAX_RATIO_TO_BASELINE = 0.5;
     private static final int ENQUEUES_PER_TURN = 500;
     private static final int BASELINE_OFFSET = 100;
     private static final int TIMEOUT_MILLIS = 60_000;
@@ -65,12 +65,6 @@ public final class CollectionsCommand extends Subcommand {
     private @Nullable Path baseline;
 
     @Option(
-            names = "--baseline-size",
-            defaultValue = "30000",
-            description = "waiting jobs in the comparison with the baseline (default: ${DEFAULT-VALUE})")
-    private int baselineSize;
-
-    @Option(
             names = "--warmup",
             paramLabel = "TURNS",
             defaultValue = "4",
@@ -101,9 +95,11 @@ public final class CollectionsCommand extends Subcommand {
         try (LocalCluster nodes = cluster.start();
                 Jedis redis = connect(nodes)) {
             // Bytes come first, because compactions of the large collections would be counted too.
-            measureBytes(nodes, redis, report);
+            EnqueueBytes bytes = measureBytes(nodes, redis);
+            report.startTable("bytes per enqueue and node", "empty queue", elements(backlog), MAX_RATIO_TO_SMALL);
+            report.addBytes(bytes.empty(), bytes.withBacklog(), true);
             if (baseline != null) {
-                measureBaseline(baseline, redis, report);
+                compareWithBaseline(baseline, bytes.withBacklog(), report);
             }
             report.startTable("latency, ms", elements(small), elements(large), MAX_RATIO_TO_SMALL);
             for (Load load : loads) {
@@ -119,8 +115,8 @@ public final class CollectionsCommand extends Subcommand {
     }
 
     private void check() throws IOException {
-        if (small < 1 || large < 1 || backlog < 1 || baselineSize < 1 || turns < 1) {
-            throw new IOException("--small, --large, --backlog, --baseline-size and --turns must be at least 1");
+        if (small < 1 || large < 1 || backlog < 1 || turns < 1) {
+            throw new IOException("--small, --large, --backlog and --turns must be at least 1");
         }
         if (!(seconds > 0) || warmupTurns < 0) {
             throw new IOException("--seconds must be more than 0, and --warmup must not be negative");
@@ -142,8 +138,10 @@ public final class CollectionsCommand extends Subcommand {
         return String.format(Locale.ROOT, "%,d elements", count);
     }
 
-    private void measureBytes(LocalCluster nodes, Jedis redis, CollectionsReport report)
-            throws IOException, InterruptedException {
+    /** The bytes written for each enqueue. */
+    private record EnqueueBytes(WrittenBytes empty, WrittenBytes withBacklog) {}
+
+    private EnqueueBytes measureBytes(LocalCluster nodes, Jedis redis) throws IOException, InterruptedException {
         CollectionLoad.prepare(redis, Load.QUEUE, backlog).run(seconds * warmupTurns);
         String queue = Load.QUEUE.key(backlog);
         WrittenBytes empty = WrittenBytes.ZERO;
@@ -156,27 +154,23 @@ public final class CollectionsCommand extends Subcommand {
         // A latency row with the same size reuses this queue.
         redis.ltrim(queue, -backlog, -1);
         int enqueues = turns * ENQUEUES_PER_TURN;
-        report.startTable("bytes per enqueue and node", "empty queue", elements(backlog), MAX_RATIO_TO_SMALL);
-        report.addBytes(empty.dividedBy(enqueues), full.dividedBy(enqueues));
+        return new EnqueueBytes(empty.dividedBy(enqueues), full.dividedBy(enqueues));
+    }
+
+    private void compareWithBaseline(Path home, WrittenBytes measured, CollectionsReport report)
+            throws IOException, InterruptedException {
+        try (LocalCluster nodes = cluster.startBuild(home, "baseline", BASELINE_OFFSET);
+                Jedis redis = connect(nodes)) {
+            WrittenBytes reference = measureBytes(nodes, redis).withBacklog();
+            report.startTable(
+                    "bytes per enqueue and node at " + elements(backlog), "baseline", "Murmur", MAX_RATIO_TO_BASELINE);
+            report.addBytes(reference, measured, false);
+        }
     }
 
     private static void enqueue(Jedis redis, IntFunction<String> keys) {
         for (int i = 0; i < ENQUEUES_PER_TURN; i++) {
             redis.rpush(keys.apply(i), CollectionLoad.JOB);
-        }
-    }
-
-    private void measureBaseline(Path home, Jedis redis, CollectionsReport report)
-            throws IOException, InterruptedException {
-        try (LocalCluster nodes = cluster.startBuild(home, "baseline", BASELINE_OFFSET);
-                Jedis before = connect(nodes)) {
-            report.startTable(
-                    "latency at " + elements(baselineSize) + ", ms", "baseline", "Murmur", MAX_RATIO_TO_BASELINE);
-            compare(
-                    Load.QUEUE,
-                    CollectionLoad.prepare(before, Load.QUEUE, baselineSize),
-                    CollectionLoad.prepare(redis, Load.QUEUE, baselineSize),
-                    report);
         }
     }
 

@@ -28,8 +28,8 @@ final class CollectionsReport {
         add(load.title() + ", p99", "%,.2f", reference.percentileMillis(99), measured.percentileMillis(99), false);
     }
 
-    void addBytes(WrittenBytes reference, WrittenBytes measured) {
-        add("commit log", "%,.0f", reference.log(), measured.log(), true);
+    void addBytes(WrittenBytes reference, WrittenBytes measured, boolean hasLogTarget) {
+        add("commit log", "%,.0f", reference.log(), measured.log(), hasLogTarget);
         // Linux counts no writes on a file system in memory.
         if (reference.disk() > 0) {
             add("disk", "%,.0f", reference.disk(), measured.disk(), true);
