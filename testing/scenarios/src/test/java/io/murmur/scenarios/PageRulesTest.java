@@ -130,6 +130,26 @@ class PageRulesTest {
     }
 
     @Test
+    void changesOfOneBatchShareAFlush() {
+        startWithList(Mutant.NONE);
+        List<Object> requests = new ArrayList<>();
+        cluster.hold(request -> !requests.add(request));
+        List<CasOutcome<Boolean>> outcomes = new ArrayList<>();
+        cluster.world().runInProcess(writer, process -> {
+            for (int i = 0; i < 5; i++) {
+                cluster.startAppend((MurmurProcess) process, A, 3, outcomes::add);
+            }
+        });
+        cluster.run(2);
+
+        assertThat(outcomes).hasSize(5).hasOnlyElementsOfType(CasOutcome.Done.class);
+        // The first change is committed alone, and the others queue behind it.
+        assertThat(requests).filteredOn(ClientRequest.PutAll.class::isInstance).hasSize(2);
+        assertThat(StoredRoot.of(cluster.root(reader, A).value()).inlinePages()).isEmpty();
+        assertThat(cluster.audit()).isEmpty();
+    }
+
+    @Test
     void replicaCachesTheNewPagesOfACollectionInUse() {
         startWithList(Mutant.NONE);
         resultOf(cluster.read(reader, A));

@@ -268,6 +268,21 @@ final class PagedCluster {
                 pages -> (cell, now) -> new UpdateFunction.Update.Put<>(encode(cell, pages, edit), Cell.NEVER, true));
     }
 
+    /** Like {@link #append}, without waiting. Call it within the process. */
+    void startAppend(MurmurProcess process, Key key, int count, Consumer<CasOutcome<Boolean>> callback) {
+        AtomicExecutor operation = process.newPageOperation();
+        Consumer<Editor> edit = list -> list.insert(list.size(), elements(count));
+        long now = process.monotonicNanos();
+        operation.update(
+                key,
+                level,
+                now,
+                now + TIMEOUT.toNanos(),
+                null,
+                (cell, millis) -> new UpdateFunction.Update.Put<>(encode(cell, operation.pages(key), edit), Cell.NEVER, true),
+                callback);
+    }
+
     void append(NodeId node, Key key, int count) {
         resultOf(edit(node, key, list -> list.insert(list.size(), elements(count))));
     }

@@ -6,7 +6,7 @@ import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.TransactionView;
 import io.murmur.cluster.atomic.UpdateFunction;
-import io.murmur.datatypes.tree.Page;
+import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -51,7 +51,7 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
     private volatile @Nullable RootAdmission admission;
     private boolean hasRun;
 
-    private record WithPages(Object result, Map<Key, List<Page>> unflushed) {}
+    private record WithPages(Object result, Map<Key, StoredRoot> unflushed) {}
 
     private AtomicAttempt(
             AtomicExecutor operation,
@@ -90,7 +90,7 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
             requests().whenDone(startWork(result), ignored -> successor(result).resubmit(), this::fail);
         } else if (outcome instanceof CasOutcome.Done<Object> done && done.result() instanceof WithPages committed) {
             committed.unflushed.forEach(
-                    (key, pages) -> operation.store().flusher().start(key, level, pages));
+                    (key, root) -> operation.store().flusher().start(key, level, root));
             complete(new CasOutcome.Done<>((R) committed.result, done.version(), done.holders()));
         } else {
             complete((CasOutcome<R>) outcome);

@@ -179,7 +179,7 @@ final class CollectionSweep {
     }
 
     private CompletableFuture<Void> sweepLive(Key key, Cell.Live cell, StoredRoot root) {
-        store.flusher().start(key, LEVEL, root.inlinePages());
+        store.flusher().start(key, LEVEL, root);
         Reachability.Reader reader = names -> requests().readFirst(key, names, Long.MAX_VALUE);
         Reachability before = previous;
         CompletableFuture<Reachability> marking =

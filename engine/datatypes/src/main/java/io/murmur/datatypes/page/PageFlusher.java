@@ -4,6 +4,7 @@ import io.murmur.cluster.Loop;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;
+import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import java.time.Duration;
@@ -31,15 +32,30 @@ final class PageFlusher {
     private final PageStore store;
     private final Map<Target, Flush> flushes = new ConcurrentHashMap<>();
 
+    private final Map<Target, StoredRoot> newestRoots = new ConcurrentHashMap<>();
+
     private record Target(Key key, CollectionId id, Consistency serial) {}
 
     PageFlusher(PageStore store) {
         this.store = store;
     }
 
-    /** Starts writing the inline pages of a committed root. */
-    void start(Key key, Consistency serial, List<Page> pages) {
-        var unused = flush(key, serial, pages);
+    /**
+     * Starts writing the inline pages of a committed root. The changes of a batch are committed together, and only the
+     * newest of their roots is flushed, because it has all pages that are still reachable.
+     */
+    void start(Key key, Consistency serial, StoredRoot root) {
+        if (root.inlineBytes() == 0) {
+            return;
+        }
+        Target target = new Target(key, root.id(), serial);
+        newestRoots.merge(target, root, (known, added) -> added.nextPageNumber() < known.nextPageNumber() ? known : added);
+        store.cluster().loopOf(key).execute(() -> {
+            StoredRoot newest = newestRoots.remove(target);
+            if (newest != null) {
+                var unused = flush(key, serial, newest.inlinePages());
+            }
+        });
     }
 
     /** Writes pages of a collection that has a committed root. The future completes on the key's event loop. */

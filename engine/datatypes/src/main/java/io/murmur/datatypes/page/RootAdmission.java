@@ -1,9 +1,8 @@
 package io.murmur.datatypes.page;
 
-import static io.murmur.datatypes.page.PageRequests.bytesOf;
-
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.datatypes.tree.CollectionId;
+import io.murmur.datatypes.tree.InlinePage;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.StoredRoot;
@@ -75,7 +74,7 @@ final class RootAdmission {
     /** The roots of one run. Its methods throw {@link PageException} if a root is too large, or its cache is full. */
     final class Change {
         private final boolean isInTransaction;
-        private final Map<Key, List<Page>> unflushed = new LinkedHashMap<>();
+        private final Map<Key, StoredRoot> unflushed = new LinkedHashMap<>();
         private final List<Supplier<CompletableFuture<Void>>> work = new ArrayList<>();
 
         private Change(boolean isInTransaction) {
@@ -92,8 +91,8 @@ final class RootAdmission {
             return PageRequests.inSequence(work, Supplier::get);
         }
 
-        /** Returns the pages that remain inline, and must be flushed after the commit. */
-        Map<Key, List<Page>> unflushed() {
+        /** Returns the roots whose inline pages must be flushed after the commit. */
+        Map<Key, StoredRoot> unflushed() {
             return unflushed;
         }
 
@@ -170,11 +169,11 @@ final class RootAdmission {
                 return next.root.value();
             }
             PageQuorum quorum = store.quorum(level);
-            List<Page> inline = next.root.inlinePages();
+            List<InlinePage> inline = next.root.inline();
             List<PageName> regional = new ArrayList<>();
-            List<Page> pending = new ArrayList<>();
+            List<InlinePage> pending = new ArrayList<>();
             Set<PageName> durable = new HashSet<>();
-            for (Page page : inline) {
+            for (InlinePage page : inline) {
                 if (!written.contains(page.name()) && !store.cache().isDurable(page.name(), quorum)) {
                     pending.add(page);
                     continue;
@@ -188,6 +187,9 @@ final class RootAdmission {
                 admitPending(next, previous, pending);
             }
             StoredRoot root = durable.isEmpty() ? next.root : StoredRoot.of(next.root.without(durable::contains));
+            if (!pending.isEmpty()) {
+                unflushed.put(next.key, root);
+            }
             // Other nodes may have written the pages of an upload, to any quorum.
             boolean mayLackPages = !regional.isEmpty() || (previous == null && !operation.hasCreated(id));
             Fallback fallback = previous == null ? null : Fallback.of(replaced);
@@ -200,29 +202,39 @@ final class RootAdmission {
         }
 
         /** Schedules the writes that must precede a root's commit, given its inline pages that are not durable. */
-        private void admitPending(Placed next, @Nullable Placed previous, List<Page> pending) {
+        private void admitPending(Placed next, @Nullable Placed previous, List<InlinePage> pending) {
             CollectionId id = next.root.id();
             long firstNew = previous == null ? 0 : previous.root.nextPageNumber();
-            List<Page> backlog = pending.stream()
-                    .filter(page -> page.name().number() < firstNew)
-                    .toList();
-            long addedBytes = bytesOf(pending) - bytesOf(backlog);
-            requireWithinLimits(next.key, pending, addedBytes);
+            long addedBytes = 0;
+            long backlogBytes = 0;
+            for (InlinePage page : pending) {
+                requireWithinLimit(next.key, page);
+                if (page.name().number() < firstNew) {
+                    backlogBytes += page.length();
+                } else {
+                    addedBytes += page.length();
+                }
+            }
+            requireWithinLimit(next.key, addedBytes);
             // A change that has waited gets a higher limit, or newer changes could keep overtaking it.
             long maxBacklogBytes = store.settings().maxBacklogBytes() * (written.isEmpty() ? 1L : 8L);
             // Storing pages ahead again would not help if they depend on the time, or on a root that keeps changing.
             boolean staysInline = leased.containsKey(id)
-                    && bytesOf(pending) <= store.settings().maxRerunInlineBytes();
-            if (previous != null && addedBytes > 0 && bytesOf(backlog) > maxBacklogBytes) {
-                work.add(isInTransaction ? writeWhileLocked(previous, backlog) : () -> flush(previous, backlog));
+                    && backlogBytes + addedBytes <= store.settings().maxRerunInlineBytes();
+            if (previous != null && addedBytes > 0 && backlogBytes > maxBacklogBytes) {
+                List<Page> pages = pending.stream()
+                        .filter(page -> page.name().number() < firstNew)
+                        .map(InlinePage::toPage)
+                        .toList();
+                work.add(isInTransaction ? writeWhileLocked(previous, pages) : () -> flush(previous, pages));
             } else if (addedBytes > store.settings().maxInlineBytes() && !staysInline) {
                 operation.pinned().reserveForWrite(addedBytes);
+                List<Page> pages = InlinePage.toPages(pending);
                 work.add(
                         isInTransaction && previous != null
-                                ? writeWhileLocked(previous, pending)
-                                : () -> writeAhead(previous == null ? next : previous, pending));
+                                ? writeWhileLocked(previous, pages)
+                                : () -> writeAhead(previous == null ? next : previous, pages));
             }
-            unflushed.put(next.key, pending);
         }
     }
 
@@ -231,12 +243,15 @@ final class RootAdmission {
         return !ring.hasOneRegion() && ring.version() >= ClusterVersion.V5;
     }
 
-    private static void requireWithinLimits(Key key, List<Page> pages, long addedBytes) {
-        if (pages.stream().anyMatch(page -> page.content().length > Limits.VALUE_CEILING_BYTES)) {
+    private static void requireWithinLimit(Key key, InlinePage page) {
+        if (page.length() > Limits.VALUE_CEILING_BYTES) {
             throw new PageException(new Failure.BadRequest(
                     "an element of '" + key + "' is too large; with its name or fields, it must be below "
                             + (Limits.VALUE_CEILING_BYTES >> 20) + " MiB"));
         }
+    }
+
+    private static void requireWithinLimit(Key key, long addedBytes) {
         if (addedBytes > TransactionFunction.MAX_WRITTEN_BYTES) {
             throw new PageException(new Failure.BadRequest("the command writes more than "
                     + (TransactionFunction.MAX_WRITTEN_BYTES >> 20) + " MiB to '" + key

@@ -1,7 +1,7 @@
 package io.murmur.datatypes.page;
 
 import io.murmur.cluster.atomic.UpdateFunction;
-import io.murmur.datatypes.tree.Page;
+import io.murmur.datatypes.tree.InlinePage;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Cell;
@@ -25,7 +25,7 @@ public final class RootSteps {
             StoredRoot root = rootOf(current);
             return current != null
                             && root != null
-                            && root.inlinePages().stream().map(Page::name).anyMatch(isDurable)
+                            && root.inline().stream().map(InlinePage::name).anyMatch(isDurable)
                     ? new Update.Put<>(root.without(isDurable), current.expiresAtMillis(), true)
                     : new Update.Keep<>(false);
         }

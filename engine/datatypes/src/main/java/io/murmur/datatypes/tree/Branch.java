@@ -87,7 +87,7 @@ final class Branch implements TreeNode {
         while (rest >= children.get(index).count()) {
             rest -= children.get(index++).count();
         }
-        return children.get(index).open(pages).get(rest, pages);
+        return children.get(index).get(rest, pages);
     }
 
     @Override

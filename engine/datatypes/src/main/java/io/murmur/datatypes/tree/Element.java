@@ -38,13 +38,27 @@ final class Element implements Patch.Piece {
         page = isLarge ? in.readReference() : null;
     }
 
+    /** Skips the output of {@link #write}, and returns the element's {@link #bytes()}. */
+    static int skip(PageReader in) {
+        int keyLength = in.skipBytes();
+        return LENGTH_FIELDS_BYTES + keyLength + skipValue(in);
+    }
+
     /** Skips the output of {@link #write}, and compares its key with {@code other}. */
     static int skipAndCompare(PageReader in, byte[] other) {
         int order = in.compareBytes(other);
-        if (in.skipBytes() == 0 && in.readNumber() > 0) {
-            in.readReference();
-        }
+        skipValue(in);
         return order;
+    }
+
+    /** Returns the approximate size of the skipped value or reference. */
+    private static int skipValue(PageReader in) {
+        int length = in.skipBytes();
+        if (length > 0 || in.readNumber() == 0) {
+            return length;
+        }
+        in.readReference();
+        return REFERENCE_BYTES;
     }
 
     /** Writes the key and the value. A large value is written as an empty one, followed by its length and page. */

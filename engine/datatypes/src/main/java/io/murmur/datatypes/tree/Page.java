@@ -44,11 +44,7 @@ public record Page(PageName name, byte[] content) {
 
     /** Implements {@link PagedTree#rank} for a leaf, without decoding its elements. */
     long rankInLeaf(byte[] key) {
-        verify();
-        if (content[0] != LEAF) {
-            throw new DamagedCollectionException(name + " does not match its parent");
-        }
-        return new PageReader(name.collection(), content, 1, content.length).readPrefix(in -> {
+        return leafReader().readPrefix(in -> {
             long count = in.readNumber();
             for (long rank = 0; rank < count; rank++) {
                 int order = Element.skipAndCompare(in, key);
@@ -58,6 +54,25 @@ public record Page(PageName name, byte[] content) {
             }
             return -count - 1;
         });
+    }
+
+    /** Returns one element of a leaf, without decoding the others. */
+    Element elementInLeaf(long rank) {
+        return leafReader().readPrefix(in -> {
+            in.readNumber();
+            for (long skipped = 0; skipped < rank; skipped++) {
+                Element.skip(in);
+            }
+            return new Element(in);
+        });
+    }
+
+    private PageReader leafReader() {
+        verify();
+        if (content[0] != LEAF) {
+            throw new DamagedCollectionException(name + " does not match its parent");
+        }
+        return new PageReader(name.collection(), content, 1, content.length);
     }
 
     byte[] value() {

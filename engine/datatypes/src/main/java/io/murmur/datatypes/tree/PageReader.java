@@ -21,6 +21,14 @@ final class PageReader {
         this.in = new WireReader(bytes, from, to);
     }
 
+    PageReader(CollectionId collection, ByteRange input) {
+        this(collection, input.array(), input.from(), input.to());
+    }
+
+    CollectionId collection() {
+        return collection;
+    }
+
     /** Runs a parser that must consume all input, and reports malformed input as a damaged collection. */
     <T> T readAll(Function<PageReader, T> parser) {
         return readPrefix(reader -> {
@@ -45,6 +53,21 @@ final class PageReader {
 
     byte[] readBytes() {
         return in.readBytes(Integer.MAX_VALUE);
+    }
+
+    /** Reads a byte string without copying it. */
+    ByteRange readRange() {
+        int length = skipBytes();
+        return rangeFrom(position() - length);
+    }
+
+    int position() {
+        return in.position();
+    }
+
+    /** Returns the input from an earlier position up to the current one. */
+    ByteRange rangeFrom(int start) {
+        return new ByteRange(bytes, start, position());
     }
 
     /** Skips a byte string, and returns its length. */

@@ -15,12 +15,15 @@ final class PageTable {
     private final PageContext context;
 
     /** In ascending order of number, so children precede their parents. */
-    private final Map<PageName, Page> inline = new LinkedHashMap<>();
+    private final Map<PageName, InlinePage> inline = new LinkedHashMap<>();
+
+    /** The root's references from which all inline pages are known to be reachable, or null if there are none. */
+    private @Nullable List<PageName> checkedReferences;
 
     private long nextNumber;
     private @Nullable ReadLimit limit;
 
-    PageTable(CollectionId collection, PageContext context, long nextNumber, List<Page> inlinePages) {
+    PageTable(CollectionId collection, PageContext context, long nextNumber, List<InlinePage> inlinePages) {
         this.collection = collection;
         this.context = context;
         this.nextNumber = nextNumber;
@@ -41,9 +44,9 @@ final class PageTable {
 
     /** Returns a page, or throws {@link MissingPages}. */
     Page get(PageName name) {
-        Page page = inline.get(name);
+        InlinePage page = inline.get(name);
         if (page != null) {
-            return page;
+            return page.toPage();
         }
         byte[] content = context.page(name);
         if (content == null) {
@@ -79,26 +82,33 @@ final class PageTable {
     PageName add(byte[] content, boolean hasReferences) {
         PageName name = new PageName(collection, nextNumber + (hasReferences ? 1 : 0), PageName.checksumOf(content));
         nextNumber += 2;
-        inline.put(name, new Page(name, content));
+        inline.put(name, new InlinePage(new Page(name, content)));
+        checkedReferences = null;
         return name;
+    }
+
+    /** Records the references of a decoded root, all of whose inline pages are reachable. */
+    void setDecodedReferences(List<PageName> rootReferences) {
+        checkedReferences = rootReferences;
     }
 
     /** Drops unreachable inline pages. No stored page has to be read, because none refers to an inline page. */
     void retainReachable(List<PageName> rootReferences) {
-        if (inline.isEmpty()) {
+        if (inline.isEmpty() || rootReferences.equals(checkedReferences)) {
             return;
         }
+        checkedReferences = rootReferences;
         Set<PageName> reachable = new HashSet<>(rootReferences);
-        for (Page page : inlinePages().reversed()) {
+        for (InlinePage page : inlinePages().reversed()) {
             if (!reachable.contains(page.name())) {
                 inline.remove(page.name());
-            } else if (page.name().hasReferences()) {
+            } else {
                 reachable.addAll(page.references());
             }
         }
     }
 
-    List<Page> inlinePages() {
+    List<InlinePage> inlinePages() {
         return List.copyOf(inline.values());
     }
 

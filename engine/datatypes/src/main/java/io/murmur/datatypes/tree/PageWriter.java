@@ -1,6 +1,7 @@
 package io.murmur.datatypes.tree;
 
 import io.murmur.protocol.wire.WireWriter;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -11,7 +12,12 @@ final class PageWriter {
 
     private final WireWriter out = new WireWriter();
     private final List<PageName> references = new ArrayList<>();
+    private final List<Insertion> insertions = new ArrayList<>();
     private long referencedBytes;
+    private int insertedBytes;
+
+    /** Bytes that belong at an offset of {@link #out}, and are copied only once, into the result. */
+    private record Insertion(int offset, ByteRange bytes) {}
 
     void writeNumber(long number) {
         out.writeVarint(number);
@@ -19,6 +25,18 @@ final class PageWriter {
 
     void writeBytes(byte[] bytes) {
         out.writeBytes(bytes, Integer.MAX_VALUE);
+    }
+
+    /** Like {@link #writeBytes}, for a byte string that may be long. */
+    void writeRange(ByteRange bytes) {
+        writeNumber(bytes.length());
+        writeEncoded(bytes);
+    }
+
+    /** Writes fields that are already encoded. Their references to pages are not recorded. */
+    void writeEncoded(ByteRange bytes) {
+        insertions.add(new Insertion(out.size(), bytes));
+        insertedBytes = Math.addExact(insertedBytes, bytes.length());
     }
 
     <T> void writeList(Collection<T> items, Consumer<T> writer) {
@@ -44,10 +62,17 @@ final class PageWriter {
 
     /** Returns the size of the output and of all pages that are reachable from it. */
     long totalBytes() {
-        return out.size() + referencedBytes;
+        return referencedBytes + out.size() + insertedBytes;
     }
 
     byte[] toByteArray() {
-        return out.toByteArray();
+        ByteBuffer result = ByteBuffer.allocate(out.size() + insertedBytes);
+        int done = 0;
+        for (Insertion insertion : insertions) {
+            ByteRange bytes = insertion.bytes();
+            result.put(out.array(), done, insertion.offset() - done).put(bytes.array(), bytes.from(), bytes.length());
+            done = insertion.offset();
+        }
+        return result.put(out.array(), done, out.size() - done).array();
     }
 }

@@ -3,10 +3,14 @@ package io.murmur.datatypes.tree;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The buffered changes to a stored subtree, as a piece table: the current content is a sequence of new elements and
  * slices of the stored ones. Changes are by rank, so they need no page, and any number of pops leaves one slice.
+ *
+ * <p>A command uses only a few of the patches in a branch, so each stays encoded until it is needed.
  */
 final class Patch {
 
@@ -35,23 +39,52 @@ final class Patch {
     }
 
     private final long storedCount;
-    private final List<Piece> pieces;
+    private long count;
     private long bytes;
 
-    private Patch(long storedCount, List<Piece> pieces) {
-        this.storedCount = storedCount;
-        this.pieces = pieces;
-        this.bytes = bytesOf(pieces);
-    }
+    /** Null until the pieces are needed. */
+    private @Nullable List<Piece> pieces;
+
+    /** Null once the pieces have been decoded, and in a new patch. */
+    private @Nullable Encoded encoded;
+
+    private record Encoded(CollectionId collection, ByteRange bytes, boolean hasReferences) {}
 
     /** Creates a patch without changes. */
     Patch(long storedCount) {
-        this(storedCount, new ArrayList<>(1));
-        add(0, new Slice(0, storedCount));
+        this.storedCount = storedCount;
+        this.count = storedCount;
+        this.bytes = Slice.TYPICAL_BYTES;
     }
 
-    static Patch read(PageReader in, long storedCount) {
-        return new Patch(storedCount, in.readList(Patch::readPiece));
+    /** Reads the output of {@link #write}, without decoding the pieces. */
+    Patch(PageReader in, long storedCount) {
+        this.storedCount = storedCount;
+        int start = in.position();
+        int earlierReferences = in.references().size();
+        for (long left = in.readNumber(); left > 0; left--) {
+            long sliceCount = in.readNumber();
+            if (sliceCount == 0) {
+                count++;
+                bytes += Element.skip(in);
+            } else {
+                in.readNumber();
+                count += sliceCount;
+                bytes += Slice.TYPICAL_BYTES;
+            }
+        }
+        encoded = new Encoded(in.collection(), in.rangeFrom(start), in.references().size() > earlierReferences);
+    }
+
+    private List<Piece> pieces() {
+        if (pieces == null) {
+            pieces = encoded == null
+                    ? new ArrayList<>(List.of(new Slice(0, storedCount)))
+                    : new PageReader(encoded.collection(), encoded.bytes())
+                            .readAll(in -> in.readList(Patch::readPiece));
+            encoded = null;
+        }
+        return pieces;
     }
 
     private static Piece readPiece(PageReader in) {
@@ -60,7 +93,11 @@ final class Patch {
     }
 
     void write(PageWriter out, PageTable pages) {
-        out.writeList(pieces, piece -> {
+        if (encoded != null && !encoded.hasReferences()) {
+            out.writeEncoded(encoded.bytes());
+            return;
+        }
+        out.writeList(pieces(), piece -> {
             if (piece instanceof Slice slice) {
                 out.writeNumber(slice.count());
                 out.writeNumber(slice.from());
@@ -72,6 +109,9 @@ final class Patch {
     }
 
     boolean isEmpty() {
+        if (pieces == null) {
+            return encoded == null;
+        }
         return pieces.size() == 1 && pieces.getFirst() instanceof Slice slice && slice.count() == storedCount;
     }
 
@@ -82,17 +122,13 @@ final class Patch {
 
     /** Returns the number of elements after the changes. */
     long count() {
-        long count = 0;
-        for (Piece piece : pieces) {
-            count += piece.count();
-        }
         return count;
     }
 
     /** Returns the share of the stored elements that were removed, from 0 to 1. */
     double removedShare() {
         long removed = storedCount;
-        for (Piece piece : pieces) {
+        for (Piece piece : pieces()) {
             removed -= piece instanceof Slice ? piece.count() : 0;
         }
         return (double) removed / storedCount;
@@ -112,7 +148,7 @@ final class Patch {
     }
 
     private void add(int index, Piece piece) {
-        pieces.add(index, piece);
+        pieces().add(index, piece);
         bytes += piece.bytes();
     }
 
@@ -122,7 +158,7 @@ final class Patch {
     long rank(byte[] key, long storedRank) {
         long lowerBound = storedRank >= 0 ? storedRank : -storedRank - 1;
         long rank = 0;
-        for (Piece piece : pieces) {
+        for (Piece piece : pieces()) {
             if (piece instanceof Element element) {
                 int order = Arrays.compareUnsigned(element.key(), key);
                 if (order >= 0) {
@@ -137,34 +173,50 @@ final class Patch {
         return -rank - 1;
     }
 
+    /** Returns the element at a rank, which is either new or comes from a function of its stored rank. */
+    Element get(long rank, LongFunction<Element> stored) {
+        long rest = rank;
+        for (Piece piece : pieces()) {
+            if (rest < piece.count()) {
+                return piece instanceof Slice slice ? stored.apply(slice.from() + rest) : (Element) piece;
+            }
+            rest -= piece.count();
+        }
+        throw new IndexOutOfBoundsException(rank);
+    }
+
     void insert(long rank, Element element) {
+        count++;
         add(splitAt(rank), element);
     }
 
     void remove(long from, long to) {
+        count -= to - from;
+        List<Piece> all = pieces();
         int index = splitAt(from);
-        List<Piece> removed = pieces.subList(index, splitAt(to));
+        List<Piece> removed = all.subList(index, splitAt(to));
         bytes -= bytesOf(removed);
         removed.clear();
         if (index > 0
-                && index < pieces.size()
-                && pieces.get(index - 1) instanceof Slice left
-                && pieces.get(index) instanceof Slice right
+                && index < all.size()
+                && all.get(index - 1) instanceof Slice left
+                && all.get(index) instanceof Slice right
                 && left.to() == right.from()) {
-            pieces.set(index - 1, new Slice(left.from(), left.count() + right.count()));
-            bytes -= pieces.remove(index).bytes();
+            all.set(index - 1, new Slice(left.from(), left.count() + right.count()));
+            bytes -= all.remove(index).bytes();
         }
     }
 
     /** Returns the index of the piece that starts at a rank, splitting a slice if necessary. */
     private int splitAt(long rank) {
+        List<Piece> all = pieces();
         int index = 0;
         for (long rest = rank; rest > 0; index++) {
-            if (pieces.get(index) instanceof Slice slice && slice.count() > rest) {
-                pieces.set(index, new Slice(slice.from(), rest));
+            if (all.get(index) instanceof Slice slice && slice.count() > rest) {
+                all.set(index, new Slice(slice.from(), rest));
                 add(index + 1, new Slice(slice.from() + rest, slice.count() - rest));
             }
-            rest -= pieces.get(index).count();
+            rest -= all.get(index).count();
         }
         return index;
     }
@@ -172,7 +224,7 @@ final class Patch {
     /** Applies the changes to the stored node. Removals come first, so that the keys are in order at each insertion. */
     void applyTo(TreeNode node) {
         long end = storedCount;
-        for (Piece piece : pieces.reversed()) {
+        for (Piece piece : pieces().reversed()) {
             if (piece instanceof Slice slice) {
                 node.remove(slice.to(), end);
                 end = slice.from();
@@ -180,7 +232,7 @@ final class Patch {
         }
         node.remove(0, end);
         long rank = 0;
-        for (Piece piece : pieces) {
+        for (Piece piece : pieces()) {
             if (piece instanceof Element element) {
                 node.insert(rank, element);
             }

@@ -41,9 +41,11 @@ public final class Root {
      */
     public static Root decode(TypedValue value, PageContext context) {
         StoredRoot stored = StoredRoot.of(value);
-        PageTable pages = new PageTable(stored.id(), context, stored.nextPageNumber(), stored.inlinePages());
+        PageTable pages = new PageTable(stored.id(), context, stored.nextPageNumber(), stored.inline());
         Root root = new Root(stored.kind(), stored.header(), pages);
-        stored.topLevels().forEach(root::addTree);
+        PageReader trees = stored.treesReader();
+        trees.readAll(StoredRoot::readTopLevels).forEach(root::addTree);
+        pages.setDecodedReferences(trees.references());
         root.source = value;
         return root;
     }
@@ -103,7 +105,7 @@ public final class Root {
      */
     public List<Page> takePages() {
         writeTrees();
-        List<Page> taken = pages.inlinePages();
+        List<Page> taken = InlinePage.toPages(pages.inlinePages());
         pages.clearInlinePages();
         return taken;
     }

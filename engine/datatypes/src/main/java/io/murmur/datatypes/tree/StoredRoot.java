@@ -81,24 +81,16 @@ public final class StoredRoot {
     }
 
     static TypedValue encode(Kind kind, byte[] header, PageWriter trees, PageTable pages) {
+        ByteBuffer fixed = ByteBuffer.allocate(FIXED_BYTES)
+                .putLong(trees.totalBytes() + FIXED_BYTES + header.length)
+                .put(pages.collection().bytes());
         PageWriter out = new PageWriter();
+        out.writeEncoded(ByteRange.of(fixed.array()));
         out.writeNumber(pages.nextNumber());
         out.writeBytes(header);
-        out.writeBytes(trees.toByteArray());
-        writeInline(out, pages.inlinePages());
-        byte[] rest = out.toByteArray();
-        ByteBuffer root = ByteBuffer.allocate(FIXED_BYTES + rest.length)
-                .putLong(trees.totalBytes() + FIXED_BYTES + header.length)
-                .put(pages.collection().bytes())
-                .put(rest);
-        return new TypedValue(kind, root.array());
-    }
-
-    private static void writeInline(PageWriter out, Collection<Page> pages) {
-        out.writeList(pages, page -> {
-            out.writeReference(page.name(), 0);
-            out.writeBytes(page.content());
-        });
+        out.writeRange(ByteRange.of(trees.toByteArray()));
+        out.writeList(pages.inlinePages(), page -> page.write(out));
+        return new TypedValue(kind, out.toByteArray());
     }
 
     /** Returns the root as it is stored. */
@@ -141,8 +133,12 @@ public final class StoredRoot {
 
     /** Returns the pages that are stored in the root itself, children before their parents. */
     public List<Page> inlinePages() {
-        return new PageReader(id, value, inlineOffset, fallbackOffset)
-                .readAll(list -> list.readList(in -> new Page(in.readReference(), in.readBytes())));
+        return InlinePage.toPages(inline());
+    }
+
+    /** Like {@link #inlinePages}, without copying their content. */
+    public List<InlinePage> inline() {
+        return new PageReader(id, value, inlineOffset, fallbackOffset).readAll(in -> in.readList(InlinePage::new));
     }
 
     /** Returns the number of bytes that the inline pages add to the root; 0 if there are none. */
@@ -174,8 +170,8 @@ public final class StoredRoot {
      * children does, so a stored page never refers to an inline page.
      */
     public TypedValue without(Predicate<PageName> isStored) {
-        Map<PageName, Page> kept = new LinkedHashMap<>();
-        for (Page page : inlinePages()) {
+        Map<PageName, InlinePage> kept = new LinkedHashMap<>();
+        for (InlinePage page : inline()) {
             if (!isStored.test(page.name())
                     || (!kept.isEmpty() && page.references().stream().anyMatch(kept::containsKey))) {
                 kept.put(page.name(), page);
@@ -184,15 +180,12 @@ public final class StoredRoot {
         return withInline(kept.values());
     }
 
-    private TypedValue withInline(Collection<Page> pages) {
+    private TypedValue withInline(Collection<InlinePage> pages) {
         PageWriter out = new PageWriter();
-        writeInline(out, pages);
-        byte[] inline = out.toByteArray();
-        ByteBuffer root = ByteBuffer.allocate(inlineOffset + inline.length + value.length - fallbackOffset)
-                .put(value, 0, inlineOffset)
-                .put(inline)
-                .put(value, fallbackOffset, value.length - fallbackOffset);
-        return new TypedValue(kind, root.array());
+        out.writeEncoded(new ByteRange(value, 0, inlineOffset));
+        out.writeList(pages, page -> page.write(out));
+        out.writeEncoded(new ByteRange(value, fallbackOffset, value.length));
+        return new TypedValue(kind, out.toByteArray());
     }
 
     /**
@@ -229,7 +222,7 @@ public final class StoredRoot {
 
     /** Returns the number of entries in all trees. */
     public long entryCount() {
-        return topLevels().stream()
+        return treesReader().readAll(StoredRoot::readTopLevels).stream()
                 .flatMap(List::stream)
                 .mapToLong(Subtree::count)
                 .sum();
@@ -262,7 +255,7 @@ public final class StoredRoot {
             throw new MissingPages(missing);
         }
         pages.sort(Comparator.comparingLong(page -> page.name().number()));
-        return of(withId(newId)).withInline(pages);
+        return of(withId(newId)).withInline(pages.stream().map(InlinePage::new).toList());
     }
 
     /** Returns the pages that the root refers to directly, whether inline or not. */
@@ -275,22 +268,18 @@ public final class StoredRoot {
     /** Starts a traversal of the reachable pages that are not inline. */
     public PageWalk walk() {
         Set<PageName> stored = new LinkedHashSet<>(references());
-        for (Page page : inlinePages().reversed()) {
+        for (InlinePage page : inline().reversed()) {
             stored.remove(page.name());
             stored.addAll(page.references());
         }
         return new PageWalk(stored);
     }
 
-    List<List<Subtree>> topLevels() {
-        return treesReader().readAll(StoredRoot::readTopLevels);
-    }
-
-    private PageReader treesReader() {
+    PageReader treesReader() {
         return new PageReader(id, value, treesOffset, inlineOffset);
     }
 
-    private static List<List<Subtree>> readTopLevels(PageReader in) {
+    static List<List<Subtree>> readTopLevels(PageReader in) {
         return in.readList(tree -> tree.readList(Subtree::read));
     }
 }

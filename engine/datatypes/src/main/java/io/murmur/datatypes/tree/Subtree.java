@@ -4,12 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A child of a {@link Branch}. It is either <em>stored</em>, as a page and a {@link Patch} that the parent keeps, or
- * <em>dirty</em>, as a node in memory. Opening a stored subtree applies the patch to a decoded copy of the page, so
- * readers never see patches. Making that copy dirty moves the buffered changes one level down.
+ * <em>dirty</em>, as a node in memory. Opening a stored subtree applies the patch to a decoded copy of the page.
+ * Making that copy dirty moves the buffered changes one level down. The first few lookups leave the subtree closed:
+ * they search the page as it is stored, and then take the patch into account.
  */
 final class Subtree {
 
@@ -21,8 +23,8 @@ final class Subtree {
     /** The share of removed elements above which a subtree is rewritten to release their pages. */
     private static final double MAX_REMOVED_SHARE = 0.25;
 
-    /** The number of searches in an encoded leaf that cost about as much as decoding it. */
-    private static final int MAX_SCANS = 4;
+    /** The number of lookups in a closed subtree that cost about as much as opening it. */
+    private static final int MAX_CLOSED_LOOKUPS = 8;
 
     /** A page, its size in bytes with all descendants, and the changes since it was written. */
     private record Stored(PageName page, long totalBytes, Patch patch) {}
@@ -40,7 +42,10 @@ final class Subtree {
     /** The stored page, once it has been read. */
     private @Nullable Page page;
 
-    private int scans;
+    /** The decoded page of a closed branch, without the patch. */
+    private @Nullable TreeNode storedNode;
+
+    private int closedLookups;
     private boolean isBalanced;
 
     /** Creates a dirty subtree. */
@@ -78,7 +83,7 @@ final class Subtree {
         PageName name = in.readReference();
         long totalBytes = in.readNumber();
         long storedCount = in.readNumber();
-        Patch patch = (flags & HAS_PATCH) != 0 ? Patch.read(in, storedCount) : new Patch(storedCount);
+        Patch patch = (flags & HAS_PATCH) != 0 ? new Patch(in, storedCount) : new Patch(storedCount);
         return new Subtree(separator, flags >>> FLAG_BITS, new Stored(name, totalBytes, patch));
     }
 
@@ -120,14 +125,23 @@ final class Subtree {
     TreeNode open(PageTable pages) {
         if (node == null) {
             Stored source = Objects.requireNonNull(stored);
-            TreeNode decoded = page(source, pages).node();
-            if (decoded.height() != height || decoded.count() != source.patch().storedCount()) {
-                throw new DamagedCollectionException(source.page() + " does not match its parent");
-            }
+            TreeNode decoded = storedNode(source, pages);
+            storedNode = null;
             source.patch().applyTo(decoded);
             node = decoded;
         }
         return node;
+    }
+
+    private TreeNode storedNode(Stored source, PageTable pages) {
+        if (storedNode == null) {
+            TreeNode decoded = page(source, pages).node();
+            if (decoded.height() != height || decoded.count() != source.patch().storedCount()) {
+                throw new DamagedCollectionException(source.page() + " does not match its parent");
+            }
+            storedNode = decoded;
+        }
+        return storedNode;
     }
 
     private Page page(Stored source, PageTable pages) {
@@ -137,16 +151,33 @@ final class Subtree {
         return page;
     }
 
-    /** Implements {@link PagedTree#rank}. Adding a key needs only its rank, so a leaf is not decoded for that. */
+    /** Implements {@link PagedTree#rank}. */
     long rank(byte[] key, PageTable pages) {
         countLeaf(pages);
-        if (node != null || height > 0 || scans == MAX_SCANS) {
+        Stored source = storedForLookup();
+        if (source == null) {
             return open(pages).rank(key, pages);
         }
-        Stored source = Objects.requireNonNull(stored);
-        long storedRank = page(source, pages).rankInLeaf(key);
-        scans++;
+        long storedRank = height == 0
+                ? page(source, pages).rankInLeaf(key)
+                : storedNode(source, pages).rank(key, pages);
         return source.patch().rank(key, storedRank);
+    }
+
+    Element get(long rank, PageTable pages) {
+        Stored source = storedForLookup();
+        if (source == null) {
+            return open(pages).get(rank, pages);
+        }
+        LongFunction<Element> storedElements = storedRank -> height == 0
+                ? page(source, pages).elementInLeaf(storedRank)
+                : storedNode(source, pages).get(storedRank, pages);
+        return source.patch().get(rank, storedElements);
+    }
+
+    /** Counts a lookup, and returns the stored form if the lookup should leave the subtree closed, or else null. */
+    private @Nullable Stored storedForLookup() {
+        return node == null && closedLookups++ < MAX_CLOSED_LOOKUPS ? stored : null;
     }
 
     /** Opens the subtree, or else adds its page to {@code missing} and returns false. */

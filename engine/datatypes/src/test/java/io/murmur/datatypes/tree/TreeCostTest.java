@@ -2,6 +2,9 @@ package io.murmur.datatypes.tree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
+import io.murmur.model.TypedValue;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Random;
 import java.util.function.BiConsumer;
@@ -9,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Counts the pages read with an empty cache, and the bytes written, with the default shape. */
+/** Counts the pages read with an empty cache, and the bytes written and allocated, with the default shape. */
 class TreeCostTest {
 
     private static final int OPERATIONS = 4000;
@@ -66,6 +69,47 @@ class TreeCostTest {
         assertThat(cost.pagesRead()).isLessThanOrEqualTo(maxPagesRead);
         assertThat(cost.pagesWritten()).isLessThan(0.15);
         assertThat(cost.bytesWritten()).isLessThan(maxBytes);
+    }
+
+    @Test
+    void lookupDoesNotDecodeTheBufferedChanges() {
+        fillWithBufferedChanges();
+        TypedValue root = fixture.disk().store(fixture.root());
+        Runnable lookup = () -> Root.decode(root, fixture.disk()).tree(0).get(TreeFixture.key(12_345));
+        assertThat(allocatedBytes(lookup)).isLessThan(10_000);
+    }
+
+    @Test
+    void changeCopiesTheInlinePagesOnce() {
+        fillWithBufferedChanges();
+        TypedValue root = fixture.root();
+        assertThat(root.length()).isGreaterThan(100_000);
+        Runnable change = () -> {
+            Root open = Root.decode(root, fixture.disk());
+            open.tree(0).append(TreeFixture.key(Long.MAX_VALUE), JOB);
+            open.encode();
+        };
+        assertThat(allocatedBytes(change)).isLessThan(root.length() * 3L / 2);
+    }
+
+    /** Leaves changes in the branches of a large tree, and the pages that they have caused inline. */
+    private void fillWithBufferedChanges() {
+        int size = 50_000;
+        fixture.fill(size, (tree, i) -> tree.append(TreeFixture.key(i), TreeFixture.key(0)));
+        List<byte[]> keys = new Random(1).longs(8000, 0, size).mapToObj(TreeFixture::key).toList();
+        fixture.change(tree -> {
+            tree.prefetchRange(0, size, false);
+            keys.forEach(key -> tree.put(key, key));
+        });
+    }
+
+    /** Measures the second run of an action, because the first one loads classes. */
+    private static long allocatedBytes(Runnable action) {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        action.run();
+        long before = threads.getCurrentThreadAllocatedBytes();
+        action.run();
+        return threads.getCurrentThreadAllocatedBytes() - before;
     }
 
     @Test
