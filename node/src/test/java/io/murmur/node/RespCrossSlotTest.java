@@ -137,8 +137,9 @@ class RespCrossSlotTest {
 
     @Test
     void rejectsTransactionThatReadsTooManyBytes() throws Exception {
+        String value = "x".repeat(1 << 20);
         for (int key = 1; key <= 129; key++) {
-            assertThat(run(0, "SETRANGE " + key + " 1048575 x")).isEqualTo("1048576");
+            assertThat(run(0, "SET " + key + " " + value)).isEqualTo("OK");
         }
 
         assertThat(eval("for i = 1, 129 do redis.call('DEL', i) end")).contains("too large");
