@@ -654,14 +654,29 @@ final class CasProposer implements PendingOperation {
         if (nextRound(Phase.ACCEPTING, plan)) {
             PeerRequest request =
                     new PeerRequest.Accept(id, plan.epoch(), deadlineNanos, key, cell, ancestry, next, basis);
+            if (basis != null) {
+                sendConditionally(request);
+            } else if (round.isLastPair()) {
+                sendToPeerFirst(request);
+            } else {
+                send(request);
+            }
+        }
+    }
+
+    /** Sends a proposal that only the local replica has promised, once that promise is durable. */
+    private void sendConditionally(PeerRequest request) {
+        CasRound promised = round;
+        context.replica().whenPromiseIsDurable(ballot, () -> {
+            if (round != promised || phase != Phase.ACCEPTING) {
+                return;
+            }
             if (round.isLastPair()) {
                 sendToPeerFirst(request);
-            } else if (basis == null) {
-                send(request);
             } else {
                 round.sendToPeers(trace, request);
             }
-        }
+        });
     }
 
     /**

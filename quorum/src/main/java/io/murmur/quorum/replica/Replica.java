@@ -450,13 +450,22 @@ public final class Replica {
 
     /**
      * Promises the ballot of this shard's own proposal, which must be based on a {@link #readFromMemory} in the same
-     * task. Returns false if the key is locked, or the promise would not be durable yet, is preempted, or is for a
-     * duplicate operation.
+     * task. Returns false if the key is locked, the shard has been idle, or the promise is preempted or for a duplicate
+     * operation. The proposal must not be sent until {@link #whenPromiseIsDurable}.
      */
     public boolean tryPromise(Key key, PeerReply.ProposalRecord proposal, long requestId) {
         return !locks.isLocked(key)
-                && promiseBound.covers(proposal.version())
+                && (promiseBound.covers(proposal.version()) || promiseBound.isRising())
                 && promise(key, proposal, requestId) == null;
+    }
+
+    /** Runs a task once a promise of this ballot would survive a restart, usually at once, or never if storage fails. */
+    public void whenPromiseIsDurable(Version ballot, Runnable task) {
+        promiseBound.whenCovered(ballot, outcome -> {
+            if (outcome instanceof PromiseOutcome.Recorded) {
+                task.run();
+            }
+        });
     }
 
     /** Promises a proposal's ballot in memory. Returns the conflicting version, or null on success. */

@@ -53,6 +53,9 @@ final class Transaction implements PeerCalls.ReplyHandler {
     /** Number of ticks for which the functions of a recipient may delay the senders. */
     private static final int MAX_TICKS_OF_RECIPIENT = 4;
 
+    /** Number of round trips for which a transaction typically holds its locks. */
+    private static final int ROUND_TRIPS = 4;
+
     private static final Duration BACKOFF_STEP = Duration.ofMillis(2);
 
     private final TransactionCoordinator coordinator;
@@ -60,6 +63,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
     private final TransactionBatch batch;
     private final Map<Key, KeyState> keys = new LinkedHashMap<>();
     private final long callId;
+    private final long createdNanos;
     private final Version priority;
     private final Participants participants;
     private final LockPhase locks;
@@ -99,6 +103,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
         this.context = coordinator.context();
         this.batch = new TransactionBatch(coordinator, this, calls);
         this.sender = sender;
+        this.createdNanos = context.now();
         this.callId = context.calls().open(this);
         this.priority = received != null
                 ? received.priority()
@@ -230,9 +235,14 @@ final class Transaction implements PeerCalls.ReplyHandler {
         } else if (contention == Contention.WOUNDED && !isWounded) {
             isWounded = true;
             yieldIfWounded();
-        } else if (contention == Contention.QUEUED && locks.hasWaited(TICK.dividedBy(2))) {
+        } else if (contention == Contention.QUEUED && locks.hasWaited(maxSharedDelay())) {
             stopSharing();
         }
+    }
+
+    /** Returns the delay that is normal for one transaction's turn. Splitting for it would add to an overload. */
+    private Duration maxSharedDelay() {
+        return Duration.ofNanos(Math.max(TICK.toNanos() / 2, ROUND_TRIPS * context.times().smoothedRoundTripNanos()));
     }
 
     /** Frees the requests of a group or a sender, which may not need the lock or function that delays them. */
@@ -292,7 +302,8 @@ final class Transaction implements PeerCalls.ReplyHandler {
                 awaitPartition(silent.key(), silent.key());
             } else if (commit == null
                     && !locks.isWaiting()
-                    && (batch.isGroup() || ++executionTicks >= MAX_TICKS_OF_RECIPIENT)) {
+                    && (batch.isGroup() || ++executionTicks >= MAX_TICKS_OF_RECIPIENT)
+                    && context.now() - createdNanos >= maxSharedDelay().toNanos()) {
                 stopSharing();
             }
         } else if (isBlocking && !keys.values().stream().allMatch(participants::hasResponsiveMajority)) {

@@ -156,6 +156,20 @@ class FastPathTest {
     }
 
     @Test
+    void waitsForAPromiseBoundThatIsAlreadyBeingRaised() {
+        bench.advance(Duration.ofSeconds(1));
+        bench.storage.isSlow = true;
+        Version now = version(WALL_MILLIS + 1000, THIRD);
+        bench.receive(THIRD, new Prepare(2, 1, bench.inFiveSeconds(), Key.of("cache", "other"), now, null));
+
+        write();
+        assertThat(bench.sent).isEmpty();
+
+        bench.storage.catchUp();
+        assertThat(accept().basis()).isEqualTo(Digest.of(LOCAL));
+    }
+
+    @Test
     void preparesIfTwoReplicasAreNoMajority() {
         bench = warmBench(Layouts.ring(3, 3));
         write();
