@@ -25,6 +25,9 @@ final class GroupCommit {
     /** Requests with more keys gain little from a group. */
     private static final int MAX_KEYS = 64;
 
+    /** A larger group gains little, and is likely to wait for one of its many locks. */
+    private static final int MAX_REQUESTS = 24;
+
     private final TransactionCoordinator coordinator;
 
     /** The transactions that have not started, by the replicas of their keys. */
@@ -44,6 +47,10 @@ final class GroupCommit {
             return false;
         }
         Transaction group = groups.get(replicas);
+        if (group != null && group.calls().size() >= MAX_REQUESTS) {
+            groups.remove(replicas).start();
+            group = null;
+        }
         if (group != null) {
             call.setGrouped(group.batch().tryAdd(call));
             coordinator.context().counters().add(QuorumCounter.TRANSACTIONS_GROUPED, call.isGrouped() ? 1 : 0);

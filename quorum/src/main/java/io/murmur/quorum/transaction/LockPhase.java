@@ -174,7 +174,7 @@ final class LockPhase {
 
     private void onTooLarge() {
         if (transaction.calls().size() > 1) {
-            transaction.split(false);
+            transaction.split(call -> true, false);
             return;
         }
         transaction

@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -122,6 +123,11 @@ final class Round {
             isOver = true;
             exchange.onDone();
         }
+    }
+
+    /** Returns the keys whose requests still lack a majority. */
+    Set<Key> keysInFlight() {
+        return inFlight.stream().map(votes -> votes.key.key()).collect(Collectors.toSet());
     }
 
     private int send(Votes votes, int replicas, long deadlineNanos) {

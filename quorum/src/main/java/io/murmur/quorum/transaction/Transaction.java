@@ -25,7 +25,9 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -247,8 +249,11 @@ final class Transaction implements PeerCalls.ReplyHandler {
 
     /** Frees the requests of a group or a sender, which may not need the lock or function that delays them. */
     private void stopSharing() {
-        if (batch.isGroup()) {
-            split(true);
+        if (batch.isGroup() && locks.isWaiting() && round != null) {
+            Set<Key> awaited = round.keysInFlight();
+            split(call -> !Collections.disjoint(awaited, call.keys()), true);
+        } else if (batch.isGroup()) {
+            split(call -> true, true);
         } else if (sender != null) {
             abort(Duration.ZERO);
         }
@@ -370,15 +375,15 @@ final class Transaction implements PeerCalls.ReplyHandler {
     }
 
     /**
-     * Aborts, and runs each request again separately.
+     * Aborts, and runs some requests again separately. The others run again together.
      *
      * @param mayShare whether requests with a common key may share a transaction again
      */
-    void split(boolean mayShare) {
+    void split(Predicate<TransactionCall<?>> isSeparate, boolean mayShare) {
         if (!isOver) {
-            List<TransactionCall<?>> all = batch.remove(call -> true);
+            List<TransactionCall<?>> separate = batch.remove(isSeparate);
             abort(Duration.ZERO);
-            for (TransactionCall<?> call : all) {
+            for (TransactionCall<?> call : separate) {
                 call.setGrouped(false);
                 coordinator.resubmit(List.of(call), Duration.ZERO, mayShare);
             }

@@ -80,6 +80,11 @@ class GroupCommitTest {
                 .allMatch(latency -> (latency.toMillis() < 150) == (mutant == Mutant.NONE));
         assertThat(slow.result()).containsExactly(waitsForLock ? 1 : 0);
         assertThat(cluster.total(QuorumCounter.TRANSACTIONS_GROUPED)).isEqualTo(KEYS.size());
+        if (waitsForLock) {
+            assertThat(cluster.total(QuorumCounter.TRANSACTION_COMMITS))
+                    .as("the requests that need no busy key stay together")
+                    .isLessThanOrEqualTo(4);
+        }
         assertThat(cluster.read(KEYS)).containsOnly(1);
         cluster.finish();
     }
@@ -93,6 +98,16 @@ class GroupCommitTest {
         incrementEach(cluster, KEYS).forEach(Pending::result);
 
         assertThat(cluster.total(QuorumCounter.TRANSACTION_COMMITS)).isEqualTo(mutant == Mutant.NONE ? 2 : KEYS.size());
+        cluster.finish();
+    }
+
+    @Test
+    void burstFormsSeveralGroups() {
+        TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
+
+        incrementEach(cluster, keys(100)).forEach(Pending::result);
+
+        assertThat(cluster.total(QuorumCounter.TRANSACTION_COMMITS)).isBetween(5L, 10L);
         cluster.finish();
     }
 
